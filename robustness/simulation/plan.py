@@ -58,6 +58,7 @@ MOVE_FAULTS = ("rivals", "slow_movers", "lost_steps", "late_steps", "cancels", "
 _MOVE_FAULT_SHARE = 0.5
 
 _INDEXES_SHARE = 0.3
+_QUERIES_SHARE = 0.5
 
 TRANSACTION_FAULTS = ("dying", "stalling", "lost_answers", "late_commands", "early_expiry", "skew")
 """Drawn in the runs with several shards, which have transactions; `gateway.py` says what each does."""
@@ -134,11 +135,17 @@ class Plan:
     moves: bool = False
     """Whether hash ranges move between shards."""
     move_faults: tuple[str, ...] = ()
+    queries: bool = False
+    """Whether nodes read all their replicas strongly, as queries do."""
 
     @property
     def traits(self) -> set[str]:
-        """The kinds of faults, and "transactions" and "moves" if the run has any."""
-        workloads = [name for name, has in (("transactions", self.accounts), ("moves", self.moves)) if has]
+        """The kinds of faults, and "transactions", "moves" and "queries" if the run has any."""
+        workloads = [
+            name
+            for name, has in (("transactions", self.accounts), ("moves", self.moves), ("queries", self.queries))
+            if has
+        ]
         return {*self.faults, *self.transaction_faults, *self.move_faults, *workloads}
 
 
@@ -180,6 +187,7 @@ def draw(seed: int, *, transactions: bool = True, moves: bool = True) -> Plan:
         chunk_bytes=random.choice((100, 1_000, 100_000)),
         proven_every_s=Random(f"proofs {seed}").choice(_PROVEN_EVERY_S),
         indexes=Random(f"indexes {seed}").random() < _INDEXES_SHARE,
+        queries=Random(f"queries {seed}").random() < _QUERIES_SHARE,
         upgrade_us=upgrade.choice((0, upgrade.randint(1_000_000, 4_000_000))),
         faults=faults or ("crash", "isolate"),
     )

@@ -25,6 +25,7 @@ from robustness.simulation.network import Network
 from robustness.simulation.node import SimulatedNode, entry
 from robustness.simulation.operators import Operator
 from robustness.simulation.plan import Plan
+from robustness.simulation.queries import QueryWorkload
 from robustness.simulation.trace import Trace
 from themis_server._generated.placement import TokenTable
 from themis_server.metadata.topology import ReplicaPlacement, Topology, initial
@@ -157,6 +158,8 @@ class World:
         self.after(_WARM_UP_US, self.faults.begin)
         if self.plan.moves:
             self.after(_WARM_UP_US, self.moving.look)
+        if self.plan.queries:
+            self.after(_WARM_UP_US, QueryWorkload(self, self._random("queries")).begin)
         if self.plan.indexes:
             self.after(_WARM_UP_US, self.indexing.look)
         if self.plan.accounts:

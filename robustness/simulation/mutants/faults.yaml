@@ -117,7 +117,7 @@
   about: Who has once agreed that a leader leads counts in all its later rounds.
   changes:
     - function: themis_server.replication.read_index:ReadIndexTracker._begin_round
-      old: "group.halves, {me} & voters)"
+      old: "group.halves, {me})"
       new: "group.halves, vars(self).setdefault('kept', {}).setdefault((group.id, group.raft.term), {me}))"
   caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
   seeds: 300
@@ -125,9 +125,9 @@
 - name: a quorum of one half in a joint phase
   about: In a change of the members, a round of leadership needs the agreement of the old voters or of the new ones.
   changes:
-    - function: themis_server.replication.read_index:_Entry.would_have_quorum
-      old: return all(2 * len(half & agreed) > len(half) for half in self.halves)
-      new: return any(2 * len(half & agreed) > len(half) for half in self.halves)
+    - function: themis_server.replication.read_index:_is_quorum
+      old: 'if 2 * len(half & agreed) <= len(half):'
+      new: 'if all(2 * len(one & agreed) <= len(one) for one in halves):'
   caught_by: [strong reads are linearizable, reads are as fresh as they say]
   seeds: 500
   needs: [ambush]
@@ -146,10 +146,90 @@
   about: A leader begins a round before an entry of its own term is committed.
   changes:
     - function: themis_server.replication.read_index:ReadIndexTracker.begin
-      old: 'if waits or group.raft.term_at(group.raft.commit) != group.raft.term:'
+      old: 'if waits or (leads and not group.knows_commit):'
       new: 'if waits:'
   caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
   seeds: 300
+
+- name: quorum read ignores a longer log
+  about: A peer confirms a follower although it has later entries.
+  changes:
+    - function: themis_server.replication.read_index:ReadIndexTracker.on_leader_check
+      old: 'group.raft.last_index <= last_index'
+      new: 'True'
+  caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
+  seeds: 300
+  needs: [queries]
+
+- name: quorum read with unapplied entries
+  about: A follower counts itself although its own log has entries that may be committed.
+  changes:
+    - function: themis_server.replication.read_index:_may_read_quorum
+      old: 'group.raft.last_index == group.view.applied and '
+      new: ''
+  caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
+  seeds: 300
+  needs: [queries]
+
+- name: any requester makes a quorum
+  about: A leader answers a learner, or one of five voters, without a round.
+  changes:
+    - function: themis_server.replication.read_index:ReadIndexTracker._needs_no_round
+      old: ' and _is_quorum(group.halves, {group.node_id, sender})'
+      new: ''
+  caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
+  seeds: 300
+  needs: [queries]
+
+- name: new leader answers a follower at once
+  about: A leader gives out its commit index before an entry of its term is committed.
+  changes:
+    - function: themis_server.replication.read_index:ReadIndexTracker.on_read_request
+      old: 'group.knows_commit and '
+      new: ''
+  caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
+  seeds: 300
+  needs: [queries]
+
+- name: claim confirmed by a later term
+  about: Voters that have elected another leader confirm the old one.
+  changes:
+    - function: themis_server.shard.leadership:is_confirmed
+      old: '.get(group) == claim.term'
+      new: '.get(group, 0) >= claim.term'
+  caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
+  seeds: 300
+  needs: [queries]
+
+- name: claim of a new leader
+  about: A leader claims to be current before an entry of its term is applied.
+  changes:
+    - function: themis_server.replication.group:Group.publish_leadership
+      old: ' and self.machine.state.applied_term == term'
+      new: ''
+  caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
+  seeds: 300
+  needs: [queries]
+
+- name: barrier ends with its first group
+  about: A read of several groups goes on when one of them is confirmed.
+  changes:
+    - function: themis_server.shard.barriers:NodeBarrier._complete
+      old: 'if not unconfirmed and not batch.failures:'
+      new: 'if not unconfirmed.issuperset(groups) and not batch.failures:'
+  caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
+  seeds: 300
+  needs: [queries]
+
+- name: read joins a barrier in flight
+  about: A read shares a barrier that began before it.
+  changes:
+    - function: themis_server.shard.barriers:NodeBarrier.join_then
+      old: 'self._loop.create_future(), self._next'
+      new: 'self._loop.create_future(), next((b for b in self._in_flight if b.unconfirmed >= {*groups}), self._next)'
+  caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
+  seeds: 300
+  needs: [queries]
 
 - name: lease without a promise
   about: A voter that confirms a leader takes part in elections as before, and the leader relies on a lease.

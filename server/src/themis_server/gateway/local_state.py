@@ -81,9 +81,9 @@ class LocalState:
     ) -> dict[Replica, ServedBy]:
         """Return the replicas that pass the read guard, after read barriers where needed."""
         found: dict[Replica, ServedBy] = {}
-        waiting: list[tuple[Replica, ReadRequirement, asyncio.Future[float]]] = []
+        waiting: list[tuple[Replica, ReadRequirement, asyncio.Future[None]]] = []
 
-        def take(replica: Replica, need: ReadRequirement, proof: asyncio.Future[float] | None) -> None:
+        def take(replica: Replica, need: ReadRequirement, proof: asyncio.Future[None] | None) -> None:
             try:
                 done = replica.read_now(_nothing, need) if proof is None else replica.read_after(proof, _nothing, need)
                 if done is None:

@@ -147,7 +147,7 @@ class ReplicationService:
             tick_ms=raft.tick_ms,
             deliver=self._deliver,
             fatal=fatal,
-            waiting=lambda: self.pending.writes,
+            waiting=lambda: self.pending.count,
         )
         self._observer = observer
         self.pending.connect(self.thread)

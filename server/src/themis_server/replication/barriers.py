@@ -12,9 +12,10 @@ batch may be requested several times. Any response for it is valid; a response f
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from math import inf
 from typing import Final, NamedTuple
+
+import msgspec
 
 from themis_server.replication.outcome import Completion
 
@@ -44,8 +45,7 @@ class BarrierBatch:
         """The leader at the time of the last request."""
 
 
-@dataclass(frozen=True, slots=True)
-class _Confirmed:
+class _Confirmed(msgspec.Struct, frozen=True):
     index: int
     handles: list[object]
     began_s: float

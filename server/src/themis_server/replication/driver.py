@@ -443,7 +443,7 @@ class Driver:
             group = self.groups.get(group_id)
             if group is not None and not group.removed:
                 self._read_index.add(group, handle)
-                if self._limits.lease_reads:
+                if self._limits.lease_reads and group.is_leader:
                     self._quiescence.wake(group)  # only an awake leader renews its lease
             else:
                 done.append(Completion(handle, NotLeader(0)))
@@ -454,6 +454,7 @@ class Driver:
         readies: list[_ReadyOf] = []
         for group in busy:
             ready = group.raft.ready()
+            group.publish_leadership()
             for to, message in ready.messages:
                 self._post(group, to, message)
             if group.leader == group.node_id != 0 and ready.role != "leader":

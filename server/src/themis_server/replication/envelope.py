@@ -38,6 +38,8 @@ class LeaderCheck(msgspec.Struct, array_like=True, frozen=True):
     """For leases: a voter that confirms also resets its election timer, as after a heartbeat."""
     groups: list[tuple[_Number, _Number]]
     """(group, term) in which the sender leads it."""
+    logs: list[tuple[_Number, _Number]] = []
+    """(group, last index) of groups that the sender follows: asks whether the receiver's log ends there, or earlier."""
 
 
 class LeaderAck(msgspec.Struct, array_like=True, frozen=True):
@@ -48,6 +50,8 @@ class LeaderAck(msgspec.Struct, array_like=True, frozen=True):
     number: _Number
     rejected: list[_Number]
     """The groups that the sender does not confirm; it confirms all other requested groups."""
+    logs: list[_Number] = []
+    """Those of `LeaderCheck.logs` in which the sender has no later entry. Release 0.4 confirms none."""
 
 
 class ReadIndexRequest(msgspec.Struct, array_like=True, frozen=True):
@@ -57,6 +61,8 @@ class ReadIndexRequest(msgspec.Struct, array_like=True, frozen=True):
     """The sender's incarnation; tokens restart with each run."""
     token: _Number
     groups: list[_Number]
+    terms: dict[_Number, _Number] = {}
+    """The sender's term by group, which counts as its confirmation. Release 0.4 sends none, and ignores them."""
 
 
 class ReadIndexResponse(msgspec.Struct, array_like=True, frozen=True):

@@ -26,7 +26,7 @@ from themis_server.replication.outcome import (
 )
 from themis_server.replication.proposals import PendingProposals, split_into_entries
 from themis_server.replication.retention import MARK_BYTES, LogSize, compact_to
-from themis_server.replication.views import GroupStatus, GroupView
+from themis_server.replication.views import GroupStatus, GroupView, LeaderClaim
 from themis_server.statemachine.command import encode_entry
 from themis_server.statemachine.machine import Machine
 from themis_server.storage.engine import CorruptionError, Overlay
@@ -246,6 +246,18 @@ class Group:
     def is_leader(self) -> bool:
         """Whether this replica leads the group."""
         return self.raft.role == "leader"
+
+    @property
+    def knows_commit(self) -> bool:
+        """On a leader: whether an entry of its term is committed. Until then its commit index may be too low."""
+        raft = self.raft
+        return raft.term_at(raft.commit) == raft.term
+
+    @property
+    def has_trusted_log(self) -> bool:
+        """Whether it is a voter that knows its leader, and has every entry that it has acknowledged."""
+        is_voter = self.node_id in self.members.voters and not self.removed
+        return is_voter and self.raft.leader != 0 and not self.view.has_lost_entries
 
     # Input
 
@@ -485,6 +497,15 @@ class Group:
         """Publish the greatest version that the upcoming state write can contain, before it becomes visible."""
         self.view.version_ahead = self.machine.state.last_version
         self.view.ownership_ahead = self.machine.ownership
+        self.view.claim = None
+
+    def publish_leadership(self) -> None:
+        """Publish the term and the leader's claim, before messages are sent and after a state write."""
+        view, raft = self.view, self.raft
+        term = view.term_ahead = raft.term if self.members.voters else 0
+        is_current = raft.commit == view.applied and self.machine.state.applied_term == term
+        may_claim = is_current and raft.role == "leader" and len(self.halves) == 1
+        view.claim = LeaderClaim(term, self.halves[0]) if may_claim else None
 
     def publish_applied(self) -> None:
         """Publish the applied index and version, after the state write."""
@@ -492,6 +513,7 @@ class Group:
         self.view.intents = self.machine.intents
         self.view.ownership, self.view.move_phase = self.machine.ownership, self.machine.move_phase
         self.view.applied, self.view.version, self.view.rules = state.applied_index, state.last_version, state.rules
+        self.publish_leadership()
 
     def refresh_lease(self) -> None:
         """Publish the lease expiry."""

@@ -18,6 +18,14 @@ groups stay asleep. Why a state applied up to the index contains every write ack
 3.  An election in a joint configuration needs a quorum of each half, so a round does too. The leader counts itself
     where it is a voter; learners do not count. If the membership changes during a round, the group is checked again.
 
+A follower's request carries its term, which confirms the leader like a response to a check: it was read after the
+follower's barriers began. If the two are a quorum, as among three voters, the leader responds without a round.
+
+A follower that has applied its whole log first tries a quorum read, in its own node's round: it asks whether a peer's
+log is longer. The first later entry to be committed would be in the logs of a quorum, of this configuration or the one
+before. So if a quorum has none, the follower is current; otherwise it asks the leader. One peer can thus confirm all
+groups of three nodes, whoever leads them.
+
 A response counts only for the round and incarnation that it names, and only once per peer, so late or duplicate
 responses are harmless. Lost requests are retried after two heartbeats. Only one round is in flight, and barriers that
 arrive meanwhile share the next; but they wait only for peers that are alive, so a group without a quorum does not slow
@@ -59,18 +67,18 @@ class _Entry:
     group: Group
     batch: BarrierBatch
     term: int
+    """In which this node leads it; 0 for a quorum read."""
     index: int
     halves: tuple[frozenset[int], ...]
     agreed: set[int]
 
-    @property
-    def has_quorum(self) -> bool:
-        """Whether a majority of the voters has confirmed; in a joint configuration, a majority of each half."""
-        return self.would_have_quorum(self.agreed)
 
-    def would_have_quorum(self, agreed: AbstractSet[int]) -> bool:
-        """Whether these voters would form a quorum."""
-        return all(2 * len(half & agreed) > len(half) for half in self.halves)
+def _is_quorum(halves: Iterable[frozenset[int]], agreed: AbstractSet[int]) -> bool:
+    """Whether some nodes are a majority of the voters; in a joint configuration, a majority of each half."""
+    for half in halves:  # noqa: SIM110 - a generator would double the cost
+        if 2 * len(half & agreed) <= len(half):
+            return False
+    return True
 
 
 @dataclass(slots=True)
@@ -100,6 +108,10 @@ class _Request:
     began_s: float
     began_tick: int
     batches: dict[int, tuple[Group, BarrierBatch]]
+
+
+def _may_read_quorum(group: Group) -> bool:
+    return group.raft.last_index == group.view.applied and group.has_trusted_log
 
 
 class ReadIndexTracker:
@@ -181,7 +193,7 @@ class ReadIndexTracker:
         if not self._due:
             return
         now_s = self._now_s()
-        led: list[tuple[Group, BarrierBatch]] = []
+        checked: list[tuple[Group, BarrierBatch]] = []
         followed: dict[int, dict[int, tuple[Group, BarrierBatch]]] = {}
         waits = self._must_wait()
         for group in list(self._due.values()):
@@ -193,16 +205,16 @@ class ReadIndexTracker:
                 del self._due[group.id]
                 self._done += barriers.reject(NotLeader(0))
                 continue
-            if group.is_leader:
-                # A leader does not know the commit index until an entry of its own term is committed.
-                if waits or group.raft.term_at(group.raft.commit) != group.raft.term:
+            leads = leader == group.node_id
+            if leads or (barriers.batch is None and _may_read_quorum(group)):
+                if waits or (leads and not group.knows_commit):
                     continue
-                led.append((group, self._mark_requested(group, leader)))
+                checked.append((group, self._mark_requested(group, leader)))
             else:
                 followed.setdefault(leader, {})[group.id] = group, self._mark_requested(group, leader)
             del self._due[group.id]
-        if led:
-            self._begin_round(led, now_s)
+        if checked:
+            self._begin_round(checked, followed.keys(), now_s)
         for leader, batches in followed.items():
             self._begin_request(leader, batches, now_s)
 
@@ -222,35 +234,38 @@ class ReadIndexTracker:
             latest = self._latest = None
         return latest is not None
 
-    def _begin_round(self, led: Sequence[tuple[Group, BarrierBatch]], now_s: float) -> None:
+    def _begin_round(self, checked: Sequence[tuple[Group, BarrierBatch]], leaders: Iterable[int], now_s: float) -> None:
         self.begun += 1
         current = _Round(self.begun, now_s, self._peers.ticks, {}, set(), set())
-        for group, batch in led:
-            me, voters = group.node_id, group.members.voters
-            entry = _Entry(group, batch, group.raft.term, group.raft.commit, group.halves, {me} & voters)
-            current.entries[group.id] = entry
-            if entry.has_quorum:  # the only voter
+        for group, batch in checked:
+            me, raft = group.node_id, group.raft
+            term = raft.term if batch.leader == me else 0
+            entry = current.entries[group.id] = _Entry(group, batch, term, raft.commit, group.halves, {me})
+            if _is_quorum(entry.halves, entry.agreed):  # the only voter
                 self._confirm(current, entry)
         if current.entries:
             self._rounds[current.number] = self._latest = current
-            self._send_checks(current, self._select_peers(current) | self._peers_to_probe(current))
+            self._send_checks(current, self._select_peers(current, leaders) | self._peers_to_probe(current))
 
-    def _select_peers(self, current: _Round) -> set[int]:
-        """Return the peers to ask: enough to form a quorum in every group, avoiding slow ones."""
-        selected: set[int] = set()
-        for entry in current.entries.values():
-            me, voters = entry.group.node_id, entry.group.members.voters
-            quorum = entry.agreed | (selected & voters)
-            if not entry.group.proposals:
-                # Each node starts with its successor, which spreads the load evenly.
-                left = sorted(voters - quorum - {me})
-                for peer in [peer for peer in left if peer > me] + [peer for peer in left if peer < me]:
-                    if entry.would_have_quorum(quorum):
-                        break
-                    if peer not in self._late and self._peers.silence(peer) <= self._heartbeat_ticks:
-                        quorum.add(peer)
-            selected |= quorum if not entry.group.proposals and entry.would_have_quorum(quorum) else voters
-        return selected
+    def _select_peers(self, current: _Round, leaders: Iterable[int]) -> set[int]:
+        """Return few responsive peers that form a quorum in every group, from the `leaders` that are asked anyway."""
+        groups = [entry.group for entry in current.entries.values()]
+        me = groups[0].node_id
+        selected = {me, *filter(self._is_responsive, leaders)}
+        busy = {voter for group in groups if group.proposals for voter in group.members.voters}
+        selected.update(filter(self._is_responsive, busy))
+        lacking = {group.halves for group in groups}
+        while lacking := {halves for halves in lacking if not _is_quorum(halves, selected)}:
+            votes: dict[int, int] = {}
+            for peer in [peer for halves in lacking for half in halves for peer in half - selected]:
+                votes[peer] = votes.get(peer, 0) + 1
+            # Among equals each node starts with its successor, which spreads the load evenly.
+            ranked = [(-count, peer < me, peer) for peer, count in votes.items() if self._is_responsive(peer)]
+            selected.update([min(ranked)[2]] if ranked else votes)
+        return (selected | busy) - {me}
+
+    def _is_responsive(self, peer: int) -> bool:
+        return peer not in self._late and self._peers.silence(peer) <= self._heartbeat_ticks
 
     def _peers_to_probe(self, current: _Round) -> set[int]:
         """Return the slow peers that are due for a probe."""
@@ -265,16 +280,18 @@ class ReadIndexTracker:
     def _send_checks(self, current: _Round, peers: AbstractSet[int]) -> None:
         """Send a check to each of `peers` that has had none, for the unconfirmed groups that it votes in."""
         for peer in sorted(peers - current.asked):
-            groups = [
-                (group_id, entry.term)
-                for group_id, entry in current.entries.items()
-                if peer in entry.group.members.voters and peer != entry.group.node_id
-            ]
-            if groups:
+            groups, logs = [], []
+            for group_id, entry in current.entries.items():
+                if peer in entry.group.members.voters and peer != entry.group.node_id:
+                    if entry.term:
+                        groups.append((group_id, entry.term))
+                    else:
+                        logs.append((group_id, entry.index))
+            if groups or logs:
                 current.asked.add(peer)
                 current.unanswered.add(peer)
                 self._peers.outgoing.to(peer).leader_checks.append(
-                    LeaderCheck(self._incarnation, current.number, self._leases, groups)
+                    LeaderCheck(self._incarnation, current.number, self._leases, groups, logs)
                 )
 
     def _send_remaining_checks(self, current: _Round) -> None:
@@ -286,8 +303,9 @@ class ReadIndexTracker:
     def _begin_request(self, leader: int, batches: dict[int, tuple[Group, BarrierBatch]], now_s: float) -> None:
         self.begun += 1
         self._requests[self.begun] = _Request(leader, now_s, self._peers.ticks, batches)
+        terms = {group.id: group.raft.term for group, _ in batches.values() if not group.is_waiting}
         self._peers.outgoing.to(leader).read_requests.append(
-            ReadIndexRequest(self._incarnation, self.begun, list(batches))
+            ReadIndexRequest(self._incarnation, self.begun, list(batches), terms)
         )
 
     # Handling requests
@@ -298,7 +316,12 @@ class ReadIndexTracker:
         The Raft messages of the same envelope must be stepped first.
         """
         rejected = [group_id for group_id, term in check.groups if not self._agrees(group_id, term, sender, check.hold)]
-        self._peers.outgoing.to(sender).leader_acks.append(LeaderAck(check.incarnation, check.number, rejected))
+        logs = [
+            group_id
+            for group_id, last_index in check.logs
+            if (group := self._groups.get(group_id)) and group.has_trusted_log and group.raft.last_index <= last_index
+        ]
+        self._peers.outgoing.to(sender).leader_acks.append(LeaderAck(check.incarnation, check.number, rejected, logs))
 
     def _agrees(self, group_id: int, term: int, sender: int, hold: bool) -> bool:
         group = self._groups.get(group_id)
@@ -310,20 +333,27 @@ class ReadIndexTracker:
         return not hold or raft.hear_leader()
 
     def on_read_request(self, sender: int, request: ReadIndexRequest) -> None:
-        """Queue a follower's request in the groups that this node leads, and reject it for the others."""
+        """Answer or queue a follower's request in the groups that this node leads, and reject it for the others."""
         reader = RemoteReader(sender, request.incarnation, request.token)
         rejected = []
         for group_id in request.groups:
             group = self._groups.get(group_id)
             if group is None or group.removed or not group.is_leader:
                 rejected.append(group_id)
-                continue
-            group.barriers.add_remote_reader(reader, self._peers.ticks)
-            self._schedule(group)
+            elif group.knows_commit and self._needs_no_round(group, sender, request.terms.get(group_id)):
+                self._respond(reader, group_id, group.raft.commit)
+                self._notify_commit(group, group.raft.commit)
+            else:
+                group.barriers.add_remote_reader(reader, self._peers.ticks)
+                self._schedule(group)
         if rejected:
             self._peers.outgoing.to(sender).read_responses.append(
                 ReadIndexResponse(request.incarnation, request.token, [], rejected)
             )
+
+    def _needs_no_round(self, group: Group, sender: int, term: int | None) -> bool:
+        is_confirmed = term == group.raft.term and _is_quorum(group.halves, {group.node_id, sender})
+        return is_confirmed or group.lease_until_s > self._now_s()
 
     # Handling responses
 
@@ -338,12 +368,18 @@ class ReadIndexTracker:
         if current is None or sender not in current.unanswered:
             return
         current.unanswered.discard(sender)
-        rejected = set(ack.rejected)
-        for entry in list(current.entries.values()):
-            if sender in entry.group.members.voters and entry.group.id not in rejected:
+        rejected, logs = set(ack.rejected), set(ack.logs)
+        for group_id, entry in list(current.entries.items()):
+            if sender not in entry.group.members.voters:
+                continue
+            if group_id not in rejected if entry.term else group_id in logs:
                 entry.agreed.add(sender)
-                if entry.has_quorum:
+                if _is_quorum(entry.halves, entry.agreed):
                     self._confirm(current, entry)
+            elif not entry.term:  # only the leader knows whether the later entries are committed
+                del current.entries[group_id]
+                entry.batch.needs_request = True
+                self._due.setdefault(group_id, entry.group)
         if current.entries and (not current.unanswered or not rejected.isdisjoint(current.entries)):
             self._send_remaining_checks(current)
         if not current.unanswered or not current.entries:
@@ -361,7 +397,7 @@ class ReadIndexTracker:
         group, batch = entry.group, entry.batch
         del current.entries[group.id]
         raft = group.raft
-        if not group.is_leader or raft.term != entry.term or group.halves is not entry.halves:
+        if entry.term and (not group.is_leader or raft.term != entry.term or group.halves is not entry.halves):
             return
         if not group.barriers.confirm(batch, entry.index, current.began_s, entry.term):
             return

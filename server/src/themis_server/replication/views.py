@@ -17,11 +17,19 @@ from themis_server.statemachine.move_commands import Phase
 from themis_server.storage.ownership import UNASSIGNED, ShardOwnership
 
 
+class LeaderClaim(msgspec.Struct, array_like=True, frozen=True, gc=False):
+    """A leader's state has every committed entry, unless a majority of `voters` has left `term`."""
+
+    term: int
+    voters: frozenset[int]
+
+
 class GroupView:
     """One group of this node as of the last driver iteration."""
 
     __slots__ = (
         "applied",
+        "claim",
         "config_epoch",
         "fresh_at_s",
         "group",
@@ -43,6 +51,7 @@ class GroupView:
         "rules",
         "settled",
         "term",
+        "term_ahead",
         "version",
         "version_ahead",
     )
@@ -54,6 +63,10 @@ class GroupView:
         self.leader = 0
         """Raft id of the leader; 0 if unknown."""
         self.term = 0
+        self.term_ahead = 0
+        """Like `term`, but raised before any message of the new term is sent; 0 while the replica has no log."""
+        self.claim: LeaderClaim | None = None
+        """Withdrawn before another node can learn of a commit that is not visible here, or of a later term."""
         self.is_leader = False
         self.applied = 0
         """Index of the last log entry whose effects are visible in the state."""

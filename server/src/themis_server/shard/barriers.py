@@ -1,102 +1,157 @@
-"""Shared read barriers: concurrent reads of a group share one barrier, and all groups share one ReadIndex round.
+"""The node's read barrier: the waiting reads of all its replicas share one hand-off to the Raft thread, and one round.
 
 A barrier covers a read only if it began after the read did. Reads are therefore batched until the next event loop
-iteration, and those that arrive during a barrier wait for the next one, which starts when it ends. The Raft thread
-would make them wait just as long, but be woken for each.
+iteration, and those that arrive during a barrier wait for the next one. A read waits only for its own groups.
 """
 
 from __future__ import annotations
 
 import asyncio
-import math
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final
+from typing import Any, Final, TypeAlias
 
-from themis_server.clock import Clock
-from themis_server.errors import ThemisServerError
-from themis_server.statemachine.command import Result
-
-if TYPE_CHECKING:
-    from themis_server.shard.pending import PendingRequests
+from themis_server.replication.outcome import Busy, NotLeader, OutcomeUnknown, Stalled, Stopped
+from themis_server.shard.errors import Reason, Rejected
 
 _GATHER_FROM: Final = 8
-"""With this many reads waiting or just completed, the next barriers wait briefly for as many reads again.
+"""With this many reads waiting or just completed, the next barrier waits briefly for as many reads again.
 
 A round costs two nodes an iteration or two regardless of the number of reads, and a client that just got a response
-usually sends another request. With fewer reads, barriers start as soon as one waits.
+usually sends another request. With fewer reads, a barrier starts as soon as one waits.
 """
 _GATHER_S: Final = 0.005
 """The longest that wait lasts."""
+_SWEEP_S: Final = 0.05
+"""Timeouts are checked at this interval, which is cheaper than a timer for each read."""
 _NEVER: Final = sys.maxsize
 
-Finish = Callable[[asyncio.Future[float], float], None]
-"""Completes the future of a read, at once or later, with the time at which its successful barrier began."""
-_Read = tuple[asyncio.Future[float], Finish]
+Failures: TypeAlias = Mapping[int, Rejected]
+"""The groups that have not passed a barrier."""
+Finish: TypeAlias = Callable[[asyncio.Future[Any], Failures], None]
+"""Completes the future of a read, at once or later."""
+_Read: TypeAlias = tuple[Collection[int], asyncio.Future[Any], Finish, float]
+"""Its groups, its future, and its timeout in seconds."""
+_NONE: Final[Failures] = {}
 
 
-class BarrierScheduler:
-    """Starts the read barriers of this node's replicas together. Event loop only."""
+class _Batch:
+    """The reads that share one barrier."""
 
-    def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
+    __slots__ = ("began_s", "failures", "reads", "unconfirmed")
+
+    def __init__(self) -> None:
+        self.reads: list[_Read] = []
+        self.unconfirmed: set[int] = set()
+        self.failures: dict[int, Rejected] = {}
+        self.began_s = 0.0
+
+
+Handle: TypeAlias = tuple[_Batch, int]
+"""Identifies one group of one barrier to the Raft thread."""
+
+
+class NodeBarrier:
+    """Batches the reads of this node's replicas into shared read barriers. Event loop only."""
+
+    def __init__(
+        self, loop: asyncio.AbstractEventLoop, submit: Callable[[int, Handle], None], timeout_s: float
+    ) -> None:
         self._loop = loop
-        self._due: list[BarrierBatcher] = []
-        self._waiting = 0
+        self._submit = submit
+        self._timeout_s = timeout_s
+        self._next = _Batch()
+        self._in_flight: list[_Batch] = []
         self._wanted = 1
-        """Barriers start when this many reads are waiting."""
+        """The next barrier starts when this many reads are waiting."""
         self._completed = 0
-        self._beginning = False
-        self._ending = False
+        self._is_beginning = False
         self._timer: asyncio.TimerHandle | None = None
+        self._sweeper: asyncio.TimerHandle | None = None
 
-    def add(self, batcher: BarrierBatcher) -> None:
-        """Schedule a barrier for a replica that has none in flight; `joined` decides when it starts."""
-        self._due.append(batcher)
-        if self._wanted == _NEVER and not self._ending and self._timer is None:
-            self._timer = self._loop.call_later(
-                _GATHER_S, self._on_timeout
-            )  # a group may lack a quorum: bound the wait
+    def join(self, groups: Collection[int], timeout_s: float | None = None) -> asyncio.Future[Failures]:
+        """Return a future that ends once some groups have applied every write that was acknowledged before this call.
 
-    def joined(self) -> None:
-        """Count a read that waits for a barrier."""
-        self._waiting += 1
-        if self._waiting >= self._wanted and not self._beginning:
-            self._beginning = True
+        Its result has those that failed, or took longer than `timeout_s` (by default the node's time limit).
+        """
+        return self.join_then(groups, asyncio.Future.set_result, timeout_s)
+
+    def join_then(self, groups: Collection[int], finish: Finish, timeout_s: float | None = None) -> asyncio.Future[Any]:
+        """Like `join`, with a function that completes the future."""
+        future, batch = self._loop.create_future(), self._next
+        if not groups:
+            finish(future, _NONE)
+            return future
+        batch.reads.append((groups, future, finish, self._timeout_s if timeout_s is None else timeout_s))
+        batch.unconfirmed.update(groups)
+        if len(batch.reads) < self._wanted:
+            if self._timer is None:  # the barrier in flight may lack a quorum
+                self._timer = self._loop.call_later(_GATHER_S, self._begin)
+        elif not self._is_beginning:
+            self._is_beginning = True
             self._loop.call_soon(self._begin)
-
-    def ended(self, reads: int) -> None:
-        """Count the reads whose barrier has ended."""
-        self._completed += reads
-        if not self._ending:
-            self._ending = True
-            self._loop.call_soon(self._after)  # after the other barriers of this round are counted
+        return future
 
     def _begin(self) -> None:
-        self._beginning = False
-        due, self._due = self._due, []
-        if not due:
+        self._is_beginning = False
+        self._stop_timer()
+        batch = self._next
+        if not batch.reads:
+            self._wanted = 1
+            return
+        self._next, self._wanted, self._completed = _Batch(), _NEVER, 0
+        batch.began_s = self._loop.time()
+        self._in_flight.append(batch)
+        if self._sweeper is None:
+            self._sweeper = self._loop.call_later(_SWEEP_S, self._sweep)
+        for group in batch.unconfirmed:
+            self._submit(group, (batch, group))
+
+    def settle(self, outcomes: Iterable[tuple[Any, object]]) -> None:
+        """Take the Raft thread's outcome for some handles, and complete the reads that have all of theirs."""
+        touched: dict[_Batch, None] = {}
+        for (batch, group), outcome in outcomes:
+            touched[batch] = None
+            batch.unconfirmed.discard(group)
+            if isinstance(outcome, Exception):
+                batch.failures[group] = _rejection(outcome)
+        completed = sum([self._complete(batch) for batch in touched if batch.reads])
+        if not completed:
             return
         self._stop_timer()
-        self._wanted = _NEVER
-        for batcher in due:
-            self._waiting -= batcher.begin()
-
-    def _after(self) -> None:
-        self._ending = False
-        completed, self._completed = self._completed, 0
-        self._stop_timer()
-        self._wanted = completed + self._waiting
-        if self._wanted >= _GATHER_FROM:
-            self._timer = self._loop.call_later(_GATHER_S, self._on_timeout)
-        else:
-            self._wanted = 1
+        self._completed += completed
+        self._wanted = self._completed + len(self._next.reads)
+        if self._wanted < _GATHER_FROM:
             self._begin()
+        else:
+            self._timer = self._loop.call_later(_GATHER_S, self._begin)
 
-    def _on_timeout(self) -> None:
-        self._timer = None
-        self._wanted = 1
-        self._begin()
+    def _complete(self, batch: _Batch, waited_s: float = -1.0) -> int:
+        """Complete the reads that have no unconfirmed group or have timed out; return their number."""
+        reads, batch.reads = batch.reads, []
+        unconfirmed = batch.unconfirmed
+        for read in reads:
+            groups, future, finish, timeout_s = read
+            if future.done():
+                continue
+            if not unconfirmed and not batch.failures:
+                finish(future, _NONE)
+            elif waited_s >= timeout_s or unconfirmed.isdisjoint(groups):
+                failed = {group: batch.failures[group] for group in groups if group in batch.failures}
+                late = {group: _rejection(TimeoutError("timed out")) for group in groups if group in unconfirmed}
+                finish(future, failed | late)
+            else:
+                batch.reads.append(read)
+        if not batch.reads:
+            self._in_flight.remove(batch)
+        return len(reads) - len(batch.reads)
+
+    def _sweep(self) -> None:
+        now_s = self._loop.time()
+        for batch in list(self._in_flight):
+            self._complete(batch, now_s - batch.began_s)
+        self._sweeper = self._loop.call_later(_SWEEP_S, self._sweep) if self._in_flight else None
 
     def _stop_timer(self) -> None:
         if self._timer is not None:
@@ -104,74 +159,7 @@ class BarrierScheduler:
             self._timer = None
 
 
-class BarrierBatcher:
-    """Batches the reads of one replica into shared read barriers. Event loop only."""
-
-    def __init__(self, group: int, pending: PendingRequests, clock: Clock) -> None:
-        self._group = group
-        self._pending = pending
-        self._scheduler = pending.barrier_scheduler
-        self._clock = clock
-        self._gathering: list[_Read] | None = None
-        self._in_flight = False
-        self.confirmed_s = -math.inf
-        """The state includes everything that was acknowledged before this reading of the monotonic clock."""
-
-    async def wait(self, timeout_s: float | None = None) -> float:
-        """Wait for a barrier that begins now or later; return when it began (monotonic clock, seconds).
-
-        Raises:
-            ThemisServerError: the barrier failed; `Rejected` if another replica may be tried.
-            TimeoutError: not confirmed within `timeout_s`; None uses the node's time limit.
-        """
-        waiting = self.join()
-        if timeout_s is None:
-            return await waiting
-        async with asyncio.timeout(timeout_s):
-            return await waiting
-
-    def join(self, finish: Finish = asyncio.Future.set_result) -> asyncio.Future[float]:
-        """Join the next barrier and return its future, which can be passed to `wait_for_barriers`."""
-        waiting: asyncio.Future[float] = asyncio.get_running_loop().create_future()
-        if self._gathering is None:
-            self._gathering = [(waiting, finish)]
-            if not self._in_flight:
-                self._scheduler.add(self)
-        else:
-            self._gathering.append((waiting, finish))
-        self._scheduler.joined()
-        return waiting
-
-    def begin(self) -> int:
-        """Start a barrier for the waiting reads, and return their number. Called by `BarrierScheduler`."""
-        gathered, self._gathering = self._gathering or [], None
-        began_s = self._clock.monotonic_s()
-        try:
-            barrier = self._pending.barrier(self._group)
-        except ThemisServerError as error:
-            _fail(gathered, error)
-            self._scheduler.ended(len(gathered))
-        else:
-            self._in_flight = True
-            barrier.add_done_callback(lambda ended: self._end(ended, gathered, began_s))
-        return len(gathered)
-
-    def _end(self, ended: asyncio.Future[Result | None], gathered: list[_Read], began_s: float) -> None:
-        self._in_flight = False
-        self._scheduler.ended(len(gathered))
-        if self._gathering is not None:
-            self._scheduler.add(self)
-        error = ended.exception()
-        if error is not None:
-            _fail(gathered, error)
-            return
-        self.confirmed_s = max(self.confirmed_s, began_s)
-        for waiting, finish in gathered:
-            if not waiting.done():
-                finish(waiting, began_s)
-
-
-async def wait_for_barriers(barriers: Sequence[asyncio.Future[float]], timeout_s: float | None) -> None:
+async def wait_for_barriers(barriers: Sequence[asyncio.Future[None]], timeout_s: float | None) -> None:
     """Wait for many barriers without a task for each; cancel those that have not ended within `timeout_s`."""
     try:
         if timeout_s is None:
@@ -186,7 +174,11 @@ async def wait_for_barriers(barriers: Sequence[asyncio.Future[float]], timeout_s
                 barrier.exception()  # mark it as retrieved
 
 
-def _fail(gathered: list[_Read], error: BaseException) -> None:
-    for waiting, _ in gathered:
-        if not waiting.done():
-            waiting.set_exception(error)
+def _rejection(error: Exception) -> Rejected:
+    if isinstance(error, Stopped):
+        return Rejected(Reason.STOPPING, "the node is stopping", retry_after_s=1)
+    if isinstance(error, NotLeader | Busy | Stalled | OutcomeUnknown | TimeoutError):
+        leader = error.leader if isinstance(error, NotLeader) else 0
+        detail = f"the replica cannot currently confirm that it is up to date ({error})"
+        return Rejected(Reason.NOT_LEADER, detail, leader, retry_after_s=1)
+    raise error

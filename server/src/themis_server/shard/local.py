@@ -234,7 +234,7 @@ class LocalHost:
             return await self._each_snapshot_read(request, make_reader, to_result)
         level, max_lag_ms, timeout_s = Level(request.level), request.max_lag_ms, request.budget_ms / 1000
         results: list[ReadResultT | Failure | None] = [None] * len(request.parts)
-        waiting: list[tuple[int, Replica, Callable[[], T], ReadRequirement, asyncio.Future[float]]] = []
+        waiting: list[tuple[int, Replica, Callable[[], T], ReadRequirement, asyncio.Future[None]]] = []
         for at, part in enumerate(request.parts):
             try:
                 replica = self._replica(part.group)
@@ -243,7 +243,10 @@ class LocalHost:
                     make_reader(replica, part),
                     ReadRequirement(level, max_lag_ms, part.version, *_footprint(part), since),
                 )
-                done = replica.read_now(read_storage, need)
+                if term := request.terms.get(part.group):
+                    done = replica.read_for_voter(read_storage, need, request.caller, term)
+                else:
+                    done = replica.read_now(read_storage, need)
                 if done is None:
                     waiting.append((at, replica, read_storage, need, replica.begin_barrier(need)))
                     continue

@@ -1,4 +1,4 @@
-"""In-flight proposals and read barriers: admission limits, timeouts, and the futures that requests wait on."""
+"""In-flight proposals: admission limits, timeouts, and the futures that requests wait on."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.replication.group import Busy, Completion, NotLeader, OutcomeUnknown, Stalled, Stopped
 from themis_server.replication.outcome import DamagedStateError
 from themis_server.shard.apply_notifier import ApplyNotifier
-from themis_server.shard.barriers import BarrierScheduler
+from themis_server.shard.barriers import NodeBarrier
 from themis_server.shard.errors import Reason, Rejected, damaged
 from themis_server.shard.freshness import REFRESH_INTERVAL_S, FreshnessRefresher
 from themis_server.shard.write_hold import WriteHold
@@ -46,11 +46,10 @@ class Replication(Protocol):
 class _Usage:
     """The in-flight totals of the data shards, or of the metadata group."""
 
-    __slots__ = ("count", "size_bytes", "writes")
+    __slots__ = ("count", "size_bytes")
 
     def __init__(self) -> None:
         self.count = 0
-        self.writes = 0
         self.size_bytes = 0
 
 
@@ -61,7 +60,7 @@ class _Handle:
         self.future = future
         self.usage = usage
         self.size = size
-        """Bytes of the command; 0 for a read barrier."""
+        """Bytes of the command."""
         self.deadline_s = deadline_s
 
 
@@ -93,8 +92,8 @@ class PendingRequests:
         self._metadata = _Usage()
         self.refresher = FreshnessRefresher(loop, self._refresh, refresh_interval_s)
         """Runs periodic barriers while reads rely on the replicas' freshness."""
-        self.barrier_scheduler = BarrierScheduler(loop)
-        """Starts the barriers of all replicas together."""
+        self.barrier = NodeBarrier(loop, self._submit_barrier, timeout_s)
+        """The read barrier that all replicas share."""
         self.applied = ApplyNotifier(loop)
         """Wakes requests that wait for a replica's state to change."""
         self.hold = WriteHold(loop)
@@ -103,13 +102,8 @@ class PendingRequests:
 
     @property
     def count(self) -> int:
-        """How many proposals and barriers are in flight."""
-        return self._shards.count + self._metadata.count
-
-    @property
-    def writes(self) -> int:
         """How many proposals are in flight. Read on any thread."""
-        return self._shards.writes + self._metadata.writes
+        return self._shards.count + self._metadata.count
 
     @property
     def size_bytes(self) -> int:
@@ -139,12 +133,9 @@ class PendingRequests:
             self._replication.propose(group, command, handle)
         return handle.future
 
-    def barrier(self, group: int) -> asyncio.Future[Result | None]:
-        """Request a read barrier; the future completes when all earlier acknowledged writes are applied."""
-        handle = self._register(self._usage(group), 0)
+    def _submit_barrier(self, group: int, handle: object) -> None:
         assert self._replication is not None
         self._replication.barrier(group, handle)
-        return handle.future
 
     def _refresh(self) -> None:
         assert self._replication is not None
@@ -157,7 +148,6 @@ class PendingRequests:
         loop = self._loop
         handle = _Handle(loop.create_future(), size, loop.time() + self._timeout_s, usage)
         usage.count += 1
-        usage.writes += 1 if size else 0
         usage.size_bytes += size
         self._deadlines.append(handle)
         if self._sweeper is None:
@@ -166,19 +156,23 @@ class PendingRequests:
 
     def settle(self, completions: list[Completion]) -> None:
         """Resolve the futures of completed proposals and barriers. Called after entries were applied, too."""
+        barriers = []
         for handle, result in completions:
-            assert isinstance(handle, _Handle)
+            if not isinstance(handle, _Handle):
+                barriers.append((handle, result))
+                continue
             usage = handle.usage
             usage.count -= 1
             usage.size_bytes -= handle.size
-            usage.writes -= 1 if handle.size else 0
             future = handle.future
             if future.done():
                 continue
             if isinstance(result, Exception):
-                future.set_exception(_write_error(result) if handle.size else _barrier_error(result))
+                future.set_exception(_write_error(result))
             else:
                 future.set_result(result)
+        if barriers:
+            self.barrier.settle(barriers)
         self.applied.notify()
 
     def _sweep(self) -> None:
@@ -187,10 +181,7 @@ class PendingRequests:
         while deadlines and (deadlines[0].future.done() or deadlines[0].deadline_s <= now_s):
             handle = deadlines.popleft()
             if not handle.future.done():
-                late = "the write was not committed within the time limit"
-                handle.future.set_exception(
-                    _unknown(late) if handle.size else _barrier_error(TimeoutError("timed out"))
-                )
+                handle.future.set_exception(_unknown("the write was not committed within the time limit"))
         self._sweeper = self._loop.call_later(_SWEEP_S, self._sweep) if deadlines else None
 
 
@@ -247,19 +238,4 @@ def _write_error(error: Exception) -> ThemisServerError:
         return Rejected(Reason.STOPPING, "the node is stopping; nothing was written", retry_after_s=1)
     if isinstance(error, OutcomeUnknown):
         return _unknown("the node could not finish the write")
-    raise error
-
-
-def _barrier_error(error: Exception) -> Exception:
-    """Return the error for a read whose barrier failed."""
-    if isinstance(error, Stopped):
-        return Rejected(Reason.STOPPING, "the node is stopping", retry_after_s=1)
-    if isinstance(error, NotLeader | Busy | Stalled | OutcomeUnknown | TimeoutError):
-        leader = error.leader if isinstance(error, NotLeader) else 0
-        return Rejected(
-            Reason.NOT_LEADER,
-            f"the replica cannot currently confirm that it is up to date ({error})",
-            leader,
-            retry_after_s=1,
-        )
     raise error

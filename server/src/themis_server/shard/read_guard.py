@@ -29,6 +29,7 @@ from typing import Final, Literal, NamedTuple, Protocol
 import msgspec
 
 from themis_server.replication.membership import Members
+from themis_server.replication.views import LeaderClaim
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.move_commands import Phase
 from themis_server.storage.ownership import FIRST_EPOCH, UNASSIGNED, ShardOwnership
@@ -124,6 +125,16 @@ class View(Protocol):
     @property
     def term(self) -> int:
         """The current Raft term."""
+        ...
+
+    @property
+    def term_ahead(self) -> int:
+        """The greatest term in which it can have voted; 0 if it has no log."""
+        ...
+
+    @property
+    def claim(self) -> LeaderClaim | None:
+        """Set while it leads, and has applied all that it has committed."""
         ...
 
     @property

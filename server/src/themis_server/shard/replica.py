@@ -13,8 +13,9 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused, lock_timeout, outcome_unknown
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.layouts import IndexLayout
-from themis_server.shard.barriers import BarrierBatcher, wait_for_barriers
+from themis_server.shard.barriers import Failures, wait_for_barriers
 from themis_server.shard.errors import Reason, Rejected, damaged
+from themis_server.shard.leadership import LeaderClaim, is_confirmed, leader_claim
 from themis_server.shard.lock_queue import LockQueue
 from themis_server.shard.pending import PendingRequests
 from themis_server.shard.read_guard import (
@@ -112,6 +113,7 @@ class Replica:
         """All stored rows, including those of a range that the shard is importing or has given away."""
         self.view = view
         self.applied = pending.applied
+        self.barrier = pending.barrier
         self.appended_bytes = Counter[int]()
         """By collection: the bytes of the points that were appended through this replica (see `point_sizes`)."""
         self.rewrites = Counter[int]()
@@ -120,9 +122,8 @@ class Replica:
         """Called with the lag, in seconds, of each bounded or eventual read that it serves while not the leader."""
         self._pending = pending
         self._now_s = clock.monotonic_s
-        self._raft_id = raft_id
+        self.raft_id = raft_id
         self._pinned: ShardOwnership | None = None
-        self._barriers = BarrierBatcher(group, pending, clock)
         self._lock_queue = LockQueue(shard_id, view, pending.applied, clock)
         self._prefixes: dict[int, bytes] = {}
         self._reports = ValidationReports(0, {}, {})
@@ -239,6 +240,31 @@ class Replica:
         served = self.end_read(need, before)
         return None if served is None else (value, served)
 
+    def read_as_leader(
+        self, read_storage: Callable[[], T], need: ReadRequirement
+    ) -> tuple[T, ReadGrant, LeaderClaim] | None:
+        """Do a strong read that is valid once its claim is confirmed (see `leadership`); None if it needs a barrier."""
+        claim = leader_claim(self.view)
+        done = None if claim is None else self._read_current(read_storage, need)
+        return None if claim is None or done is None else (*done, claim)
+
+    def read_for_voter(
+        self, read_storage: Callable[[], T], need: ReadRequirement, voter: int, term: int
+    ) -> tuple[T, ReadGrant] | None:
+        """Like `read_now`, for a node whose replica was in `term` after the read began: the two may be a quorum."""
+        claim, group = leader_claim(self.view), self.group
+        if claim is not None and is_confirmed(group, claim, {voter: {group: term}, self.raft_id: {group: claim.term}}):
+            return self._read_current(read_storage, need)
+        return self.read_now(read_storage, need)
+
+    def _read_current(self, read_storage: Callable[[], T], need: ReadRequirement) -> tuple[T, ReadGrant] | None:
+        before = self.capture_start(confirmed=True)
+        if before.intents and blocking_intents(before.intents, need):
+            return None
+        value = self._read_intact(read_storage)
+        served = self.end_read(need, before)
+        return None if served is None else (value, served)
+
     def _read_intact(self, read_storage: Callable[[], T]) -> T:
         try:
             return read_storage()
@@ -278,7 +304,7 @@ class Replica:
             await wait_for_barriers([barrier], barrier_timeout_s(need.level, timeout_s))
         return self.read_after(barrier, read_storage, need)
 
-    def begin_barrier(self, need: ReadRequirement, *, must_lead: bool = True) -> asyncio.Future[float]:
+    def begin_barrier(self, need: ReadRequirement, *, must_lead: bool = True) -> asyncio.Future[None]:
         """Start the barrier for a read for which `read_now` returned None; continue with `read_after`.
 
         Args:
@@ -298,24 +324,27 @@ class Replica:
         now_s = self._now_s()
         # A session can be ahead of the view: another read may have seen an entry that is still being applied.
         if not self.view.intents or self.view.lease_until_s <= now_s or self.view.version < need.version:
-            return self._barriers.join(partial(self._await_intents, need))
-        barrier: asyncio.Future[float] = asyncio.get_running_loop().create_future()
-        self._await_intents(need, barrier, now_s)  # the lease already shows that the replica is fresh
+            return self.barrier.join_then((self.group,), partial(self._await_intents, need))
+        barrier: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+        self._await_intents(need, barrier, {})  # the lease already shows that the replica is fresh
         return barrier
 
-    def _await_intents(self, need: ReadRequirement, barrier: asyncio.Future[float], fresh_at_s: float) -> None:
+    def _await_intents(self, need: ReadRequirement, barrier: asyncio.Future[None], failures: Failures) -> None:
         """Complete a barrier once the intents that block the read right now are resolved."""
+        if failures:
+            barrier.set_exception(failures[self.group])
+            return
         view = self.view
         blocking = {intent.version for intent in blocking_intents(view.intents, need)} if view.intents else None
         if not blocking:
-            barrier.set_result(fresh_at_s)
+            barrier.set_result(None)
             return
 
         def finish(resolved: asyncio.Future[bool]) -> None:
             if barrier.done():
                 return
             if resolved.result():
-                barrier.set_result(fresh_at_s)
+                barrier.set_result(None)
             else:
                 barrier.set_exception(lock_timeout(self.shard_id))
 
@@ -324,7 +353,7 @@ class Replica:
         barrier.add_done_callback(lambda _: resolved.cancel())
 
     def read_after(
-        self, barrier: asyncio.Future[float], read_storage: Callable[[], T], need: ReadRequirement
+        self, barrier: asyncio.Future[None], read_storage: Callable[[], T], need: ReadRequirement
     ) -> tuple[T, ReadGrant]:
         """Read after a barrier has completed or was cancelled by a timeout; raises as `read` does."""
         if barrier.cancelled():
@@ -349,14 +378,16 @@ class Replica:
             TimeoutError: it did not complete within `timeout_s`.
         """
         if self.view.lease_until_s <= self._now_s():
-            await self._barriers.wait(timeout_s)
+            async with asyncio.timeout(timeout_s):
+                if failures := await self.barrier.join((self.group,)):
+                    raise failures[self.group]
 
     def capture_start(self, *, confirmed: bool = False) -> ReadStart:
         """Capture the replica's state before storage is read."""
         view = self.view
         return ReadStart(
             view.version,
-            max(view.fresh_at_s, self._barriers.confirmed_s),
+            view.fresh_at_s,
             view.installs,
             confirmed,
             view.ownership,
@@ -365,7 +396,7 @@ class Replica:
 
     def check_read(self, need: ReadRequirement, before: ReadStart) -> ReadGrant | Verdict:
         """Decide, after storage was read, whether the result may be served."""
-        verdict = check_read(self._raft_id, self.view, need, before, self._now_s())
+        verdict = check_read(self.raft_id, self.view, need, before, self._now_s())
         is_replica_read = need.level != Level.STRONG and not self.view.is_leader
         if is_replica_read and isinstance(verdict, ReadGrant) and verdict.lag_ms is not None:
             self.on_lag(verdict.lag_ms / 1000)
@@ -409,7 +440,7 @@ class Replica:
     @property
     def role(self) -> str:
         """The role of the replica: leader, follower or learner."""
-        return role_of(self._raft_id, self.view)
+        return role_of(self.raft_id, self.view)
 
     # Raw reads, without a consistency guarantee
 

@@ -219,7 +219,7 @@ async def test_parts_of_one_shard_go_one_after_the_other() -> None:
         propose, at_once = node.propose, []
 
         def noting(group: int, command: bytes, handle: object) -> None:
-            at_once.append(node.pending.writes)
+            at_once.append(node.pending.count)
             propose(group, command, handle)
 
         node.propose = noting  # type: ignore[method-assign]

@@ -23,7 +23,7 @@ async def led_here(cluster: InProcessCluster, monkeypatch: pytest.MonkeyPatch) -
     prove = Replica.begin_barrier
     proven: list[str] = []
 
-    def begin_barrier(replica: Replica, need: ReadRequirement) -> asyncio.Future[float]:
+    def begin_barrier(replica: Replica, need: ReadRequirement) -> asyncio.Future[None]:
         proven.append(replica.shard_id)
         return prove(replica, need)
 
@@ -77,7 +77,7 @@ async def test_a_batch_asks_again_for_the_shard_whose_proof_failed_and_for_no_ot
     prove = Replica.begin_barrier
     begun: list[str] = []
 
-    def begin_barrier(replica: Replica, need: ReadRequirement) -> asyncio.Future[float]:
+    def begin_barrier(replica: Replica, need: ReadRequirement) -> asyncio.Future[None]:
         begun.append(replica.shard_id)
         proof = prove(replica, need)
         if len(begun) == 1:
@@ -89,3 +89,29 @@ async def test_a_batch_asks_again_for_the_shard_whose_proof_failed_and_for_no_ot
 
     assert all(error is None for _, _, error in read)
     assert sorted(begun) == sorted([*origin.topology.groups, begun[0]])
+
+
+async def test_a_read_that_a_voter_forwards_needs_no_barrier(
+    cluster: InProcessCluster, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    leader, begun = await led_here(cluster, monkeypatch)
+
+    found = await get(cluster.others(leader)[0], 1)
+
+    assert (document(found), found.served.role, begun) == (b'{"n":1}', "leader", [])
+
+
+async def test_a_voter_of_a_later_term_does_not_confirm_a_paused_leader(cluster: InProcessCluster) -> None:
+    old, group = await leads_all(cluster), cluster.group_of(1)
+    voter = cluster.others(old)[0].replicas.by_group[group]
+
+    def read() -> object:
+        return old.replicas.by_group[group].read_for_voter(
+            list, ReadRequirement(), voter.raft_id, voter.view.term_ahead
+        )
+
+    old.held = True
+    assert read() is not None
+    await cluster.settled(old.me.node_id)
+    assert read() is None
+    old.release()

@@ -208,7 +208,7 @@ async def test_a_batch_asks_others_for_what_was_led_here_when_it_began(
     prove = Replica.begin_barrier
     deposed: list[str] = []
 
-    def begin_barrier(replica: Replica, need: ReadRequirement) -> asyncio.Future[float]:
+    def begin_barrier(replica: Replica, need: ReadRequirement) -> asyncio.Future[None]:
         if not deposed:
             deposed.append(replica.shard_id)
             raise Rejected(Reason.NOT_LEADER, "another one leads since a moment ago", 0, retry_after_s=1)

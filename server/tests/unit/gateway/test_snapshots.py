@@ -147,7 +147,7 @@ async def overtaken(cluster: InProcessCluster, nodes: list[InProcess]) -> list[i
         await put(nodes[1], early, b'{"n":1}')
         writes.append(asyncio.create_task(put(nodes[2], late, b'{"n":1}')))
         applied = nodes[2].driver.views[3].applied
-        await cluster.until(lambda: nodes[2].pending.writes > 0 or nodes[2].driver.views[3].applied > applied)
+        await cluster.until(lambda: nodes[2].pending.count > 0 or nodes[2].driver.views[3].applied > applied)
         if not nodes[2].pending.hold.holders:
             await writes[0]
 

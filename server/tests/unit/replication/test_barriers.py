@@ -30,6 +30,12 @@ def followers(network: Network) -> list[Member]:
     return [member for member in network.members.values() if member is not leader]
 
 
+def append_uncommitted(network: Network, group: int = 1) -> None:
+    """Give the followers an entry about which they must ask the leader."""
+    network.leader(group).propose(group, put_command(99))
+    network.step(0)
+
+
 def carries(kind: int, envelope: bytes) -> bool:
     return any(kind_of(message) == kind for _, messages in decode(envelope).messages for message in messages)
 
@@ -61,8 +67,11 @@ def test_barriers_that_wait_share_a_round_and_those_that_come_meanwhile_the_next
 
 
 @pytest.mark.parametrize("lost", ["read_requests", "leader_checks", "leader_acks", "read_responses"])
-def test_what_got_lost_of_a_round_is_repeated(network: Network, lost: str) -> None:
-    (reader, _) = followers(network)
+def test_what_got_lost_of_a_round_is_repeated(lost: str) -> None:
+    network = Network(range(1, 6), {1: (1, 2, 3, 4, 5)})  # of three voters, the leader would need no round
+    reader = followers(network)[0]
+    network.run(5)
+    append_uncommitted(network)
     losses: list[int] = []
 
     def lose(sender: int, to: int, envelope: bytes) -> bool:
@@ -128,11 +137,13 @@ def test_a_barrier_on_a_new_leader_waits_for_its_first_entry(network: Network) -
 
 def test_a_response_to_an_earlier_incarnation_confirms_nothing(network: Network) -> None:
     leader, (reader, _) = network.leader(1), followers(network)
+    append_uncommitted(network)
     reader.barrier(1)
-    (held,) = [envelope for to, envelope in reader.outbox.envelopes if to == leader.node_id]
+    (held,) = [envelope for _, envelope in reader.outbox.envelopes if decode(envelope).read_requests]
     network.kill(reader.node_id)
     network.restart(reader.node_id)
     network.run(5)
+    append_uncommitted(network)
 
     read = reader.barrier(1)
     work = Work()

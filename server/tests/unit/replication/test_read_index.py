@@ -63,6 +63,9 @@ def test_a_follower_batches_its_requests_per_leader(network: Network) -> None:
     leader = network.leader(1)
     led = led_by(network, leader)
     reader = next(member for member in network.members.values() if member is not leader)
+    for group in led:
+        leader.propose(group, put_command(1))
+    network.step(0)
     reader.outbox.envelopes.clear()
 
     reader.turn(Work(barriers=[(group, group) for group in led]))

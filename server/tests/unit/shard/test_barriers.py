@@ -4,12 +4,10 @@ import asyncio
 
 import pytest
 
-from themis_server.clock import ManualClock
 from themis_server.errors import ErrorCode
 from themis_server.replication.group import Completion, NotLeader
 from themis_server.shard import barriers
-from themis_server.shard.barriers import BarrierBatcher, wait_for_barriers
-from themis_server.shard.errors import Rejected
+from themis_server.shard.barriers import Failures, wait_for_barriers
 from themis_server.shard.pending import PendingRequests
 from themis_server.statemachine.command import Result
 
@@ -30,11 +28,12 @@ class Barriers:
 
 class World:
     def __init__(self) -> None:
-        self.clock = ManualClock(monotonic_s=10.0)
         self.barriers = Barriers()
         self.pending = PendingRequests(asyncio.get_running_loop(), proposals_max=1, proposal_bytes_max=1, timeout_s=60)
         self.pending.connect(self.barriers)
-        self.proofs = BarrierBatcher(1, self.pending, self.clock)
+
+    def read(self, *groups: int) -> asyncio.Future[Failures]:
+        return self.pending.barrier.join(groups)
 
     def end(self, result: Result | Exception | None = None) -> None:
         self.pending.settle([Completion(self.barriers.handles.pop(0), result)])
@@ -54,20 +53,20 @@ async def begun(world: World, barriers: int) -> None:
 
 async def test_reads_that_come_together_share_a_barrier() -> None:
     world = World()
-    reads = [asyncio.create_task(world.proofs.wait()) for _ in range(20)]
+    reads = [world.read(1) for _ in range(20)]
     await turn()
 
     assert len(world.barriers.handles) == 1
     world.end()
 
-    assert set(await asyncio.gather(*reads)) == {10.0}
+    assert await asyncio.gather(*reads) == [{}] * 20
 
 
 async def test_a_barrier_that_began_before_a_read_does_not_cover_it() -> None:
     world = World()
-    early = asyncio.create_task(world.proofs.wait())
+    early = world.read(1)
     await turn()
-    late = asyncio.create_task(world.proofs.wait())
+    late = world.read(1)
     await turn()
 
     world.end()
@@ -77,57 +76,36 @@ async def test_a_barrier_that_began_before_a_read_does_not_cover_it() -> None:
     await late
 
 
-async def test_a_barrier_confirms_the_state_as_of_its_start() -> None:
+async def test_a_read_waits_for_all_of_its_groups_and_for_no_other() -> None:
     world = World()
-    reading = asyncio.create_task(world.proofs.wait())
+    one, both = world.read(1), world.read(1, 2)
     await turn()
-    world.clock.advance(5)
 
     world.end()
-
-    assert await reading == world.proofs.confirmed_s == 10.0
-
-
-async def test_a_failed_barrier_confirms_nothing_and_names_the_leader() -> None:
-    world = World()
-    reads = [asyncio.create_task(world.proofs.wait()) for _ in range(2)]
-    await turn()
-
+    assert await one == {}
+    assert not both.done()
     world.end(NotLeader(7))
 
-    for read in reads:
-        with pytest.raises(Rejected) as raised:
-            await read
-        assert (raised.value.code, raised.value.leader) == (ErrorCode.NO_LEADER, 7)
-    assert world.proofs.confirmed_s < 0
+    ((group, error),) = (await both).items()
+    assert (group, error.code, error.leader) == (2, ErrorCode.NO_LEADER, 7)
 
 
-async def test_a_cancelled_read_does_not_cancel_the_shared_barrier() -> None:
+async def test_a_read_that_is_cancelled_or_times_out_does_not_end_the_shared_barrier() -> None:
     world = World()
-    hasty = asyncio.create_task(world.proofs.wait(0.001))
-    patient = asyncio.create_task(world.proofs.wait())
-    with pytest.raises(TimeoutError):
-        await hasty
-
+    world.read(2).cancel()
+    hasty, patient = world.pending.barrier.join([1, 2], 0.001), world.read(2)
+    await turn()
     world.end()
 
-    assert await patient == 10.0
+    assert list(await hasty) == [2]
+    world.end()
 
-
-class Shards(World):
-    """Replicas of several groups on one node."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self.shards = [BarrierBatcher(group, self.pending, self.clock) for group in range(1, 4)]
-
-    def read(self, shard: int) -> asyncio.Task[float]:
-        return asyncio.create_task(self.shards[shard].wait())
+    assert await patient == {}
 
 
 async def test_barriers_of_all_groups_begin_together(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(barriers, "_GATHER_S", 60.0)
-    world = Shards()
+    world = World()
     first = world.read(0)
     await turn()
     others = [world.read(1), world.read(2)]
@@ -145,7 +123,7 @@ async def test_barriers_of_all_groups_begin_together(monkeypatch: pytest.MonkeyP
 
 async def test_under_load_the_next_barrier_waits_for_the_previous_readers(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(barriers, "_GATHER_S", 60.0)
-    world = Shards()
+    world = World()
     first = [world.read(number % 3) for number in range(9)]
     await turn()
     for _ in range(3):
@@ -166,7 +144,7 @@ async def test_under_load_the_next_barrier_waits_for_the_previous_readers(monkey
 
 async def test_readers_that_do_not_return_are_waited_for_briefly_and_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(barriers, "_GATHER_S", 0.5)
-    world = Shards()
+    world = World()
     first = [world.read(0) for _ in range(9)]
     await turn()
     world.end()
@@ -187,7 +165,7 @@ async def test_readers_that_do_not_return_are_waited_for_briefly_and_once(monkey
 
 
 async def test_a_read_after_the_batching_window_does_not_wait() -> None:
-    world = Shards()
+    world = World()
     first = [world.read(0) for _ in range(9)]
     await turn()
     world.end()
@@ -203,7 +181,7 @@ async def test_a_read_after_the_batching_window_does_not_wait() -> None:
 
 
 async def test_a_group_whose_barrier_does_not_end_holds_up_no_other() -> None:
-    world = Shards()
+    world = World()
     stuck = world.read(0)
     await turn()
     assert len(world.barriers.handles) == 1
@@ -211,26 +189,25 @@ async def test_a_group_whose_barrier_does_not_end_holds_up_no_other() -> None:
     well = world.read(1)
     await begun(world, 2)
 
+    world.barriers.handles.reverse()
     world.end()
-    world.end()
-    await asyncio.gather(stuck, well)
+
+    assert await well == {}
+    assert not stuck.done()
 
 
 async def test_waiting_for_several_barriers_tolerates_any_outcome() -> None:
-    world = Shards()
-    proofs = [shard.join() for shard in world.shards]
-    waiting = asyncio.create_task(wait_for_barriers(proofs, None))
-    await turn()
+    futures = [asyncio.get_running_loop().create_future() for _ in range(3)]
+    waiting = asyncio.create_task(wait_for_barriers(futures, None))
 
-    world.end(NotLeader(7))
-    world.end()
+    futures[0].set_exception(NotLeader(7))
+    futures[1].set_result(None)
     await turn()
     assert not waiting.done()
-    world.end()
+    futures[2].set_result(None)
     await waiting
 
-    assert isinstance(proofs[0].exception(), Rejected)
-    assert [proof.result() for proof in proofs[1:]] == [10.0, 10.0]
+    assert not any(future.cancelled() for future in futures)
 
 
 async def test_waiting_for_no_barriers_returns_at_once() -> None:

@@ -66,11 +66,12 @@ async def test_the_proposer_receives_the_result() -> None:
 
 async def test_a_barrier_ends_with_nothing() -> None:
     pending, queue = made()
-    future = pending.barrier(1)
+    future = pending.barrier.join([1])
+    await asyncio.sleep(0)
 
     pending.settle([Completion(queue.handles[0], None)])
 
-    assert await future is None
+    assert await future == {}
 
 
 @pytest.mark.parametrize(

@@ -39,6 +39,7 @@ from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.gateway.routing.trace import RoutingTrace, current_trace
 from themis_server.shard.errors import Reason, Rejected, ResponseLost
 from themis_server.shard.host import ShardHost
+from themis_server.shard.leadership import current_terms
 from themis_server.shard.read_guard import Level, SnapshotRef
 from themis_server.shard.wire import Failure, ShardRequest
 from themis_server.storage.ownership import FIRST_EPOCH
@@ -393,6 +394,9 @@ class Dispatcher:
         if host is None:
             return False
         ranges_since = tuple([job.place.ranges_since for job in jobs])
+        remote = node_id != self._routing.me
+        hosted = self._routing.replicas.by_group if remote and operation.read and level == Level.STRONG else {}
+        replicas = {job.place.group: hosted[job.place.group] for job in jobs if job.place.group in hosted}
         request = ShardRequest(
             min([job.epoch for job in jobs]),
             max(int(budget_s * 1000), 1),
@@ -402,8 +406,9 @@ class Dispatcher:
             operation.bytes_max,
             snapshot=b"" if operation.snapshot is None else operation.snapshot.id,
             ranges_since=() if ranges_since.count(FIRST_EPOCH) == len(jobs) else ranges_since,
+            caller=next(iter(replicas.values())).raft_id if replicas else 0,
+            terms=current_terms(replicas),
         )
-        remote = node_id != self._routing.me
         began_s = self._now_s()
         try:
             if remote:

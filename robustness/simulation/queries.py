@@ -1,0 +1,64 @@
+"""Strong reads as queries make them: of all replicas of a node behind one barrier, and of leaders by their claims."""
+
+from __future__ import annotations
+
+import asyncio
+from random import Random
+from typing import TYPE_CHECKING, Final
+
+from robustness.simulation.invariants import require
+from themis_server.shard.barriers import Failures
+from themis_server.shard.leadership import current_terms, is_confirmed, leader_claim
+from themis_server.shard.read_guard import is_state_intact
+
+if TYPE_CHECKING:
+    from robustness.simulation.process import Process
+    from robustness.simulation.world import World
+
+_GAP_US: Final = 60_000
+
+
+class QueryWorkload:
+    """Begins a query at a random node now and then, for as long as there are faults."""
+
+    def __init__(self, world: World, random: Random) -> None:
+        self._world = world
+        self._random = random
+
+    def begin(self) -> None:
+        """Begin one, and schedule the next."""
+        world = self._world
+        if processes := [node.process for node in world.nodes.values() if node.process is not None]:
+            floors = {group: chronicle.floor for group, chronicle in world.checks.chronicles.items()}
+            self._read_leaders(processes, floors)
+            process = self._random.choice(processes)
+            process.loop.call_soon(self._read_replicas, process, floors)
+        if world.now_us < world.plan.fault_us:
+            world.after(int(self._random.expovariate(1 / _GAP_US)), self.begin)
+
+    def _read_leaders(self, processes: list[Process], floors: dict[int, int]) -> None:
+        """Calls have connections of their own, so they may reach nodes that Raft's messages do not."""
+        terms = {process.id: current_terms(process.replicas) for process in processes}
+        for process in processes:
+            for group, replica in process.replicas.items():
+                claim = leader_claim(replica.view)
+                if claim is not None and is_confirmed(group, claim, terms):
+                    _check(f"the claim of n{process.id} in g{group}", replica.view.applied, floors[group])
+
+    def _read_replicas(self, process: Process, floors: dict[int, int]) -> None:
+        views = {group: replica.view for group, replica in process.replicas.items()}
+
+        def read(barrier: asyncio.Future[Failures]) -> None:
+            for group, view in views.items():
+                if group not in barrier.result() and is_state_intact(view, view.installs):
+                    self._world.after(0, self._answer, process.id, group, view.applied, floors[group])
+
+        process.pending.barrier.join(list(views)).add_done_callback(read)
+
+    def _answer(self, node: int, group: int, index: int, floor: int) -> None:
+        _check(f"a query at n{node} in g{group}", index, floor)
+        self._world.checks.chronicles[group].promise(self._world.now_us, index)
+
+
+def _check(what: str, index: int, floor: int) -> None:
+    require(index >= floor, "strong reads are linearizable", lambda: f"{what}: entry {index}, promised was {floor}")
