@@ -221,7 +221,7 @@ async def _read(
             async for _ in _read_entities(snapshot, collection, contents, packer):
                 yield
         if definition.record.model == SERIES_MODEL:
-            for shard_id in snapshot.shard_map.groups:
+            for shard_id in snapshot.shard_map.shards_of([collection]):
                 version = 0
                 if basis is not None and not contents.is_whole:
                     version = increments.points_after(snapshot, basis, shard_id)
@@ -236,7 +236,7 @@ async def _read_entities(
     snapshot: Snapshot, collection: int, contents: CollectionContents, packer: _Packer
 ) -> AsyncIterator[None]:
     count = 0
-    for shard_id in snapshot.shard_map.groups:
+    for shard_id in snapshot.shard_map.shards_of([collection]):
         async for page in snapshot.entities(collection, shard_id):
             count += len(page)
             packer.add_entities(collection, page)

@@ -12,9 +12,7 @@ from themis_server.metadata.catalog import Catalog
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting, Strategy, Target
 from themis_server.shard.read_guard import is_strong
-from themis_server.storage.placement import (
-    placement_key,
-)
+from themis_server.storage.placement import placement_key
 
 _POINT_SHARDS: Final = 2
 """A lookup by a unique value reads the shard of the value, then that of the document."""

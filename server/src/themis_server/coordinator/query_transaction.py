@@ -27,9 +27,7 @@ from themis_server.metadata.catalog import Collection
 from themis_server.query.constraints import constrained_values
 from themis_server.query.store import CommitResult, CommitStatus, Mutation, Operation, TransactionLimits
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
-from themis_server.storage.placement import (
-    entity_placement,
-)
+from themis_server.storage.placement import entity_placement
 from themis_server.worker.write_messages import Commit, DocumentLock, ValidationRequest
 
 _OPS: Final = {"put": WriteOp.PUT, "delete": WriteOp.DELETE, "check": WriteOp.CHECK}

@@ -29,10 +29,7 @@ from themis_server.statemachine.command import WriteOp
 from themis_server.storage.engine import CorruptionError
 from themis_server.storage.ownership import ShardOwnership
 from themis_server.storage.pages import values_within
-from themis_server.storage.placement import (
-    placement_key,
-    placement_text,
-)
+from themis_server.storage.placement import placement_key, placement_text
 
 SLICE: Final = 500
 """Items between yields to the event loop: a batch may take 100 ms, and single reads must not wait for it."""

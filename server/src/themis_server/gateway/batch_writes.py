@@ -24,6 +24,7 @@ from themis_server.gateway.transactions.service import TransactionService, not_a
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.write import Applied, EntityWrite, WriteOptions, WritePath
 from themis_server.statemachine.command import Status, WriteOp
+from themis_server.storage.placement import slot_of
 
 INVALID_DOCUMENT: Final = (ErrorCode.SCHEMA_VIOLATION, ErrorCode.DOCUMENT_TOO_LARGE)
 """The errors of documents that the gateway rejects."""
@@ -128,7 +129,11 @@ class BatchWriter:
         if batch.key is None or len(prefixes) == 1:
             return stages
         name = "\n".join(["batch", batch.key, *prefixes])
-        stored = await self._records.swap(name, _PLAN, b"", msgspec.msgpack.encode(stages))
+        # By the request's names: which collections exist may differ when it is repeated.
+        first = batch.groups[min(batch.groups)].handle.collection
+        is_one_namespace = all([prefix.split(":")[3:4] == [first.namespace.lower()] for prefix in prefixes])
+        slot = slot_of(first.id) if is_one_namespace else None
+        stored = await self._records.swap(name, _PLAN, b"", msgspec.msgpack.encode(stages), slot)
         recorded = msgspec.msgpack.decode(stored, type=Stages)
         known = {collection for stage in recorded for component in stage for collection in component}
         return recorded + [[[one]] for stage in stages for component in stage for one in component if one not in known]

@@ -18,9 +18,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.series.writer import MODEL, raw_points
 from themis_server.statemachine.command import SUCCEEDED, Mutate, PointRow, Status, Write, WriteOp
-from themis_server.storage.placement import (
-    placement_key,
-)
+from themis_server.storage.placement import placement_key
 from themis_server.storage.values import NAME_BYTES_MAX
 from themis_server.timeseries import rows
 from themis_server.timeseries.blocks import decode_block

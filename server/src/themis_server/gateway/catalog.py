@@ -21,6 +21,8 @@ from themis_server.metadata.store import Delete, MetadataStore, Put, Value
 
 _IDEMPOTENCY_PREFIX = "/idempotency/"
 _RETRIES_MAX = 4
+_DELETES_MAX = 100
+"""Per transaction; etcd allows 128 operations by default."""
 _BACKOFF_S = 0.001
 _LOST_RACE = {
     ErrorCode.NAMESPACE_EXISTS,
@@ -172,8 +174,8 @@ class CatalogChanges:
         now_ms = self._clock.unix_ms()
         listing = await self._store.list(_IDEMPOTENCY_PREFIX)
         due = [key for key, value in listing.values.items() if _decoder.decode(value.data).expires_ms <= now_ms]
-        if due:
-            await self._store.transaction({}, [Delete(key) for key in due])
+        for start in range(0, len(due), _DELETES_MAX):
+            await self._store.transaction({}, [Delete(key) for key in due[start : start + _DELETES_MAX]])
 
     async def drop_collection(self, namespace: str, name: str, extras: TransactionExtras) -> None:
         """Drop a collection and remove its data from every shard."""

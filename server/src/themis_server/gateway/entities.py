@@ -29,9 +29,7 @@ from themis_server.gateway.write import EntityWrite, WriteOptions, WritePath
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import ROLES, STRONG, Consistency, ReadRequirement
 from themis_server.statemachine.command import Status, Write, WriteOp
-from themis_server.storage.placement import (
-    placement_text,
-)
+from themis_server.storage.placement import placement_text
 
 _STRONG: Final = ReadRequirement()
 _READ: Final = Action.READ

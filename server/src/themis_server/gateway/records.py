@@ -10,25 +10,27 @@ from themis_server.gateway.transactions.service import Identity, unwrap_value, w
 from themis_server.gateway.write import WritePath
 from themis_server.statemachine.command import CompareAndSwap, Mutate, MutateResult, Status, Write, WriteOp
 from themis_server.statemachine.idempotency import checksum
-from themis_server.storage.placement import (
-    PlacementKey,
-)
+from themis_server.storage.placement import PlacementKey, slot_key
 
 
-def identity_of(name: str, fingerprint: bytes) -> Identity:
+def identity_of(name: str, fingerprint: bytes, slot: int | None = None) -> Identity:
     """Return where a record is stored. A transaction with this identity creates it, or is replayed if it exists."""
+    if slot is not None:  # its own digest: records of one name in two slots may meet in one shard
+        return Identity(digest(f"record in {slot}\n{name}"), fingerprint, slot_key(slot))
     place = digest(f"record\n{name}")
     return Identity(place, fingerprint, PlacementKey(place))
 
 
 class Records:
-    """Each record is stored like an idempotency key, in the shard that owns the hash of its name."""
+    """Each record is stored like an idempotency key, in the shard that owns the hash of its name, or its slot."""
 
     def __init__(self, router: Router, writes: WritePath) -> None:
         self._router = router
         self._writes = writes
 
-    async def swap(self, name: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
+    async def swap(
+        self, name: str, fingerprint: bytes, expected: bytes | None, wanted: bytes, slot: int | None = None
+    ) -> bytes:
         """Set a record if it has the expected value (None: only read it); return its value afterwards, empty if absent.
 
         Raises:
@@ -37,12 +39,12 @@ class Records:
         if expected is None and not self._router.has(Feature.RECORDS):
             return b""  # none can exist yet, and a read-only query needs none
         self._router.require(Feature.RECORDS)
-        place, limits = identity_of(name, fingerprint).digest, self._writes.commands.limits
+        (place, _, anchor), limits = identity_of(name, fingerprint, slot), self._writes.commands.limits
         swap = CompareAndSwap(b"" if expected is None else checksum(wrap_value(expected)), wrap_value(wanted))
 
         async def attempt(table_epoch: int) -> MutateResult:
             command = Mutate(
-                (Write(WriteOp.CHECK, 0, place, b""),),  # makes the shard check that it owns the hash
+                (Write(WriteOp.CHECK, 0, anchor, b""),),  # makes the shard check that it owns the hash
                 limits.document_bytes_max,
                 place,
                 fingerprint,
@@ -51,7 +53,7 @@ class Records:
                 table_epoch=table_epoch,
                 swap=swap,
             )
-            proposed = await self._writes.propose_one(self._router.owner(PlacementKey(place)), command)
+            proposed = await self._writes.propose_one(self._router.owner(anchor), command)
             if isinstance(proposed, ThemisServerError):
                 raise proposed
             return proposed[0]

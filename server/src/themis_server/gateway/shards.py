@@ -75,9 +75,7 @@ from themis_server.statemachine.command import (
 from themis_server.statemachine.move_commands import MoveCommand, MoveResult
 from themis_server.storage.engine import CorruptionError
 from themis_server.storage.ownership import FIRST_EPOCH
-from themis_server.storage.placement import (
-    entity_placement,
-)
+from themis_server.storage.placement import entity_placement
 
 P = TypeVar("P")
 R = TypeVar("R")

@@ -140,13 +140,20 @@ class Catalog:
         self.queries = query_registry()
         self.access = access.AccessRecords()
         self.quotas: dict[str, Quota] = {}
-        self._foreign_keys: ForeignKeys | None = None
+        self._foreign_keys = ForeignKeys()
+        self._stale_keys: set[str] = set()
+        """The namespaces whose foreign keys may have changed."""
 
     @property
     def foreign_keys(self) -> ForeignKeys:
-        """The foreign keys of schemas and graphs; the same object until one of those changes."""
-        if self._foreign_keys is None:
-            self._foreign_keys = collect_keys(self.collections, self.graphs.entries())
+        """The foreign keys of schemas and graphs; the same object until one of the keys changes."""
+        if self._stale_keys:
+            current = {
+                name: collect_keys(name, self.collections.get(name, {}), self.graphs.in_namespace(name).values())
+                for name in self._stale_keys
+            }
+            self._foreign_keys, self._stale_keys = self._foreign_keys.updated(current), set()
+            self._notify(*[key.child for keys in current.values() for key in keys])
         return self._foreign_keys
 
     @property
@@ -165,7 +172,7 @@ class Catalog:
         self._notify(*self.by_id)
         self.ids.clear()
         self.namespaces, self.collections, self.by_prefix, self.by_id, self.indexes = {}, {}, {}, {}, {}
-        self.schemas, self._foreign_keys = {}, None
+        self.schemas, self._foreign_keys = {}, ForeignKeys()
         self.graphs, self.queries = graph_registry(), query_registry()
         self.access.clear()
         self.quotas.clear()  # others hold this object
@@ -229,8 +236,8 @@ class Catalog:
         return collection and collection.revision
 
     def _apply(self, key: str, data: bytes | None, revision: int) -> None:
-        if key.startswith((SCHEMAS, self.graphs.root)):
-            self._foreign_keys = None
+        if key.startswith(self.graphs.root):
+            self._stale_keys.add(key.removeprefix(self.graphs.root).partition("/")[0])
         if key.startswith(_NAMESPACES):
             name = key.removeprefix(_NAMESPACES)
             self.quotas.pop(name, None)
@@ -266,6 +273,7 @@ class Catalog:
             self.by_prefix.pop(old.prefix.text, None)
             self.by_id.pop(old.id, None)
             self._notify(old.id)
+            self._stale_keys.add(namespace)
         if data is None:
             if not siblings:
                 del self.collections[namespace]
@@ -311,6 +319,7 @@ class Catalog:
         self.collections[collection.namespace][collection.name] = collection
         self.by_prefix[collection.prefix.text] = self.by_id[collection.id] = collection
         self._notify(collection.id)
+        self._stale_keys.add(collection.namespace)
 
     def _notify(self, *collection_ids: int) -> None:
         for changed in self.subscribers:

@@ -7,6 +7,7 @@ an index, so a reference counts only in one of the few `spellings` that can be d
 
 from __future__ import annotations
 
+import dataclasses
 import re
 import unicodedata
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -163,6 +164,27 @@ class ForeignKeys:
 
     by_child: dict[int, list[ForeignKey]] = field(default_factory=dict)
     by_parent: dict[int, list[ForeignKey]] = field(default_factory=dict)
+    by_namespace: dict[str, list[ForeignKey]] = field(default_factory=dict)
+
+    def updated(self, current: Mapping[str, list[ForeignKey]]) -> ForeignKeys:
+        """Return a copy in which some namespaces have these keys; this object if they have them already."""
+        changed = {
+            name: keys for name, keys in current.items() if _fields(keys) != _fields(self.by_namespace.get(name, []))
+        }
+        if not changed:
+            return self
+        copy = ForeignKeys(dict(self.by_child), dict(self.by_parent), dict(self.by_namespace))
+        for name, keys in changed.items():  # no key refers to another namespace
+            for old in copy.by_namespace.pop(name, ()):
+                copy.by_child.pop(old.child, None)
+                for parent in old.parents.values():
+                    copy.by_parent.pop(parent, None)
+            for key in keys:
+                copy.by_namespace.setdefault(name, []).append(key)
+                copy.by_child.setdefault(key.child, []).append(key)
+                for parent in key.parents.values():
+                    copy.by_parent.setdefault(parent, []).append(key)
+        return copy
 
     def definitions(self) -> set[tuple[int, int]]:
         """Return each child collection with the revision of each schema or graph that gives it foreign keys."""
@@ -173,6 +195,10 @@ class ForeignKeys:
         return [key for child in children for key in self.by_child.get(child, ()) if key.revision == revision]
 
 
+def _fields(keys: list[ForeignKey]) -> list[list[object]]:
+    return [[getattr(key, one.name) for one in dataclasses.fields(key)] for key in keys]
+
+
 class _Collection(Protocol):
     @property
     def id(self) -> int: ...
@@ -181,16 +207,10 @@ class _Collection(Protocol):
     def schema(self) -> Schema | None: ...
 
 
-def collect_keys(namespaces: Mapping[str, Mapping[str, _Collection]], graphs: Iterable[Graph]) -> ForeignKeys:
-    """Return the foreign keys of collections and graphs. While a namespace is being dropped, some may be missing."""
-    keys = [key for name, collections in namespaces.items() for key in _keys_of_schemas(name, collections)]
-    keys += [key for graph in graphs for key in _keys_of_graph(graph, namespaces.get(graph.namespace, {}))]
-    grouped = ForeignKeys()
-    for key in keys:
-        grouped.by_child.setdefault(key.child, []).append(key)
-        for parent in key.parents.values():
-            grouped.by_parent.setdefault(parent, []).append(key)
-    return grouped
+def collect_keys(namespace: str, collections: Mapping[str, _Collection], graphs: Iterable[Graph]) -> list[ForeignKey]:
+    """Return the foreign keys of a namespace. While it is being dropped, some may be missing."""
+    of_graphs = [key for graph in graphs for key in _keys_of_graph(graph, collections)]
+    return [*_keys_of_schemas(namespace, collections), *of_graphs]
 
 
 def _keys_of_schemas(namespace: str, collections: Mapping[str, _Collection]) -> Iterator[ForeignKey]:

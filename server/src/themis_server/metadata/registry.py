@@ -59,10 +59,6 @@ class Registry(Generic[R]):
             raise ThemisServerError(self._missing, detail)
         return found
 
-    def entries(self) -> Iterator[Entry[R]]:
-        """Yield all records."""
-        return (entry for entries in self._entries.values() for entry in entries.values())
-
     def keys(self) -> Iterator[str]:
         """Yield the keys of all records."""
         return (self.key(namespace, name) for namespace, entries in self._entries.items() for name in entries)

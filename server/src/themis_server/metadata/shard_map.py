@@ -7,14 +7,7 @@ from functools import cache
 
 from themis_server._generated.placement import TokenTable
 from themis_server.storage.hash_ranges import HashRanges
-from themis_server.storage.placement import (
-    SLOTS,
-    PlacementKey,
-    PlacementText,
-    placement_hash,
-    slot_key,
-    slot_of,
-)
+from themis_server.storage.placement import SLOTS, PlacementKey, PlacementText, placement_hash, slot_key, slot_of
 
 
 class ShardMap:

@@ -148,7 +148,7 @@ def _is_valid_row(key: bytes, value: bytes | None) -> bool:
     elif kind == move_rows.INDEXES:
         layouts.decode(value)
     elif kind == move_rows.RECORD:
-        idempotency.uuids_of(value)
+        idempotency.placements_of(value)
     return kind not in (move_rows.SCHEMA, move_rows.FENCE) or len(value) == _REVISION_BYTES
 
 

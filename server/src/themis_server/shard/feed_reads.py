@@ -18,9 +18,7 @@ from themis_server.shard.wire import FeedCursor, FeedGap, FeedItem, FeedPart, Wa
 from themis_server.statemachine import events, rules
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import keys, values
-from themis_server.storage.placement import (
-    placement_key,
-)
+from themis_server.storage.placement import placement_key
 
 _EVENTS_MAX: Final = 1024
 """Events of all collections that one read examines; this many block the event loop for two milliseconds."""

@@ -12,9 +12,11 @@ from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.step_sizes import StepSizes
+from themis_server.shard.worklist import Worklist
 from themis_server.statemachine.command import SetIndexes, encode_command
+from themis_server.statemachine.move_commands import Phase
 from themis_server.statemachine.rules import INDEXES
-from themis_server.storage.keys import METADATA_GROUP
+from themis_server.storage import keys
 
 
 class IndexBuilder:
@@ -24,43 +26,39 @@ class IndexBuilder:
         self._replicas = replicas
         self._catalog = catalog
         self._sizes = sizes
-        self._done: dict[tuple[int, int], tuple[int, int]] = {}
-        """The (revision, rules version) at which the indexes of each (shard, collection) led here were complete."""
+        self._worklist = Worklist(replicas, catalog, lambda collection: collection.id in catalog.indexes, INDEXES)
 
     async def steps(self) -> AsyncIterator[float]:
         """Run one step in each unfinished shard; after each, yield about how many steps this node applies meanwhile.
 
         That includes the shards that other nodes lead, which progress likewise. Failures are retried on the next run.
         """
-        led = [
-            replica
-            for replica in self._replicas.by_group.values()
-            if replica.view.is_leader and replica.view.rules >= INDEXES and replica.group != METADATA_GROUP
-        ]
-        wanted = {
-            (replica.group, number): (replica, self._catalog.by_id[number], indexes.revision)
-            for number, indexes in self._catalog.indexes.items()
-            if number in self._catalog.by_id
-            for replica in led
-        }
-        self._done = {build_key: state for build_key, state in self._done.items() if build_key in wanted}
-        for build_key, (replica, collection, revision) in wanted.items():
-            state = revision, replica.view.rules  # a new rules version may clear an index
-            if self._done.get(build_key) == state:
-                continue
+        led, indexes = self._worklist.led(), self._catalog.indexes
+        due = self._worklist.due() + [(replica, one) for replica in led for one in self._arriving(replica)]
+        is_idle = True
+        for replica, collection, revision in [(replica, one, indexes[one.id].revision) for replica, one in due]:
             try:
                 has_worked = await _step(replica, collection, revision, self._sizes)
             except ThemisServerError:
+                is_idle = False
                 continue
             if has_worked:
+                is_idle = False
                 yield len(self._replicas.by_shard) / len(led)
             else:
-                self._done[build_key] = state
-        if all(
-            self._done.get(build_key) == (revision, led_replica.view.rules)
-            for build_key, (led_replica, _, revision) in wanted.items()
-        ):
+                self._worklist.finish(replica, collection)
+        if is_idle:
             self._sizes.forget()
+
+    def _arriving(self, replica: Replica) -> list[Collection]:
+        """Return the colocated collections that a move's target does not own yet: the cutover awaits their indexes."""
+        if replica.view.move_phase != Phase.IMPORTING:
+            return []
+        catalog, owned = self._catalog, replica.ownership.ranges
+        stored = [int.from_bytes(key[-4:]) for key, _ in replica.engine.scan(*keys.indexes_range(replica.group))]
+        return [
+            catalog.by_id[n] for n in stored if n in catalog.by_id and n in catalog.indexes and not owned.may_hold(n)
+        ]
 
 
 async def _step(replica: Replica, collection: Collection, revision: int, sizes: StepSizes) -> bool:

@@ -53,7 +53,12 @@ class PointCompactor:
             for replica in list(self._replicas.by_group.values()):
                 view = replica.view
                 is_ready = view.rules >= POINTS and view.move_phase == Phase.IDLE  # a move compares rows by their keys
-                if view.is_leader and is_ready and replica.group != METADATA_GROUP:
+                if (
+                    view.is_leader
+                    and is_ready
+                    and replica.group != METADATA_GROUP
+                    and replica.ownership.ranges.may_hold(collection.id)
+                ):
                     with suppress(ThemisServerError, ViewLost):
                         await self._expire(replica, collection, now_ms)
                         await self._compact(replica, collection, now_ms)

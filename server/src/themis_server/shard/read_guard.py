@@ -33,10 +33,7 @@ from themis_server.replication.views import LeaderClaim
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.move_commands import Phase
 from themis_server.storage.ownership import FIRST_EPOCH, UNASSIGNED, ShardOwnership
-from themis_server.storage.placement import (
-    HASHED_IDS,
-    entity_placement,
-)
+from themis_server.storage.placement import HASHED_IDS, entity_placement
 
 Role = Literal["leader", "follower", "learner"]
 

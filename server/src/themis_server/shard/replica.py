@@ -59,7 +59,6 @@ from themis_server.storage.ownership import OwnedRows, RowFilter, ShardOwnership
 T = TypeVar("T")
 
 _COLLECTION_BYTES: Final = 4
-_COLLECTION_MAX: Final = 0xFFFF_FFFF
 
 BARRIER_WAIT_S: Final = 0.25
 """How long a read that another replica could also serve waits for a read barrier here."""
@@ -505,18 +504,9 @@ class Replica:
         """Return the schema revision that a collection's documents must be validated against; 0 if it has none."""
         return int.from_bytes(self.engine.get(keys.schema(self.group, collection)) or b"")
 
-    def last_registered_collection(self) -> int:
-        """Return the highest collection number registered in the shard; 0 if there is none."""
-        _, end = keys.collections_range(self.group)
-        last, limit = 0, _COLLECTION_MAX
-        while last < limit:
-            middle = (last + limit + 1) // 2
-            found = next(iter(self.engine.scan(keys.collection(self.group, middle), end, 1)), None)
-            if found is None:
-                limit = middle - 1
-            else:
-                last = int.from_bytes(found[0][-4:])
-        return last
+    def is_registered(self, collection: int) -> bool:
+        """Whether the shard has the catalog name of a collection."""
+        return self.engine.get(keys.collection(self.group, collection)) is not None
 
     def page(
         self, collection: int, after: bytes | None, limit: int, bytes_max: int

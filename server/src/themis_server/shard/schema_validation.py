@@ -21,10 +21,10 @@ from themis_server.metadata.schemas import Schema
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.wire import SchemaReport
+from themis_server.shard.worklist import Worklist
 from themis_server.statemachine.command import SetSchema, encode_command
 from themis_server.statemachine.rules import SCHEMAS
 from themis_server.storage import keys, values
-from themis_server.storage.keys import METADATA_GROUP
 
 FIRST_MAX: Final = 100
 """How many violating documents are listed."""
@@ -58,6 +58,7 @@ class SchemaScanner:
     def __init__(self, replicas: Replicas, catalog: Catalog) -> None:
         self._replicas = replicas
         self._catalog = catalog
+        self._worklist = Worklist(replicas, catalog, lambda collection: collection.schema is not None, SCHEMAS)
         self._scans: dict[tuple[int, int, int], _Scan] = {}
         """By group, collection and the epoch of the shard's ranges."""
         self._steps: dict[str, asyncio.Task[bool]] = {}
@@ -73,29 +74,23 @@ class SchemaScanner:
 
         Failures are retried on the next run.
         """
-        if not self._catalog.schemas:
-            return False
-        led = [
-            replica
-            for replica in self._replicas.by_group.values()
-            if replica.view.is_leader and replica.view.rules >= SCHEMAS and replica.group != METADATA_GROUP
-        ]
-        wanted = [
-            (replica, number, schema)
-            for number, schema in self._catalog.schemas.items()
-            if number in self._catalog.by_id
-            for replica in led
-        ]
-        active = {(replica.group, number, replica.ownership.epoch) for replica, number, _ in wanted}
+        wanted = self._worklist.due()
+        active = {(replica.group, collection.id, replica.ownership.epoch) for replica, collection in wanted}
         self._scans = {scan_key: scan for scan_key, scan in self._scans.items() if scan_key in active}
         has_more = False
         due: dict[str, list[tuple[Replica, int, Schema]]] = {}
-        for replica, number, schema in wanted:
+        for replica, collection in wanted:
+            number, schema = collection.id, collection.schema
+            assert schema is not None
             with suppress(ThemisServerError):
                 if replica.schema(number) < schema.revision:
                     await replica.propose(encode_command(SetSchema(number, schema.revision)))
                     has_more = True
-                elif schema.is_enforced and (collection := self._catalog.by_id.get(number)) is not None:
+                elif not schema.is_enforced or replica.reports.schemas.get(number) == SchemaReport(
+                    schema.revision, 0, []
+                ):
+                    self._worklist.finish(replica, collection)
+                else:
                     due.setdefault(collection.namespace, []).append((replica, number, schema))
         begun = {name: asyncio.create_task(self._step(name, due[name], now_s)) for name in due.keys() - self._steps}
         self._steps |= begun

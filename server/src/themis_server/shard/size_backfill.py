@@ -19,9 +19,7 @@ from themis_server.statemachine.command import SetInitialSize, encode_command
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import ReadView, ViewLost
 from themis_server.storage.keys import METADATA_GROUP
-from themis_server.storage.placement import (
-    row_placement,
-)
+from themis_server.storage.placement import row_placement
 
 _SLICE: Final = 256
 _PAUSE_S: Final = 0.005

@@ -22,11 +22,13 @@ from themis_server.indexes.secondary.entries import Span, value_of
 from themis_server.indexes.secondary.key_encoding import decode_string, encode_sortable, string_prefix
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.indexes import indexes_of
 from themis_server.query.values import calendar
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
+from themis_server.shard.worklist import Worklist
 from themis_server.storage import keys, values
-from themis_server.storage.keys import METADATA_GROUP, after_prefix
+from themis_server.storage.keys import after_prefix
 
 TTL: Final = "ttl"
 _STEP_ENTRIES: Final = 200
@@ -59,7 +61,7 @@ class TtlSweeper:
     """The background job that deletes expired documents. Event loop only."""
 
     def __init__(self, replicas: Replicas, catalog: Catalog, delete: Delete) -> None:
-        self._replicas = replicas
+        self._worklist = Worklist(replicas, catalog, lambda collection: bool(self._indexes(collection)))
         self._catalog = catalog
         self._delete = delete
         self._sweeps: dict[tuple[int, int, int, int], _Sweep] = {}
@@ -85,15 +87,18 @@ class TtlSweeper:
     def _led(self) -> list[tuple[Replica, Collection, IndexRecord]]:
         """Return the TTL indexes that are complete in the shards led here."""
         return [
-            (replica, self._catalog.by_id[number], record)
-            for number, known in self._catalog.indexes.items()
-            for record in known.record.indexes
-            if record.type == TTL and number in self._catalog.by_id
-            if not self._catalog.by_id[number].record.staged_for
-            for replica in self._replicas.by_group.values()
-            if replica.view.is_leader and replica.group != METADATA_GROUP
-            if any(build.index.number == record.number and build.is_complete for build in replica.indexes(number).built)
+            (replica, collection, record)
+            for replica, collection in self._worklist.due()
+            for record in self._indexes(collection)
+            if any(
+                one.index.number == record.number and one.is_complete for one in replica.indexes(collection.id).built
+            )
         ]
+
+    def _indexes(self, collection: Collection) -> list[IndexRecord]:
+        if collection.record.staged_for:
+            return []
+        return [record for record in indexes_of(self._catalog, collection) if record.type == TTL]
 
 
 def _ranges(before_ms: int) -> tuple[Span, ...]:

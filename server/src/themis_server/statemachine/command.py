@@ -15,10 +15,7 @@ import msgspec
 from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveResult
 from themis_server.storage.ownership import Ownership
-from themis_server.storage.placement import (
-    PlacementKey,
-    placement_key,
-)
+from themis_server.storage.placement import PlacementKey, placement_key
 
 FORMAT = b"\x01"
 VIOLATED: Final = -1

@@ -69,10 +69,7 @@ from themis_server.statemachine.transactions import Participant
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.ownership import ShardOwnership
-from themis_server.storage.placement import (
-    PlacementKey,
-    placement_key,
-)
+from themis_server.storage.placement import PlacementKey, placement_key
 from themis_server.timeseries.rows import series_of
 
 

@@ -17,9 +17,7 @@ import msgspec
 from themis_server.statemachine.machine import MachineState
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
-from themis_server.storage.placement import (
-    PlacementKey,
-)
+from themis_server.storage.placement import PlacementKey
 
 _EVICTIONS_PER_WRITE = 2
 _UUID_BYTES = 16

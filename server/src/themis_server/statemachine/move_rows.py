@@ -22,10 +22,7 @@ from themis_server.statemachine.move_commands import MoveRecord, Row, Tally
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges
-from themis_server.storage.placement import (
-    entity_placement,
-    placement_key,
-)
+from themis_server.storage.placement import entity_placement, placement_key
 from themis_server.timeseries import rows as point_rows
 
 DROPPED, INDEXES, SCHEMA, FENCE, ENTITY, POINTS, RECORD = b"D", b"O", b"U", b"QC", b"E", b"W", b"I"

@@ -46,9 +46,7 @@ from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges, Ranges
-from themis_server.storage.placement import (
-    entity_placement,
-)
+from themis_server.storage.placement import entity_placement
 from themis_server.timeseries.rows import MULTI_SERIES, join_rows
 
 SOURCE_PHASES: Final = (Phase.EXPORTING, Phase.DRAINING, Phase.SEALED)

@@ -17,10 +17,7 @@ from themis_server.storage import keys, ownership
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.ownership import Ownership, ShardOwnership
-from themis_server.storage.placement import (
-    HASHED_IDS,
-    PlacementKey,
-)
+from themis_server.storage.placement import HASHED_IDS, PlacementKey
 
 
 def has_placement_rule(rows: Iterable[Write | PointRow]) -> bool:

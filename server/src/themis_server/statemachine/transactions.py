@@ -45,9 +45,7 @@ from themis_server.statemachine.ownership import OwnedRanges, has_placement_rule
 from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
-from themis_server.storage.placement import (
-    PlacementKey,
-)
+from themis_server.storage.placement import PlacementKey
 
 StoreReceipt = Callable[[Receipt, tuple[Outcome, ...], int, Overlay], None]
 """Stores an idempotency record with these outcomes, given the entry's Unix time in ms."""

@@ -7,12 +7,7 @@ from collections.abc import Iterable
 from typing import TypeAlias
 
 from themis_server._generated.placement import HASH_MAX
-from themis_server.storage.placement import (
-    PlacementKey,
-    placement_hash,
-    slot_key,
-    slot_of,
-)
+from themis_server.storage.placement import PlacementKey, placement_hash, slot_key, slot_of
 
 Ranges: TypeAlias = tuple[tuple[int, int], ...]
 """Inclusive [start, end] pairs in ascending order."""

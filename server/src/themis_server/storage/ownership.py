@@ -16,9 +16,7 @@ from themis_server.storage import keys
 from themis_server.storage.engine import BatchReader, Reader
 from themis_server.storage.hash_ranges import HashRanges, Ranges
 from themis_server.storage.pages import PAGE_KEYS, PagedReader, Pair
-from themis_server.storage.placement import (
-    row_placement,
-)
+from themis_server.storage.placement import row_placement
 
 FIRST_EPOCH: Final = 1
 """The epoch of ranges that no move has changed."""

@@ -23,10 +23,7 @@ from themis_server.storage import keys, ownership
 from themis_server.storage.binding import PLAINTEXT, Binding
 from themis_server.storage.engine import EngineError
 from themis_server.storage.pages import PagedReader
-from themis_server.storage.placement import (
-    placement_hash,
-    placement_key,
-)
+from themis_server.storage.placement import placement_hash, placement_key
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.worker.channel import Channel
 from themis_server.worker.memory import MemoryLimit

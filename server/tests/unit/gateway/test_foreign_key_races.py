@@ -90,7 +90,7 @@ async def test_the_race_finds_a_planted_fault(monkeypatch, method, fault):
 
 def freeze_catalog(node):
     """Let a node hear of no change of the catalog until a shard or a confirmation makes it wait for one."""
-    catalog, wait = node.catalog, node.catalog._wait_for_keys
+    catalog, wait = node.catalog, node.catalog.barrier._wait_for_keys
 
     def thaw():
         if node._watch.done():
@@ -105,7 +105,7 @@ def freeze_catalog(node):
         await wait(values)
 
     node._watch.cancel()
-    catalog.wait_for_revision, catalog._wait_for_keys = wait_for_revision, wait_for_keys
+    catalog.wait_for_revision, catalog.barrier._wait_for_keys = wait_for_revision, wait_for_keys
 
 
 async def with_stale_gateway(cluster, *keys):

@@ -69,7 +69,7 @@ async def test_missed_collections_are_registered_in_order() -> None:
         await CatalogSync(node.replicas, node.catalog).run_once()
 
         assert [list(known) for known in told(node)] == [[collection.id for collection in made]] * SHARDS
-        assert [node.replicas.by_group[group].last_registered_collection() for group in (1, 2)] == [made[-1].id] * 2
+        assert [node.replicas.by_group[group].is_registered(made[-1].id) for group in (1, 2)] == [True] * 2
 
 
 async def test_leaders_register_collections_only_in_their_own_shards() -> None:

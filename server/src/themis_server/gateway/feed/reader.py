@@ -40,9 +40,7 @@ from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import FeedCursor, FeedGap, FeedItem, FeedPart, FeedResult
 from themis_server.storage import values
-from themis_server.storage.placement import (
-    placement_key,
-)
+from themis_server.storage.placement import placement_key
 
 START: Final = "start"
 NOW: Final = "now"

@@ -19,6 +19,7 @@ from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.series.writer import MODEL
 from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.topology import Node
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.shard.point_sizes import PointSizes
@@ -91,22 +92,35 @@ class QuotaMeter:
         return {METHOD: usage}
 
     async def stored_bytes(self, namespace: str) -> Mapping[str, int | None]:
-        """Return `Usage.stored_bytes` of a namespace."""
-        return (await self.measure([namespace]))[namespace].stored_bytes
+        """Return `Usage.stored_bytes` of a namespace. Only the nodes that can have its data are asked."""
+        wanted = self._wanted(namespace)
+        holders = {node_id for shard in self._shards(wanted) for node_id in self._routing.placement(shard).nodes}
+        nodes = [node for node in self._routing.topology.current.nodes if node.node_id in holders]
+        return (await self._measure({namespace: wanted}, nodes))[namespace].stored_bytes
 
     async def measure(self, namespaces: Sequence[str]) -> dict[str, Usage]:
         """Return the usage of namespaces."""
-        wanted = {name: self._wanted(name) for name in namespaces}
-        topology = self._routing.topology.current
-        others = [node for node in topology.nodes if node.node_id != self._routing.me]
+        return await self._measure(
+            {name: self._wanted(name) for name in namespaces}, self._routing.topology.current.nodes
+        )
+
+    async def _measure(self, wanted: Mapping[str, _Wanted], nodes: Sequence[Node]) -> dict[str, Usage]:
+        shards = {name: self._shards(one) for name, one in wanted.items()}
+        others = [node for node in nodes if node.node_id != self._routing.me]
         running = [node for node in others if self._health.health(node.node_id).health != "down"]
         local, remote = await asyncio.gather(
             self._of_node(wanted), self._calls.read_each(running, METHOD, msgspec.msgpack.encode(wanted), _decode_usage)
         )
         responses = [local, *[response for response in remote.values() if response is not None]]
         silent = [node.node_id for node in others if remote.get(node.node_id) is None]
-        shards = [shard.shard_id for shard in topology.shards]
-        return {name: _merged([response[name] for response in responses], shards, silent) for name in namespaces}
+        return {name: _merged([response[name] for response in responses], shards[name], silent) for name in wanted}
+
+    def _shards(self, wanted: _Wanted) -> list[str]:
+        """Return the shards whose statistics can count a namespace; around a cutover, either end of a move may."""
+        view = self._routing.topology
+        moving = {group for move in view.current.moves if move.is_active for group in (move.source, move.target)}
+        owners = set(view.shard_map.shards_of(wanted.collections))
+        return [shard.shard_id for shard in view.current.shards if shard.shard_id in owners or shard.group in moving]
 
     def _wanted(self, namespace: str) -> _Wanted:
         collections = self._catalog.collections.get(namespace, {}).values()

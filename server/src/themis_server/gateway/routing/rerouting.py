@@ -18,9 +18,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.shard.wire import PageResult
-from themis_server.storage.placement import (
-    placement_key,
-)
+from themis_server.storage.placement import placement_key
 
 T = TypeVar("T")
 

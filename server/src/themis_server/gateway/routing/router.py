@@ -12,10 +12,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway import features
 from themis_server.gateway.features import Feature
 from themis_server.metadata.topology import TopologyView
-from themis_server.storage.placement import (
-    PlacementKey,
-    PlacementText,
-)
+from themis_server.storage.placement import PlacementKey, PlacementText
 
 _MOVES_S: Final = 3.0
 """How long a write waits for a new token table while its key is moving between shards."""

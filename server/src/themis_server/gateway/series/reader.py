@@ -24,9 +24,7 @@ from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import Consistency
 from themis_server.shard.wire import PointsPart, PointsResult
 from themis_server.storage import values
-from themis_server.storage.placement import (
-    placement_key,
-)
+from themis_server.storage.placement import placement_key
 from themis_server.timeseries.lookback import RangeExtension
 from themis_server.timeseries.points import Points, Series
 from themis_server.timeseries.reading import assemble_series

@@ -23,9 +23,7 @@ from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.metadata.catalog import Collection
 from themis_server.observability.metrics import Counter
 from themis_server.statemachine.command import Mutate, PointRow, Status, Write, WriteOp
-from themis_server.storage.placement import (
-    placement_text,
-)
+from themis_server.storage.placement import placement_text
 from themis_server.timeseries.columns import by_kind, kind_of
 from themis_server.timeseries.points import Points, Series
 from themis_server.timeseries.retention import drop_expired, retained_from

@@ -44,9 +44,7 @@ from themis_server.metadata.catalog import Collection
 from themis_server.shard.wire import Failure
 from themis_server.statemachine.command import Outcome, Receipt, SetWriteFence, Status, StepStatus, Write, WriteOp
 from themis_server.storage import values
-from themis_server.storage.placement import (
-    PlacementKey,
-)
+from themis_server.storage.placement import PlacementKey
 
 T = TypeVar("T")
 _Entry = TypeVar("_Entry")

@@ -42,11 +42,7 @@ from themis_server.statemachine.command import (
     WriteSet,
 )
 from themis_server.storage import values
-from themis_server.storage.placement import (
-    PlacementKey,
-    entity_placement,
-    placement_key,
-)
+from themis_server.storage.placement import PlacementKey, entity_placement, placement_key
 
 WRITES_MAX: Final = 10_000
 """Of documents, cascades included. A transaction may check as many entities again."""

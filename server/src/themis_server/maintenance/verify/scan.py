@@ -15,10 +15,7 @@ from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.ownership import Ownership
-from themis_server.storage.placement import (
-    placement_key,
-    row_placement,
-)
+from themis_server.storage.placement import placement_key, row_placement
 from themis_server.timeseries.rows import MULTI_SERIES, series_of
 
 _SLICE_ROWS: Final = 256

@@ -34,10 +34,9 @@ from themis_server.shard.read_guard import STRONG
 from themis_server.shard.replica import Replica
 from themis_server.shard.schema_validation import FIRST_MAX
 from themis_server.shard.wire import ReferenceReport
+from themis_server.shard.worklist import Worklist
 from themis_server.storage import values
-from themis_server.storage.placement import (
-    entity_placement,
-)
+from themis_server.storage.placement import entity_placement
 
 _ENTITIES: Final = 200
 """Children validated per step."""
@@ -92,6 +91,8 @@ class ReferenceValidator:
         self._transactions = transactions
         self._aliases = AliasFinder(catalog, shards)
         self._now_s = clock.monotonic_s
+        self._keys = catalog.foreign_keys
+        self._worklist = Worklist(shards.routing.replicas, catalog, lambda child: child.id in self._keys.by_child)
         self._fenced: set[_Definition] = set()
         self._scans: dict[tuple[int, int, _Definition], _Scan] = {}
         """By group, the epoch of the shard's ranges, and definition."""
@@ -149,16 +150,19 @@ class ReferenceValidator:
 
     async def run_once(self) -> bool:
         """Run one step of each unfinished scan in the shards led here; return whether work remains."""
-        definitions = self._catalog.foreign_keys.definitions()
-        replicas = self._shards.routing.replicas.by_shard
-        led = [replica for replica in replicas.values() if replica.view.is_leader]
-        wanted = [(replica, definition) for definition in sorted(definitions) for replica in led]
-        self._fenced &= definitions
+        if self._keys is not self._catalog.foreign_keys:
+            self._keys = self._catalog.foreign_keys
+            self._forget_all_but(self._keys.definitions())
+        wanted: list[tuple[Replica, _Definition]] = []
+        for replica, child in self._worklist.due():
+            reports = replica.reports.references
+            definitions = sorted({(child.id, key.revision) for key in self._keys.by_child.get(child.id, ())})
+            if unproven := [one for one in definitions if one not in reports or reports[one].violated]:
+                wanted += [(replica, definition) for definition in unproven]
+            else:
+                self._worklist.finish(replica, child)
         active = {(replica.group, replica.ownership.epoch, definition) for replica, definition in wanted}
         self._scans = {scan_key: scan for scan_key, scan in self._scans.items() if scan_key in active}
-        for replica in replicas.values():
-            for obsolete in replica.reports.references.keys() - definitions:
-                del replica.reports.references[obsolete]
         has_more = False
         for replica, definition in wanted:
             try:
@@ -166,6 +170,12 @@ class ReferenceValidator:
             except ThemisServerError as error:  # the next run tries again
                 _log.warning("foreign_keys.validation.failed", why=describe_error(error))
         return has_more
+
+    def _forget_all_but(self, definitions: set[_Definition]) -> None:
+        self._fenced &= definitions
+        for replica in self._shards.routing.replicas.by_shard.values():
+            for obsolete in replica.reports.references.keys() - definitions:
+                del replica.reports.references[obsolete]
 
     async def _step(self, replica: Replica, definition: _Definition) -> bool:
         reports, place = replica.reports, self._shards.routing.placement(replica.shard_id)

@@ -34,9 +34,7 @@ from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import BuildFailure, Duplicate, IndexRecord, Uniqueness
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
-from themis_server.storage.placement import (
-    placement_key,
-)
+from themis_server.storage.placement import placement_key
 
 DUPLICATES_MAX: Final = 10
 """A failed build reports this many values, with as many keys each."""

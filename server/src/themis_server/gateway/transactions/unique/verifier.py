@@ -26,7 +26,7 @@ class ClaimReport(NamedTuple):
 async def verify_claims(snapshot: Snapshot, claims: IndexClaims) -> ClaimReport:
     """Verify an index whose build had finished when the snapshot was taken."""
     total, matched, uuids = 0, 0, dict[bytes, None]()
-    for shard_id in snapshot.shard_map.groups:
+    for shard_id in snapshot.shard_map.shards_of([claims.collection.id]):
         async for page in snapshot.entities(claims.collection.id, shard_id):
             wanted = [
                 (uuid, key[4:])
