@@ -15,21 +15,28 @@ from tools.cluster import access
 RATE_BAR = Threshold(10_000)
 P99_BAR = Threshold(20, at_least=False)
 _CONNECTIONS = 64
+_MIX = [mixed.READ] * 9 + [mixed.WRITE]
 _KEYS = 20_000
 _KILLS, _KILLS_QUICK = 6, 1
 
 
 def run(bench: Bench) -> list[Figure]:
-    """Take all figures from one cluster."""
+    """Take all figures from one cluster, and the mix again from one with leases."""
     keys = documents.uuids(min(bench.stored, _KEYS))
     with clusters.running(bench.scratch / "cluster", encrypted=True) as cluster, access.enforced(cluster.state):
         fill(cluster.port, keys, cluster.authorization)
-        return [
+        figures = [
             *_throughput(bench, cluster, keys, "strong GET", [mixed.READ]),
-            *_throughput(bench, cluster, keys, "90/10", [mixed.READ] * 9 + [mixed.WRITE]),
+            *_throughput(bench, cluster, keys, "90/10", _MIX),
             *cluster_lag.measure(bench, cluster, keys),
             *cluster_failover.measure(bench, cluster, keys, _KILLS_QUICK if bench.effort is rounds.QUICK else _KILLS),
         ]
+    with (
+        clusters.running(bench.scratch / "leases", encrypted=True, raft__lease_reads="true") as cluster,
+        access.enforced(cluster.state),
+    ):
+        fill(cluster.port, keys, cluster.authorization)
+        return figures + _throughput(bench, cluster, keys, "90/10 with leases", _MIX)
 
 
 def _throughput(

@@ -40,6 +40,7 @@ class Faults:
             "one_way": self._one_way,
             "bridge": self._bridge,
             "raft_lost": self._raft_lost,
+            "minority": self._minority,
             "loss": self._loss,
             "delay": self._delay,
             "duplicates": self._duplicates,
@@ -190,6 +191,20 @@ class Faults:
         self._world.note(0, "fault", f"split {nodes[:at]} | {nodes[at:]}")
         self._world.network.split([nodes[:at], nodes[at:]])
         self._heal_later()
+
+    def _minority(self) -> None:
+        """Cut off two nodes and pause them through an election: afterwards one may still follow the other."""
+        world, node = self._world, self._someone()
+        if node is None:
+            return
+        companion, *others = [other for other in self._shuffled() if other != node.id]
+        world.note(0, "fault", f"n{node.id} and n{companion} are cut off and paused")
+        world.network.split([[node.id, companion], others])
+        for one in (node, world.nodes[companion]):
+            if one.up and not one.paused:
+                one.pause()
+                world.after(1_500 * _MS, one.resume)
+        world.after(2 * _S, self._heal)
 
     def _one_way(self) -> None:
         nodes = self._shuffled()

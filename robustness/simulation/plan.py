@@ -38,7 +38,7 @@ FAULTS = (
     "join",
     "remove",
 )
-"""Every kind of fault but `RAFT_LOST` and `AMBUSH`; `faults.py` says what each does."""
+"""Every kind of fault but `RAFT_LOST`, `AMBUSH` and `MINORITY`; `faults.py` says what each does."""
 
 RAFT_LOST = "raft_lost"
 """Raft messages of a node are lost while what is said beside Raft arrives: drawn apart from the other kinds.
@@ -50,6 +50,9 @@ _RAFT_LOST_SHARE = 0.25
 AMBUSH = "ambush"
 """A leader is cut off in the middle of a membership change (`ambush.py`): drawn apart too, where members change."""
 _AMBUSH_SHARE = 0.5
+
+MINORITY = "minority"
+"""Two of five voters miss an election together: drawn in all runs that have five voters and queries."""
 
 _MOVES_SHARE = 0.6
 """Of the runs with transactions."""
@@ -162,6 +165,9 @@ def draw(seed: int, *, transactions: bool = True, moves: bool = True) -> Plan:
         faults = (*faults, RAFT_LOST, RAFT_LOST)
     if "reshape" in faults and Random(f"ambush {seed}").random() < _AMBUSH_SHARE:
         faults = (*faults, AMBUSH, AMBUSH)
+    queries = Random(f"queries {seed}").random() < _QUERIES_SHARE
+    if queries and voters == 5:
+        faults = (*faults, MINORITY, MINORITY)
     upgrade = Random(f"upgrade {seed}")
     plan = Plan(
         seed=seed,
@@ -187,7 +193,7 @@ def draw(seed: int, *, transactions: bool = True, moves: bool = True) -> Plan:
         chunk_bytes=random.choice((100, 1_000, 100_000)),
         proven_every_s=Random(f"proofs {seed}").choice(_PROVEN_EVERY_S),
         indexes=Random(f"indexes {seed}").random() < _INDEXES_SHARE,
-        queries=Random(f"queries {seed}").random() < _QUERIES_SHARE,
+        queries=queries,
         upgrade_us=upgrade.choice((0, upgrade.randint(1_000_000, 4_000_000))),
         faults=faults or ("crash", "isolate"),
     )

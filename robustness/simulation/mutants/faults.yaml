@@ -179,7 +179,7 @@
       new: ''
   caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
   seeds: 300
-  needs: [queries]
+  needs: [minority]
 
 - name: new leader answers a follower at once
   about: A leader gives out its commit index before an entry of its term is committed.

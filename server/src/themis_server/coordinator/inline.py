@@ -129,6 +129,8 @@ class InlineExecutor:
         prefetched: Prefetched = {}
         commits, deadline_s = 0, self._clock.monotonic_s() + request.runtime_s
         looked_up: _LookedUp = {}
+        if history.needs_barrier:
+            await reads.sync_local_replicas(request.fragment_shards)
         for _ in range(_ATTEMPTS_MAX):
             try:
                 attempt = await self._attempt_with_lookups(request, reads, prefetched, looked_up, history)

@@ -40,10 +40,11 @@ from themis_server.shard.read_guard import (
     ReadStart,
     Verdict,
     blocking_intents,
+    is_state_intact,
     is_strong,
     requirement_for,
 )
-from themis_server.shard.replica import Replica, owned_rows
+from themis_server.shard.replica import BARRIER_WAIT_S, Replica, owned_rows
 from themis_server.shard.wire import LookupPart
 from themis_server.storage.engine import BatchReader, CorruptionError
 from themis_server.storage.ownership import ShardOwnership
@@ -205,6 +206,31 @@ class ReadSession:
             return self._home in self._shards.routing.replicas.by_shard
         return self._shards.routing.local_replicas() is not None
 
+    def _local_replicas(self, groups: Sequence[int]) -> list[Replica]:
+        """Return this node's replicas of some shards, or of all; none unless it has them all."""
+        routing = self._shards.routing
+        if self.shard_map is not routing.topology.shard_map:
+            return []
+        if self._home is not None and not groups:
+            groups = [self.shard_map.groups[self._home]]
+        if not groups:
+            return routing.local_replicas() or []
+        replicas = [one for group in groups if (one := routing.replicas.by_group.get(group)) is not None]
+        return replicas if len(replicas) == len(groups) else []
+
+    async def sync_local_replicas(self, groups: Sequence[int] = ()) -> None:
+        """Pass the barrier that a strong `begin_local_read` would ask for. It still asks for a shard that fails."""
+        replicas = [one for one in self._local_replicas(groups) if not one.has_lease] if self._is_strong else ()
+        if not replicas:
+            return
+        failures = await replicas[0].barrier.join([one.group for one in replicas], BARRIER_WAIT_S)
+        for replica in replicas:
+            view, shard_id = replica.view, replica.shard_id
+            is_routed = view.ownership.epoch == self.shard_map.ranges_since[replica.group]
+            if replica.group not in failures and is_routed and is_state_intact(view, view.installs):
+                self._synced.add(shard_id)
+                self.session[shard_id] = max(view.version, self.session.get(shard_id, 0))
+
     def begin_local_read(self, groups: Sequence[int] = ()) -> LocalRead | None:
         """Begin to read the local replicas of some shards, or of all; None if this node cannot serve that.
 
@@ -213,14 +239,8 @@ class ReadSession:
         Raises:
             BarrierRequired: it can after a read barrier.
         """
-        routing, ranges_since = self._shards.routing, self.shard_map.ranges_since
-        if self._home is not None and not groups:
-            groups = [self.shard_map.groups[self._home]]
-        if groups:
-            replicas = [one for group in groups if (one := routing.replicas.by_group.get(group)) is not None]
-        else:
-            replicas = routing.local_replicas() or []
-        if len(replicas) != len(groups or ranges_since) or self.shard_map is not routing.topology.shard_map:
+        replicas, ranges_since = self._local_replicas(groups), self.shard_map.ranges_since
+        if not replicas:
             return None
         read = LocalRead([], [], [])
         for replica in sorted(replicas, key=_group):

@@ -290,7 +290,7 @@ class Replica:
 
     def keep_fresh(self) -> None:
         """Have periodic barriers run for a while, because a read relied on the replica's freshness."""
-        if self.view.lease_until_s <= self._now_s():
+        if not self.has_lease:
             self._pending.refresher.on_read()
 
     async def _read_with_barrier(
@@ -320,9 +320,8 @@ class Replica:
                 self.view.leader,
                 retry_after_s=1,
             )
-        now_s = self._now_s()
         # A session can be ahead of the view: another read may have seen an entry that is still being applied.
-        if not self.view.intents or self.view.lease_until_s <= now_s or self.view.version < need.version:
+        if not self.view.intents or not self.has_lease or self.view.version < need.version:
             return self.barrier.join_then((self.group,), partial(self._await_intents, need))
         barrier: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._await_intents(need, barrier, {})  # the lease already shows that the replica is fresh
@@ -376,7 +375,7 @@ class Replica:
             ThemisServerError: the read barrier failed.
             TimeoutError: it did not complete within `timeout_s`.
         """
-        if self.view.lease_until_s <= self._now_s():
+        if not self.has_lease:
             async with asyncio.timeout(timeout_s):
                 if failures := await self.barrier.join((self.group,)):
                     raise failures[self.group]
@@ -435,6 +434,12 @@ class Replica:
                 **known,
             )
         return Rejected(Reason.NOT_HOSTED, f"this replica of {self.shard_id} currently has no state", leader)
+
+    @property
+    def has_lease(self) -> bool:
+        """Whether it can serve strong reads without a barrier right now."""
+        until_s = self.view.lease_until_s
+        return until_s > 0 and until_s > self._now_s()
 
     @property
     def role(self) -> str:
