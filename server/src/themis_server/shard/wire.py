@@ -56,7 +56,7 @@ class ShardRequest(msgspec.Struct, Generic[P], array_like=True, frozen=True):
     """The id of the snapshot that the parts concern, if any."""
     ranges_since: Annotated[tuple[_Count, ...], Meta(max_length=PARTS_MAX)] = ()
     """`ReadRequirement.ranges_since` for each part of a read; empty if no move has changed any of their shards."""
-    caller: _Count = 0
+    caller: int = 0
     """The Raft id of the node that has `terms`."""
     terms: Annotated[dict[int, _Count], Meta(max_length=PARTS_MAX)] = {}
     """For a strong read: the terms of the caller's replicas, by group (see `shard.leadership`)."""
