@@ -64,7 +64,9 @@ class ChangeHandlers:
 
     async def poll(self, call: Call) -> Response:
         """Like `read`, for a position that is too long for a URL."""
-        return await self._poll(call, decode_body(_request_decoder, await call.body()).since, suffixes=True)
+        return await self._poll(
+            call, decode_body(_request_decoder, await call.body(), strict=True).since, suffixes=True
+        )
 
     async def _poll(self, call: Call, since: str, *, suffixes: bool) -> Response:
         query = call.query()
