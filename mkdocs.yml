@@ -127,6 +127,7 @@ nav:
       - operate/tls.md
       - operate/migration.md
       - operate/resharding.md
+      - operate/tenants.md
       - operate/access.md
       - operate/quotas.md
       - operate/audit.md
@@ -166,6 +167,7 @@ nav:
       - Encryption at rest: internals/encryption.md
       - Transactions: internals/transactions.md
       - Range moves: internals/moves.md
+      - Conversion: internals/conversion.md
       - Query execution: internals/queries.md
       - Replication: internals/replication.md
       - Cluster management: internals/cluster.md

@@ -680,6 +680,16 @@ errors:
     example:
       detail: Rebalance 3 is running; wait for it to end, or cancel it.
       instance: /api/admin/rebalance
+  - code: conversion_conflict
+    status: 409
+    title: Conversion conflict
+    meaning: The request does not fit the state of the namespace. Nothing was changed.
+    cause: Another conversion has not ended or is too far to cancel, or a restore or an index build is unfinished.
+    remedy: Check getPlacement (`themis-admin namespace placement`), and wait for what `detail` names.
+    retryable: "no"
+    example:
+      detail: The conversion of namespace 'shop' is being published and cannot be canceled; convert it back afterwards.
+      instance: /namespaces/shop/placement/cancel
   - code: node_in_use
     status: 409
     title: Node is in use
@@ -1018,6 +1028,16 @@ errors:
     example:
       detail: "The node replays its log: 5 of 8 shards are ready."
       instance: /health/ready
+      retry_after_s: 1
+  - code: namespace_converting
+    status: 503
+    title: Namespace is being converted
+    meaning: The namespace takes no writes or definition changes while its placement changes.
+    cause: An operator has started a conversion. A read gets this only if the conversion finished while it ran.
+    remedy: Retry; getPlacement shows the progress.
+    retryable: "yes"
+    example:
+      detail: Namespace 'shop' is read-only while it is converted to another placement; retry later.
       retry_after_s: 1
   - code: shutting_down
     status: 503

@@ -121,19 +121,19 @@ x-themis-error-groups:
   $body: [invalid_json, invalid_body, json_too_deep, duplicate_key, body_too_large, unsupported_media_type, content_encoding_unsupported]
   $urn: [invalid_urn, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard]
   $key: [invalid_name, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard]
-  $read: [not_ready, data_damaged, no_leader, node_unreachable, lock_timeout]
+  $read: [namespace_converting, not_ready, data_damaged, no_leader, node_unreachable, lock_timeout]
   $replica_read: [lag_exceeded, session_not_reached]
   $snapshot_read: [snapshot_lost, too_many_requests]
-  $write: [idempotency_key_reused, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $write: [namespace_converting, idempotency_key_reused, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $document: [document_not_object, reserved_attribute, integer_out_of_range, document_too_large, foreign_key_violation, schema_violation, schema_changed, unique_violation]
   $catalogue_write: [metadata_conflict]
   $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
   $import: [import_not_found, node_unreachable]
-  $restore: [invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, restore_conflict, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $restore: [namespace_converting, invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, restore_conflict, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $access_write: [metadata_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, outcome_unknown, disk_full]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
-  $item_read: [invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, data_damaged, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
-  $item_write: [invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full, quota_exceeded]
+  $item_read: [namespace_converting, invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, data_damaged, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
+  $item_write: [namespace_converting, invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full, quota_exceeded]
 
 paths:
   /entity/{urn}:
@@ -735,6 +735,84 @@ paths:
               examples:
                 dropped:
                   value: {dropped: customer_a}
+  /namespaces/{namespace}/placement:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    get:
+      operationId: getPlacement
+      tags: [Catalogue]
+      summary: Show the placement of a namespace, and the progress of its conversion.
+      description: |
+        `state` is that of the current or last conversion, and `idle` if there has been none.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-sdk: get_placement
+      x-themis-errors: [$every, $path, namespace_not_found, not_ready, no_leader, node_unreachable, metadata_unavailable]
+      responses:
+        '200':
+          description: The placement.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/PlacementStatus'}
+              examples:
+                typical: {$ref: '#/components/examples/PlacementStatus'}
+    put:
+      operationId: setPlacement
+      tags: [Catalogue]
+      summary: Convert a namespace to another placement.
+      description: |
+        Starts to copy the namespace, unless it has that placement or is being converted to it. The conversion survives
+        restarts. Reads go on; writes and definition changes fail with `namespace_converting` until it ends. Entities
+        get new versions, and change feed positions expire.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-sdk: set_placement
+      x-themis-errors: [$every, $path, $body, $access_write, namespace_not_found, conversion_conflict]
+      requestBody:
+        description: The new placement.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/PlacementSetting'}
+            examples:
+              typical:
+                value: {placement: colocated}
+      responses:
+        '200':
+          description: The placement; `state` is `idle` or `done` if there was nothing to do.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/PlacementStatus'}
+              examples:
+                typical: {$ref: '#/components/examples/PlacementStatus'}
+  /namespaces/{namespace}/placement/cancel:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    post:
+      operationId: cancelConversion
+      tags: [Catalogue]
+      summary: Cancel the conversion of a namespace.
+      description: |
+        Discards the copy, and lets writes go on. It is refused once the conversion is `publishing`, and does nothing
+        if none is running.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-sdk: cancel_conversion
+      x-themis-errors: [$every, $path, $access_write, namespace_not_found, conversion_conflict]
+      responses:
+        '200':
+          description: The placement.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/PlacementStatus'}
+              examples:
+                typical: {$ref: '#/components/examples/PlacementStatus'}
   /namespaces/{namespace}/collections:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -3968,6 +4046,38 @@ paths:
                     moving: false
                     replicas: [{node_id: node-1, entities: 1200, scanned_bytes: 480000, checksum: 5f1d0c3a9b7e2468}]
                     problems: []
+  /api/admin/namespaces/{namespace}/move:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    post:
+      operationId: adminMoveNamespace
+      tags: [Administration]
+      summary: Move a colocated namespace to another shard, or to one of its own.
+      description: |
+        Starts a rebalance with at most one move; reads and writes go on. A dedicated shard gets no other namespace and
+        no hashed data, and rebalances leave it alone. `dedicated: false` alone ends that, and moves nothing.
+      x-themis-routing: leader
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $path, $body, $topology_write, namespace_not_found, shard_not_found, placement_refused, rebalance_conflict]
+      requestBody:
+        description: The destination, and the pace.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/NamespaceMove'}
+            examples:
+              typical:
+                value: {dedicated: true}
+      responses:
+        '200':
+          description: The rebalance.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Rebalance'}
+              examples:
+                typical: {$ref: '#/components/examples/Rebalance'}
   /api/admin/rebalance:
     get:
       operationId: adminRebalanceStatus
@@ -5611,6 +5721,9 @@ components:
       example: GET, HEAD, PUT, PATCH, DELETE
 
   examples:
+    PlacementStatus:
+      summary: A conversion under way.
+      value: {namespace: shop, placement: hashed, dedicated: false, state: copying, copied_entities: 4000, total_entities: 9500, target: colocated}
     Rebalance:
       summary: A rebalance with one move.
       value:
@@ -7989,6 +8102,42 @@ components:
         mode: {description: The mode; `gradual` for a new rebalance by default., $ref: '#/components/schemas/RebalanceMode'}
         max_bytes_per_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: 'The limit on the transfer rate of all moves together; 0 (the default) for none.'}
         dry_run: {type: boolean, description: Return the plan and change nothing; false by default.}
+    NamespaceMove:
+      type: object
+      description: Where a colocated namespace goes. It needs `shard`, `dedicated` or both.
+      additionalProperties: false
+      properties:
+        shard: {description: The destination., $ref: '#/components/schemas/ShardId'}
+        dedicated: {type: boolean, description: 'Reserve the destination, which must own no other keys; without `shard`, one is added. False by default.'}
+        mode: {description: The mode; `gradual` for a new rebalance by default., $ref: '#/components/schemas/RebalanceMode'}
+        max_bytes_per_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: 'The limit on the transfer rate; 0 (the default) for none.'}
+        dry_run: {type: boolean, description: Return the plan and change nothing; false by default.}
+    PlacementSetting:
+      type: object
+      description: The placement to convert a namespace to.
+      additionalProperties: false
+      required: [placement]
+      properties:
+        placement: {description: The new placement., $ref: '#/components/schemas/Placement'}
+    PlacementStatus:
+      type: object
+      description: The placement of a namespace, and its current or last conversion.
+      required: [namespace, placement, dedicated, state, copied_entities, total_entities]
+      properties:
+        namespace: {type: string, description: Its name.}
+        placement: {type: string, enum: [hashed, colocated], description: The placement in force.}
+        dedicated: {type: boolean, description: Whether its shard is reserved for it.}
+        state:
+          type: string
+          enum: [idle, copying, indexing, publishing, canceling, done, failed, canceled]
+          description: Writes are accepted in `idle`, `done`, `failed` and `canceled`.
+        copied_entities: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: How many of `total_entities` are copied.}
+        total_entities: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: 'The documents, edges and series to copy; 0 until they are counted.'}
+        shard: {type: string, description: The shard of a colocated namespace.}
+        target: {type: string, enum: [hashed, colocated], description: The placement that the conversion leads to.}
+        error: {type: string, description: 'Why the conversion failed, or what delays it.'}
+        started_at: {type: string, format: date-time, description: When the conversion started.}
+        ended_at: {type: string, format: date-time, description: When it ended.}
     Rebalance:
       type: object
       description: A plan of moves and its progress. While `state` is `idle`, it has only the required members.
@@ -8000,7 +8149,7 @@ components:
           description: '`planned` is the result of a dry run. `done`, `failed` and `canceled` have ended.'
         status: {type: string, description: The state in words.}
         rebalance_id: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: Grows by one with each rebalance; absent if this one is not stored.}
-        kind: {type: string, enum: [rebalance, automatic, split, merge, remove, rollback], description: What started it; `automatic` if nodes joined.}
+        kind: {type: string, enum: [rebalance, automatic, split, merge, remove, rollback, move], description: What started it; `automatic` if nodes joined.}
         by: {type: string, enum: [size, load], description: What it evens out.}
         mode: {type: string, enum: [gradual, fast], description: Whether it yields to client requests.}
         max_bytes_per_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The limit on its transfer rate; 0 for none.}
@@ -8029,6 +8178,10 @@ components:
         copied_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: What it has copied so far.}
         total_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: An estimate of what it copies in all; never less than `copied_bytes`.}
         eta_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The estimated seconds until it has copied everything; absent while unknown.}
+        namespaces:
+          type: array
+          description: The colocated namespaces that it moves; absent if there are none.
+          items: {type: string, description: The name of a namespace.}
     ShardVerify:
       type: object
       description: A verification to start or continue.

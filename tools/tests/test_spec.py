@@ -47,7 +47,7 @@ _OF_AGENTS = ("writeLines", "writeLinesV1")
 """A protocol of others, which has no such key."""
 _OF_RESHARDING = (
     "adminAddShards", "adminSplitShard", "adminMergeShard", "adminRemoveShard", "adminRebalance",
-    "adminRollBackRebalance",
+    "adminRollBackRebalance", "adminMoveNamespace",
 )  # fmt: skip
 """No SDK has them and themis-admin never sends a request twice; the status shows whether one took effect."""
 

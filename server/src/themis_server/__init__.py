@@ -4,6 +4,7 @@ Its packages form layers, and imports only go down::
 
     main, cli, node          entry points and the assembly of a node
     api                      HTTP server and request handlers
+    conversion               changes the placement of a namespace
     admin | files            cluster administration | exports and imports
     repair                   finds damaged data, and rebuilds replicas from their peers
     coordinator              distributed query execution

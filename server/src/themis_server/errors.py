@@ -121,6 +121,18 @@ def model_mismatch(namespace: str, collection: str, model: str, requested: str) 
     )
 
 
+def namespace_converting(name: str) -> ThemisServerError:
+    """Return the error for a write to a namespace whose placement is being changed."""
+    detail = f"namespace {name!r} is read-only while it is converted to another placement; retry later"
+    return ThemisServerError(ErrorCode.NAMESPACE_CONVERTING, detail, retry_after_s=1)
+
+
+def namespace_converted(name: str) -> ThemisServerError:
+    """Return the error for a read that a conversion has overtaken."""
+    detail = f"namespace {name!r} was converted to another placement during this request; send it again"
+    return ThemisServerError(ErrorCode.NAMESPACE_CONVERTING, detail, retry_after_s=0)
+
+
 def namespace_not_found(namespace: str) -> ThemisServerError:
     """Return the error for a missing namespace."""
     return ThemisServerError(ErrorCode.NAMESPACE_NOT_FOUND, f"there is no namespace {namespace!r}")

@@ -417,6 +417,8 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "setPassword": ({"password": "long enough"}, {"user": "nobody"}),
     "createToken": ({"user": "nobody"}, {}),
     "setAccessMode": ({"mode": "open"}, {}),
+    "setPlacement": ({"placement": "hashed"}, {"namespace": "spec"}),
+    "adminMoveNamespace": ({"dedicated": True}, {"namespace": "spec"}),
     "setQuota": ({"collections": 100_000}, {"namespace": "spec"}),
     "alterNamespace": ({"options": {}}, {"namespace": "spec"}),
     "createCollection": ({"name": "x", "model": "document"}, {"namespace": "spec"}),

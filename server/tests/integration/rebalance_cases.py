@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import secrets
+
 from server.tests.integration.cases import Case, call
 
 DRY = {"dry_run": True}
@@ -9,10 +11,16 @@ DRY = {"dry_run": True}
 OF_A_REBALANCE = (
     "adminAddShards", "adminSplitShard", "adminMergeShard", "adminRemoveShard", "adminRebalance",
     "adminSetRebalancePace", "adminPauseRebalance", "adminResumeRebalance", "adminCancelRebalance",
-    "adminRollBackRebalance",
+    "adminRollBackRebalance", "adminMoveNamespace",
 )  # fmt: skip
 """Some of their outcomes need a rebalance or a new shard; test_resharding.py has those."""
-RESHARDING_WRITES = {*OF_A_REBALANCE, "adminPlaceShard"}
+RESHARDING_WRITES = {*OF_A_REBALANCE, "adminPlaceShard", "setPlacement", "cancelConversion"}
+
+
+def _tenant(stage) -> str:
+    name = f"tenant_{secrets.token_hex(4)}"
+    stage.client.call("createNamespace", {"name": name, "placement": "colocated"}, expect=201)
+    return name
 
 
 def _case(operation: str, expect: int | str, body: object = None, **at: str) -> Case:
@@ -20,6 +28,18 @@ def _case(operation: str, expect: int | str, body: object = None, **at: str) -> 
 
 
 REBALANCE_CASES = [
+    _case("getPlacement", 200, namespace="spec"),
+    _case("getPlacement", "namespace_not_found", namespace="nowhere"),
+    _case("setPlacement", 200, {"placement": "hashed"}, namespace="spec"),
+    _case("setPlacement", "invalid_body", {"placement": "nearby"}, namespace="spec"),
+    _case("setPlacement", "namespace_not_found", {"placement": "hashed"}, namespace="nowhere"),
+    _case("cancelConversion", 200, namespace="spec"),
+    _case("cancelConversion", "namespace_not_found", namespace="nowhere"),
+    _case("adminMoveNamespace", "invalid_body", {}, namespace="spec"),
+    _case("adminMoveNamespace", "placement_refused", {"dedicated": True}, namespace="spec"),
+    _case("adminMoveNamespace", "namespace_not_found", {"dedicated": True}, namespace="nowhere"),
+    Case("adminMoveNamespace", 200, lambda stage: call(DRY | {"dedicated": True}, namespace=_tenant(stage))),
+    Case("adminMoveNamespace", "shard_not_found", lambda stage: call({"shard": "shard_999"}, namespace=_tenant(stage))),
     _case("adminRebalanceStatus", 200),
     _case("adminRebalance", 200, DRY | {"by": "load"}),
     _case("adminRebalance", "invalid_body", {"mode": "slow"}),

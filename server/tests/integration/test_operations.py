@@ -86,6 +86,8 @@ NOT_PROVOKED = {
     "metadata_conflict": "needs two changes at once; see test_two_changes_of_the_catalogue_at_once",
     "lock_timeout": "needs a transaction that stalls; unit/gateway/test_transactions.py has one",
     "data_damaged": "needs a damaged file; cluster/test_repair.py has one",
+    "namespace_converting": "needs a conversion that stands still; see unit/conversion",
+    "conversion_conflict": "needs a conversion that stands still; see unit/conversion",
     "snapshot_lost": "needs a snapshot that expires or loses its replica during the read",
 }
 

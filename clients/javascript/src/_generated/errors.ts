@@ -438,6 +438,14 @@ export const ErrorCode = {
    */
   REBALANCE_CONFLICT: "rebalance_conflict",
   /**
+   * 409: The request does not fit the state of the namespace. Nothing was
+   * changed.
+   *
+   * What to do: Check getPlacement (`themis-admin namespace placement`), and
+   * wait for what `detail` names.
+   */
+  CONVERSION_CONFLICT: "conversion_conflict",
+  /**
    * 409: The node cannot be drained or removed because it holds data that no
    * other node would have; `detail` says which. Nothing was changed.
    *
@@ -651,6 +659,13 @@ export const ErrorCode = {
    * upgrade.
    */
   NOT_READY: "not_ready",
+  /**
+   * 503: The namespace takes no writes or definition changes while its
+   * placement changes.
+   *
+   * What to do: Retry; getPlacement shows the progress.
+   */
+  NAMESPACE_CONVERTING: "namespace_converting",
   /**
    * 503: The node is finishing accepted requests and rejects new ones.
    *
@@ -1230,6 +1245,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     retryable: "no",
     itemOnly: false,
   },
+  conversion_conflict: {
+    code: "conversion_conflict",
+    status: 409,
+    title: "Conversion conflict",
+    retryable: "no",
+    itemOnly: false,
+  },
   node_in_use: {
     code: "node_in_use",
     status: 409,
@@ -1430,6 +1452,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "not_ready",
     status: 503,
     title: "Not ready",
+    retryable: "yes",
+    itemOnly: false,
+  },
+  namespace_converting: {
+    code: "namespace_converting",
+    status: 503,
+    title: "Namespace is being converted",
     retryable: "yes",
     itemOnly: false,
   },

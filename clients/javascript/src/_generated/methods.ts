@@ -58,6 +58,7 @@ import {
   type NodeRemoved,
   type OidcToken,
   Placement,
+  type PlacementStatus,
   type QueryLanguage,
   type QueryList,
   type QueryOptimizer,
@@ -118,6 +119,7 @@ import {
   isNodeChanged,
   isNodeRemoved,
   isOidcToken,
+  isPlacementStatus,
   isPointsAppended,
   isPointsFound,
   isQueryLanguage,
@@ -201,6 +203,7 @@ export type {
   OidcClient,
   OidcToken,
   OperationFigures,
+  PlacementStatus,
   Point,
   QueryCollection,
   QueryExample,
@@ -269,6 +272,12 @@ export interface DropNamespaceOptions extends WriteOptions {
    * Whether to drop the collections of the namespace, and their data, with it.
    */
   readonly force?: boolean;
+}
+
+/** Options of `setPlacement`. */
+export interface SetPlacementOptions extends CallOptions {
+  /** The new placement. */
+  readonly placement: Placement;
 }
 
 /** Options of `createCollection`. */
@@ -1168,6 +1177,58 @@ export abstract class OperationMethods {
       query: { force: options.force || undefined },
     });
     return answer.dropped;
+  }
+
+  /**
+   * Show the placement of a namespace, and the progress of its conversion.
+   *
+   * `state` is that of the current or last conversion, and `idle` if there has
+   * been none.
+   *
+   * @param namespace The name of the namespace.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   */
+  async getPlacement(namespace: string, options: CallOptions = {}): Promise<PlacementStatus> {
+    return ask(this.#core, "getPlacement", isPlacementStatus, options, {
+      path: { namespace: checkName(namespace, "namespace") },
+    });
+  }
+
+  /**
+   * Convert a namespace to another placement.
+   *
+   * Starts to copy the namespace, unless it has that placement or is being
+   * converted to it. The conversion survives restarts. Reads go on; writes and
+   * definition changes fail with `namespace_converting` until it ends. Entities
+   * get new versions, and change feed positions expire.
+   *
+   * @param namespace The name of the namespace.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws ConflictError: The request does not fit the state of the namespace.
+   * Nothing was changed.
+   */
+  async setPlacement(namespace: string, options: SetPlacementOptions): Promise<PlacementStatus> {
+    return ask(this.#core, "setPlacement", isPlacementStatus, options, {
+      path: { namespace: checkName(namespace, "namespace") },
+      body: { placement: checkChoice(options.placement, "placement", Object.values(Placement)) },
+    });
+  }
+
+  /**
+   * Cancel the conversion of a namespace.
+   *
+   * Discards the copy, and lets writes go on. It is refused once the conversion
+   * is `publishing`, and does nothing if none is running.
+   *
+   * @param namespace The name of the namespace.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws ConflictError: The request does not fit the state of the namespace.
+   * Nothing was changed.
+   */
+  async cancelConversion(namespace: string, options: CallOptions = {}): Promise<PlacementStatus> {
+    return ask(this.#core, "cancelConversion", isPlacementStatus, options, {
+      path: { namespace: checkName(namespace, "namespace") },
+    });
   }
 
   /**

@@ -3451,6 +3451,69 @@ export interface ShardMerge {
   readonly dry_run?: boolean;
 }
 
+/** Where a colocated namespace goes. It needs `shard`, `dedicated` or both. */
+export interface NamespaceMove {
+  /** The destination. */
+  readonly shard?: string;
+
+  /**
+   * Reserve the destination, which must own no other keys; without `shard`, one
+   * is added. False by default.
+   */
+  readonly dedicated?: boolean;
+
+  /** The mode; `gradual` for a new rebalance by default. */
+  readonly mode?: RebalanceMode;
+
+  /** The limit on the transfer rate; 0 (the default) for none. */
+  readonly max_bytes_per_s?: number;
+
+  /** Return the plan and change nothing; false by default. */
+  readonly dry_run?: boolean;
+}
+
+/** The placement to convert a namespace to. */
+export interface PlacementSetting {
+  /** The new placement. */
+  readonly placement: Placement;
+}
+
+/** The placement of a namespace, and its current or last conversion. */
+export interface PlacementStatus {
+  /** Its name. */
+  readonly namespace: string;
+
+  /** The placement in force. */
+  readonly placement: string;
+
+  /** Whether its shard is reserved for it. */
+  readonly dedicated: boolean;
+
+  /** Writes are accepted in `idle`, `done`, `failed` and `canceled`. */
+  readonly state: string;
+
+  /** How many of `total_entities` are copied. */
+  readonly copied_entities: number;
+
+  /** The documents, edges and series to copy; 0 until they are counted. */
+  readonly total_entities: number;
+
+  /** The shard of a colocated namespace. */
+  readonly shard?: string;
+
+  /** The placement that the conversion leads to. */
+  readonly target?: string;
+
+  /** Why the conversion failed, or what delays it. */
+  readonly error?: string;
+
+  /** When the conversion started. */
+  readonly started_at?: string;
+
+  /** When it ended. */
+  readonly ended_at?: string;
+}
+
 /** A move of hash ranges from one shard to another. */
 export interface RebalanceMove {
   /** The shard that gives. */
@@ -3484,6 +3547,9 @@ export interface RebalanceMove {
    * The estimated seconds until it has copied everything; absent while unknown.
    */
   readonly eta_s?: number;
+
+  /** The colocated namespaces that it moves; absent if there are none. */
+  readonly namespaces?: readonly string[];
 }
 
 /**

@@ -19,6 +19,9 @@ export type OperationId =
   | "getNamespace"
   | "alterNamespace"
   | "dropNamespace"
+  | "getPlacement"
+  | "setPlacement"
+  | "cancelConversion"
   | "listCollections"
   | "createCollection"
   | "getCollection"
@@ -245,6 +248,30 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     path: "/namespaces/{namespace}",
     idempotent: false,
     isKeyed: true,
+    isRead: false,
+  },
+  getPlacement: {
+    operationId: "getPlacement",
+    method: "GET",
+    path: "/namespaces/{namespace}/placement",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  setPlacement: {
+    operationId: "setPlacement",
+    method: "PUT",
+    path: "/namespaces/{namespace}/placement",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  cancelConversion: {
+    operationId: "cancelConversion",
+    method: "POST",
+    path: "/namespaces/{namespace}/placement/cancel",
+    idempotent: true,
+    isKeyed: false,
     isRead: false,
   },
   listCollections: {

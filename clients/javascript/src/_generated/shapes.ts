@@ -98,6 +98,7 @@ import type {
   OidcToken,
   OperationFigures,
   PackedTokenTable,
+  PlacementStatus,
   Point,
   PointsAppended,
   PointsFound,
@@ -227,6 +228,20 @@ export const isNamespaceList: Shape<NamespaceList> = record<NamespaceList>({
 
 export const isDropped: Shape<Dropped> = record<Dropped>({
   dropped: text,
+});
+
+export const isPlacementStatus: Shape<PlacementStatus> = record<PlacementStatus>({
+  namespace: text,
+  placement: text,
+  dedicated: flag,
+  state: text,
+  copied_entities: integer,
+  total_entities: integer,
+  shard: optional(text),
+  target: optional(text),
+  error: optional(text),
+  started_at: optional(text),
+  ended_at: optional(text),
 });
 
 export const isCollectionOptions: Shape<CollectionOptions> = record<CollectionOptions>({

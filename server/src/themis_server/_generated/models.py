@@ -145,6 +145,7 @@ __all__ = [
     "NamespaceAlter",
     "NamespaceCreate",
     "NamespaceList",
+    "NamespaceMove",
     "NamespaceOptions",
     "NamespaceOptionsChange",
     "Node",
@@ -165,6 +166,8 @@ __all__ = [
     "PasswordChange",
     "PlacedShard",
     "Placement",
+    "PlacementSetting",
+    "PlacementStatus",
     "Point",
     "PointsAppended",
     "PointsDownsampling",
@@ -3209,7 +3212,75 @@ class ShardMerge(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_field
     """Return the plan and change nothing; false by default."""
 
 
-class RebalanceMove(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+class NamespaceMove(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
+    """Where a colocated namespace goes. It needs `shard`, `dedicated` or both."""
+
+    shard: (
+        Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """The destination."""
+
+    dedicated: bool | msgspec.UnsetType = msgspec.UNSET
+    """Reserve the destination, which must own no other keys; without `shard`, one is added. False by default."""
+
+    mode: RebalanceMode | msgspec.UnsetType = msgspec.UNSET
+    """The mode; `gradual` for a new rebalance by default."""
+
+    max_bytes_per_s: Annotated[int, msgspec.Meta(ge=0, le=9007199254740991)] | msgspec.UnsetType = msgspec.UNSET
+    """The limit on the transfer rate; 0 (the default) for none."""
+
+    dry_run: bool | msgspec.UnsetType = msgspec.UNSET
+    """Return the plan and change nothing; false by default."""
+
+
+class PlacementSetting(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """The placement to convert a namespace to."""
+
+    placement: Placement
+    """The new placement."""
+
+
+class PlacementStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """The placement of a namespace, and its current or last conversion."""
+
+    namespace: str
+    """Its name."""
+
+    placement: Literal["hashed", "colocated"]
+    """The placement in force."""
+
+    dedicated: bool
+    """Whether its shard is reserved for it."""
+
+    state: Literal["idle", "copying", "indexing", "publishing", "canceling", "done", "failed", "canceled"]
+    """Writes are accepted in `idle`, `done`, `failed` and `canceled`."""
+
+    copied_entities: int
+    """How many of `total_entities` are copied."""
+
+    total_entities: int
+    """The documents, edges and series to copy; 0 until they are counted."""
+
+    shard: str | None = None
+    """The shard of a colocated namespace."""
+
+    target: Literal["hashed", "colocated"] | None = None
+    """The placement that the conversion leads to."""
+
+    error: str | None = None
+    """Why the conversion failed, or what delays it."""
+
+    started_at: datetime.datetime | None = None
+    """When the conversion started."""
+
+    ended_at: datetime.datetime | None = None
+    """When it ended."""
+
+
+class RebalanceMove(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A move of hash ranges from one shard to another."""
 
     source: str
@@ -3242,6 +3313,9 @@ class RebalanceMove(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     eta_s: int | None = None
     """The estimated seconds until it has copied everything; absent while unknown."""
 
+    namespaces: list[str] | None = None
+    """The colocated namespaces that it moves; absent if there are none."""
+
 
 class Rebalance(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A plan of moves and its progress. While `state` is `idle`, it has only the required members."""
@@ -3255,7 +3329,7 @@ class Rebalance(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     rebalance_id: int | None = None
     """Grows by one with each rebalance; absent if this one is not stored."""
 
-    kind: Literal["rebalance", "automatic", "split", "merge", "remove", "rollback"] | None = None
+    kind: Literal["rebalance", "automatic", "split", "merge", "remove", "rollback", "move"] | None = None
     """What started it; `automatic` if nodes joined."""
 
     by: Literal["size", "load"] | None = None

@@ -273,6 +273,16 @@ async def _read_changes(
         yield
 
 
+async def point_chunks(snapshot: Snapshot, collection: int) -> AsyncIterator[Chunk]:
+    """Yield all points of a collection, in chunks that must be loaded in order."""
+    packer = _Packer(CHUNK_BYTES)
+    for shard_id in snapshot.shard_map.shards_of([collection]):
+        async for _ in _read_points(snapshot, shard_id, 0, collection, packer):
+            packer.close()
+            while packer.closed:
+                yield packer.closed.pop(0)[1]
+
+
 async def _read_points(
     snapshot: Snapshot, shard_id: str, since: int, collection: int, packer: _Packer
 ) -> AsyncIterator[None]:

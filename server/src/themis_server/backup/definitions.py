@@ -130,14 +130,14 @@ def _describe(catalog: Catalog, namespaces: list[str], collections: Iterable[Col
         CollectionDefinition(
             one.namespace,
             one.name,
-            one.record,
+            replace(one.record, converted=None),
             catalog.indexes[one.id].record if one.id in catalog.indexes else IndexesRecord(),
             one.schema.record if one.schema is not None and one.schema.is_enforced else None,
         )
         for one in sorted(collections, key=lambda one: one.id)
         if not one.record.staged_for
     ]
-    records = {name: catalog.namespace(name).record for name in namespaces}
+    records = {name: replace(catalog.namespace(name).record, conversion=None) for name in namespaces}
     return Definitions(records, described, _records(namespaces, catalog.graphs), _records(namespaces, catalog.queries))
 
 

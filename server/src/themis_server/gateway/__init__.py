@@ -10,6 +10,7 @@ again only if it is idempotent. Must not know: HTTP, query plans.
     context, resolve, catalog_sync      the request; names to collections, in a catalog that may lag
     access                              whether a principal may act
     write, retry, validation, commands  the write path and its one retry loop
+    former_keys                         idempotency keys from before a conversion
     entities, batch, scan, records      operations on single entities, batches, whole collections, CAS records
     read_session, local_state           the reads of one query; direct reads of this node's files
     shards, shard_calls                 operations on any shard, local or remote

@@ -214,6 +214,11 @@ class CatalogChanges:
         with contextlib.suppress(ThemisServerError):
             await self._remove(ids)
 
+    async def remove_data(self, ids: Sequence[int]) -> None:
+        """Remove the data of collection ids that nothing refers to; raises unless every shard has confirmed it."""
+        if ids:
+            await self._shards.drop_collections(ids)
+
     async def _remove(self, ids: Sequence[int]) -> None:
         if not ids:
             return

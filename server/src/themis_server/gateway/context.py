@@ -19,6 +19,8 @@ class RequestContext(msgspec.Struct, frozen=True, gc=False):
     """No write is retried after this reading of the monotonic clock."""
     principal: Principal = NOBODY
     """The caller. A context that was given none is refused wherever access is enforced."""
+    min_version: float = math.inf
+    """Its reads include at least this version of every shard. Strong reads that take no view include all."""
 
 
 BACKGROUND = RequestContext(principal=SYSTEM)

@@ -163,6 +163,8 @@ class Entities:
         self, handle: CollectionHandle, uuid: str, write: Write, key: str | None, table_epoch: int
     ) -> _Result:
         collection, commands = handle.collection, self._writes.commands
+        if key is not None and collection.record.converted is not None:
+            await self._writes.former_keys.require_unused(key, [(collection, write.uuid)], commands.now_ms())
         shard_id, validation, violation = self._router.shard_of(placement_text(collection.id, uuid)), UNVALIDATED, None
         if collection.schema is not None and write.op != WriteOp.DELETE:
             try:

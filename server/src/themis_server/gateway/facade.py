@@ -38,7 +38,7 @@ from themis_server.gateway.transactions.unique.aliases import AliasFinder
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
 from themis_server.gateway.write import WritePath
 from themis_server.security.rights import NOBODY, Principal
-from themis_server.shard.read_guard import STRONG, Consistency
+from themis_server.shard.read_guard import STRONG, Consistency, Level
 
 
 class Gateway:
@@ -92,9 +92,12 @@ class Gateway:
 
     def context(self, consistency: Consistency = STRONG, principal: Principal = NOBODY) -> RequestContext:
         """Return the context of a request that begins now."""
-        if consistency is not STRONG:
-            consistency = session.for_table(consistency, self.router.table_epoch)
-        return RequestContext(consistency, self._now_s() + self._request_timeout_s, principal)
+        deadline_s = self._now_s() + self._request_timeout_s
+        if consistency.level == Level.STRONG:
+            return RequestContext(consistency, deadline_s, principal)
+        shard_map = self.routing.shard_map_for(consistency)
+        consistency = session.for_table(session.since_conversions(consistency, shard_map), shard_map.epoch)
+        return RequestContext(consistency, deadline_s, principal, shard_map.min_version)
 
     def deadline_in(self, seconds: float) -> float:
         """Return a `RequestContext.deadline_s` that is this far in the future."""
@@ -123,10 +126,10 @@ class Gateway:
         shard_map = topology.shard_map_at(table_epoch) if table_epoch else self.routing.shard_map_for(consistency)
         if shard_map is None:
             raise not_ready(f"this node does not have the token table of epoch {table_epoch}")
-        consistency = session.for_table(consistency, shard_map.epoch)
+        consistency = session.for_table(session.since_conversions(consistency, shard_map), shard_map.epoch)
         if consistency.level_at_floor is not None:  # a strong query takes any response as proof that a shard is current
             consistency = STRONG
-        context = RequestContext(consistency, principal=principal)
+        context = RequestContext(consistency, principal=principal, min_version=shard_map.min_version)
         return ReadSession(context, self.resolver, self.router, self._shards, self.scanner, shard_map, slot)
 
     def require(self, feature: Feature) -> None:

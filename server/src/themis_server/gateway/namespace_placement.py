@@ -33,7 +33,8 @@ class NamespacePlacement:
             return None
         topology, shard_map = self._topology.current, self._topology.shard_map
         features.require(Feature.COLOCATION, topology)
-        return self._ids.choose_slot([shard_map.slots(shard.shard_id) for shard in topology.shards_in_service])
+        shared = [shard for shard in topology.shards_in_service if shard.dedicated is None]
+        return self._ids.choose_slot([shard_map.slots(shard.shard_id) for shard in shared])
 
     def shard_of(self, slot: int) -> str:
         """Return the shard that owns a slot now."""

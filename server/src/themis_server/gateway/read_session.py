@@ -15,7 +15,7 @@ from functools import lru_cache
 from operator import attrgetter
 from typing import Final, NamedTuple
 
-from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
+from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, namespace_converted
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.local_state import LocalState, generation, intact_shards
 from themis_server.gateway.provenance import Provenance, ServedBy
@@ -192,7 +192,7 @@ class ReadSession:
                 stored = replica.get(collection.id, uuid)
             except CorruptionError:
                 return None
-            if stored is None and self._resolver.may_be_stale and replica.is_dropped(collection.id):
+            if stored is None and replica.is_dropped(collection.id):
                 return None
             if self._check_local(replica, need, before) is not None:
                 return None
@@ -357,6 +357,9 @@ class ReadSession:
         if not await self._listing.is_dropped(collection.id, self.consistency(*shard_ids), shard_ids):
             return None
         if found_any:
+            name = QualifiedName(collection.namespace, collection.name)
+            if (await self._resolver.resolve(self.context, name, Action.DESCRIBE)).collection.record.converted:
+                raise namespace_converted(collection.namespace)
             raise collection_not_found(collection.namespace, collection.name)
         return await self.replacement(collection)
 
@@ -392,13 +395,13 @@ class ReadSession:
 
     async def count(self, collection: Collection, groups: Sequence[int]) -> int:
         """Return how many entities a collection has."""
-        total = 0
+        total, dropped = 0, False
         for job, counted in self._shards.responses(
             await self._shards.count([collection.id], self.consistency_of(collection.id))
         ):
-            total += counted.counts[0]
+            total, dropped = total + counted.counts[0], dropped or counted.dropped
             self.observe(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
-        if not total and (replacement := await self.end_scan(collection, groups, found_any=False)):
+        if (dropped or not total) and (replacement := await self.end_scan(collection, groups, found_any=False)):
             return await self.count(replacement, groups)
         return total
 

@@ -12,7 +12,7 @@ import msgspec
 
 from themis_server._generated.urn import parse_prefix
 from themis_server.clock import Clock
-from themis_server.errors import ThemisServerError
+from themis_server.errors import ThemisServerError, namespace_converted, namespace_converting
 from themis_server.gateway.access import AccessControl, AccessEvent
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
 from themis_server.gateway.context import RequestContext
@@ -91,6 +91,8 @@ class Resolver:
             collection = self._catalog.collections.get(name.namespace, {}).get(name.collection)
         if collection is None or not self._access.admits(context.principal, _ROLES[action], collection.namespace):
             return None
+        if (self._catalog.converting or collection.record.converted) and self._refusal(context, action, collection):
+            return None
         return CollectionHandle(context, name, action, collection, self._catalog.revision)
 
     async def resolve(self, context: RequestContext, name: CollectionName, action: Action) -> CollectionHandle:
@@ -109,6 +111,8 @@ class Resolver:
         await self._access.require(context.principal, _ROLES[action], parsed.namespace)
         if action is Action.CREATE_OR_WRITE:
             await self.require_namespace(context.principal, parsed.namespace)
+        if parsed.namespace in self._catalog.converting:  # it may have ended
+            await self._catalog_sync.confirm(parsed.namespace)
         revision = self._catalog.revision
         try:
             collection = await self._look_up(context.principal, name, action)
@@ -117,7 +121,17 @@ class Resolver:
                 raise
             await self._catalog_sync.confirm(parsed.namespace, parsed.collection)
             collection = await self._look_up(context.principal, name, action)
+        if (refusal := self._refusal(context, action, collection)) is not None:
+            raise refusal
         return CollectionHandle(context, name, action, collection, revision)
+
+    def _refusal(self, context: RequestContext, action: Action, collection: Collection) -> ThemisServerError | None:
+        """Return why a conversion forbids an action, if it does."""
+        if _ROLES[action] != "reader" and collection.namespace in self._catalog.converting:
+            return namespace_converting(collection.namespace)
+        if (converted := collection.record.converted) is not None and converted.min_version > context.min_version:
+            return namespace_converted(collection.namespace)
+        return None
 
     async def require_creatable(self, context: RequestContext, prefix: str) -> None:
         """Raise as `resolve` does for a caller who may not create a collection."""
@@ -149,9 +163,9 @@ class Resolver:
             ThemisServerError: no collection has the name now, or the metadata store is unavailable.
         """
         dropped = handle.collection
-        if self._has(dropped):
+        if self.is_current(dropped):
             await self._catalog_sync.confirm(dropped.namespace, dropped.name)
-        return None if self._has(dropped) else await self.refresh(handle)
+        return None if self.is_current(dropped) else await self.refresh(handle)
 
     async def await_revision(self, revision: int) -> None:
         """Wait until this node's catalog includes a revision."""
@@ -161,7 +175,8 @@ class Resolver:
         """Wait until this node's catalog includes every acknowledged change."""
         await self._catalog_sync.confirm_all()
 
-    def _has(self, collection: Collection) -> bool:
+    def is_current(self, collection: Collection) -> bool:
+        """Whether a collection still has its name in this node's catalog."""
         current = self._catalog.by_prefix.get(collection.prefix.text)
         return current is not None and current.id == collection.id
 

@@ -29,6 +29,8 @@ class Page(NamedTuple):
     entities: list[tuple[bytes, bytes]]
     next_after: bytes | None
     provenance: Provenance
+    dropped: bool = False
+    """The page is empty because some shard has dropped the collection."""
 
 
 class _Stream:
@@ -74,7 +76,7 @@ class Scanner:
     ) -> T:
         """Read a collection. If it is empty because it was dropped, read what has its name now, or raise not found."""
         result = await read(handle)
-        if not is_empty(result) or not self._resolver.may_be_stale:
+        if not is_empty(result) or (not self._resolver.may_be_stale and self._resolver.is_current(handle.collection)):
             return result
         shard_ids = self._shards.routing.shard_map_for(handle.context.consistency).shards_of([handle.collection.id])
         if not await self.is_dropped(handle.collection.id, handle.context.consistency, shard_ids):
@@ -101,6 +103,9 @@ class Scanner:
         for job, counted in self._shards.responses(jobs):
             counts[job.place.shard_id] = counted.counts[0]
             provenance.add(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
+        # A drop empties the shards one by one, and a partial count must not pass for the whole.
+        if any([counted.dropped for _, counted in self._shards.responses(jobs)]):
+            return dict.fromkeys(counts, 0), provenance
         return counts, provenance
 
     async def versions(
@@ -114,7 +119,7 @@ class Scanner:
             return ()
         totals, versions = [0] * len(collections), []
         for job, counted in self._shards.responses(await self._shards.count(collections, STRONG)):
-            if counted.versions is None:
+            if counted.versions is None or counted.dropped:
                 return None
             shard_id = job.place.shard_id
             provenance.add(ServedBy(job.node_id, shard_id, counted.role, counted.lag_ms, counted.version))
@@ -151,7 +156,7 @@ class Scanner:
         bytes_max = self._page_bytes_max
         share_bytes = bytes_max // len(streams)
 
-        async def fill(subset: list[_Stream]) -> None:
+        async def fill(subset: list[_Stream]) -> bool:
             wanted = [
                 PageRequest(stream.place, collection.id, stream.position, share, share_bytes) for stream in subset
             ]
@@ -159,8 +164,10 @@ class Scanner:
             for stream, (page, served) in zip(subset, pages, strict=True):
                 stream.take(page.pairs, page.more)
                 provenance.add(served)
+            return not any([page.dropped for page, _ in pages])
 
-        await fill(streams)
+        if not await fill(streams):
+            return Page([], None, provenance, dropped=True)
         heap = [(stream.pairs[0][0], index) for index, stream in enumerate(streams) if stream.pairs]
         heapq.heapify(heap)
         entities: list[tuple[bytes, bytes]] = []
@@ -174,8 +181,8 @@ class Scanner:
                 return Page(entities, entities[-1][0], provenance)
             entities.append(pair)
             stream.at += 1
-            if stream.at == len(stream.pairs) and stream.more:
-                await fill([stream])
+            if stream.at == len(stream.pairs) and stream.more and not await fill([stream]):
+                return Page([], None, provenance, dropped=True)
             if stream.at < len(stream.pairs):
                 heapq.heapreplace(heap, (stream.pairs[stream.at][0], index))
             else:

@@ -18,6 +18,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.metadata.shard_map import ShardMap
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.statemachine.version import VERSION_MAX
 
@@ -86,6 +87,15 @@ def for_table(consistency: Consistency, table_epoch: int) -> Consistency:
     if FLOOR in consistency.session:
         return consistency._replace(level=Level.STRONG, level_at_floor=consistency.level)
     return consistency
+
+
+def since_conversions(consistency: Consistency, shard_map: ShardMap) -> Consistency:
+    """Keep a read from replicas that are behind the last conversion: they have a partial copy, or the original."""
+    least = shard_map.min_version
+    if not least or consistency.level in (Level.STRONG, Level.SNAPSHOT):
+        return consistency
+    newer = {name: seen for name, seen in consistency.session.items() if seen > least or name in (EPOCH, FLOOR)}
+    return consistency._replace(session=shard_map.min_versions | newer)
 
 
 def for_shards(consistency: Consistency, shard_ids: Iterable[str], applied: Callable[[str], int]) -> Consistency:

@@ -29,6 +29,7 @@ from themis_server.gateway.routing.trace import current_trace
 from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.shard.errors import Rejected
 from themis_server.shard.host import ShardHost
+from themis_server.shard.local import StoredPage, read_page
 from themis_server.shard.read_guard import (
     ROLES,
     STRONG,
@@ -466,8 +467,8 @@ class Shards:
             if self.routing.has_moved(place):
                 job.error = ranges_moved(place.shard_id, self.routing.topology.table_epoch)
             elif replica is not None and (done := _page_local(replica, job, need)) is not None:
-                (pairs, more), served = done
-                job.response = PageResult(served.role, served.lag_ms, served.version, pairs, more)
+                page, served = done
+                job.response = PageResult(served.role, served.lag_ms, served.version, *page)
                 job.responded_s, job.node_id = self._now_s(), self.routing.me
         await self._dispatch_reads(
             [job for job in jobs if job.error is None], shard_calls.reading(shard_calls.page, consistency)
@@ -548,12 +549,12 @@ class Shards:
 
 def _page_local(
     replica: Replica, job: Job[PagePart, PageResult], need: ReadRequirement
-) -> tuple[tuple[list[tuple[bytes, bytes]], bool], ReadGrant] | None:
+) -> tuple[StoredPage, ReadGrant] | None:
     """Read a page from the local replica if it can serve it without waiting; else None."""
     part = job.part
     try:
         return replica.read_now(
-            lambda: replica.page(part.collection, part.after, part.limit, part.bytes_max),
+            lambda: read_page(replica, part),
             need._replace(version=part.version, collections=(part.collection,), ranges_since=job.place.ranges_since),
         )
     except Rejected:

@@ -13,6 +13,7 @@ from typing import Final, NamedTuple, Protocol
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
 from themis_server.gateway.features import Feature
+from themis_server.gateway.former_keys import FormerKeys
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas, sizes_of
 from themis_server.gateway.resolve import CollectionHandle
@@ -121,6 +122,7 @@ class WritePath:
         quotas: StorageQuotas,
     ) -> None:
         self.retrier = retrier
+        self.former_keys = FormerKeys(retrier, shards)
         self._router = router
         self._shards = shards
         self.commands = commands
@@ -200,6 +202,9 @@ class WritePath:
                 written = await self.constrained.write(handle, [mutations[at] for at in pending], options, provenance)
                 results.update(zip(pending, written, strict=True))
                 return None, None
+            if options.idempotency_key is not None and handle.collection.record.converted is not None:
+                entities = [(handle.collection, mutation.uuid) for mutation in mutations]
+                await self.former_keys.require_unused(options.idempotency_key, entities, self.commands.now_ms())
             # With a key everything is sent again: chunks are numbered, and the applied ones are replayed.
             positions = pending if options.idempotency_key is None else range(len(mutations))
             batch = batch_fingerprint(mutations, atomic=options.atomic) if is_keyed_batch else b""

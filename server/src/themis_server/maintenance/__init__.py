@@ -6,6 +6,7 @@ Must not know: HTTP, query plans.
     verify/                 checks the rows of a shard, and compares its replicas
     shard_usage             the size and load of shards
     shard_reaper            deletes removed shards
+    min_version             the version below which no replica serves reads
     expiry                  the deletes of TTL indexes
     constraint_recovery     rebuilds constraints after the loss of a shard
 """

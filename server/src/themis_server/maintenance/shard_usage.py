@@ -1,6 +1,6 @@
 """Measures the shards for a plan: their size, and the requests that the nodes have routed to them.
 
-node.load   the keys that this node routed to each shard in the last five minutes
+node.load   the keys that this node routed to each shard and slot in the last five minutes
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from typing import Final
 
 import msgspec
 
+from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
@@ -18,10 +19,13 @@ from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.rebalance.planner import Usage
+from themis_server.metadata.rebalance.tenants import Measurement
 from themis_server.metadata.topology import Topology
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.shard.read_guard import STRONG
+from themis_server.shard.wire import COLLECTIONS_MAX
+from themis_server.storage.placement import slot_key, slot_of
 
 LOAD: Final = "node.load"
 _SAMPLE_EVERY_S: Final = 10.0
@@ -67,18 +71,30 @@ class UsageMeter:
         self._drop_outdated()
         return dict(Counter(self._router.routed) - self._samples[0])
 
-    async def sizes(self) -> dict[int, Usage]:
-        """Return the bytes and number of entities by group; raises if a shard that owns keys cannot be read."""
-        collections = [each.id for named in self._catalog.collections.values() for each in named.values()]
-        return {
-            job.place.group: Usage(sum([size or 0 for size in counted.sizes or ()]), sum(counted.counts))
-            for job, counted in self._shards.responses(
-                await self._shards.count(collections, STRONG, in_all_shards=True)
-            )
-        }
+    async def slots(self) -> set[int]:
+        """Return the slots that have a namespace; raises if the metadata is unavailable."""
+        await self._catalog.confirm_all()
+        return set(self._catalog.ids.slots.values())
 
-    async def loads(self, topology: Topology) -> dict[int, Usage]:
-        """Return the recently requested keys by group; raises node_unreachable if a running node does not respond."""
+    async def sizes(self, only_slot: int | None = None) -> Measurement:
+        """Return the bytes and number of entities; raises if a shard that has some cannot be read."""
+        hashed, slots = dict[int, Usage](), dict.fromkeys(await self.slots(), Usage())
+        shard_map, by_shard = self._shards.routing.topology.shard_map, dict[str, list[int]]()
+        for number in self._catalog.by_id:
+            if only_slot in (slot := slot_of(number), None):
+                by_shard.setdefault("" if slot is None else shard_map.owner(slot_key(slot)), []).append(number)
+        for ids in by_shard.values():
+            for start in range(0, len(ids), COLLECTIONS_MAX):
+                part = ids[start : start + COLLECTIONS_MAX]
+                for job, counted in self._shards.responses(await self._shards.count(part, STRONG)):
+                    for number, count, size in zip(part, counted.counts, counted.sizes or [0] * len(part), strict=True):
+                        totals, key = (hashed, job.place.group) if (slot := slot_of(number)) is None else (slots, slot)
+                        known = totals.get(key, Usage())
+                        totals[key] = Usage(known.amount + (size or 0), known.items + count)
+        return Measurement(hashed, slots)
+
+    async def loads(self, topology: Topology) -> Measurement:
+        """Return the recently requested keys; raises node_unreachable if a running node does not respond."""
         me = self._shards.routing.me
         others = [
             node for node in topology.nodes if node.node_id != me and self._health.health(node.node_id).health != "down"
@@ -91,4 +107,8 @@ class UsageMeter:
                     ErrorCode.NODE_UNREACHABLE, f"{node_id} did not report its load", retry_after_s=1
                 )
             total.update(counts)
-        return {shard.group: Usage(total[shard.shard_id], total[shard.shard_id]) for shard in topology.shards}
+        keys = {slot: uuid_from_bytes(slot_key(slot)) for slot in await self.slots()}
+        return Measurement(
+            {shard.group: Usage(total[shard.shard_id], total[shard.shard_id]) for shard in topology.shards},
+            {slot: Usage(total[key], total[key]) for slot, key in keys.items()},
+        )

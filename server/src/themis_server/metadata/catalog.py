@@ -2,6 +2,7 @@
 
     /catalog/namespaces/{namespace}               NamespaceRecord
     /catalog/collections/{namespace}/{name}       CollectionRecord
+    /catalog/staged/{id}/{namespace}              CollectionRecord of the copy that a conversion fills
     /catalog/indexes/{id}                         the indexes of the collection with that id (see metadata.indexes)
     /catalog/schemas/{id}                         the schema of the collection with that id (see metadata.schemas)
     /catalog/graphs/{namespace}/{name}            GraphRecord (see metadata.graphs)
@@ -24,9 +25,7 @@ from typing import NamedTuple
 import msgspec
 
 from themis_server._generated.urn import UrnPrefix
-from themis_server.errors import ErrorCode, ThemisServerError, model_mismatch, namespace_not_found
-from themis_server.indexes.secondary.entries import Index
-from themis_server.indexes.secondary.routes import IndexRoute
+from themis_server.errors import ErrorCode, ThemisServerError, model_mismatch, namespace_converting, namespace_not_found
 from themis_server.metadata import access
 from themis_server.metadata.catalog_barrier import CATCH_UP_S, CHANGED, CatalogBarrier
 from themis_server.metadata.catalog_records import (
@@ -34,12 +33,12 @@ from themis_server.metadata.catalog_records import (
     CollectionRecord,
     Indexes,
     IndexesRecord,
-    IndexRecord,
     Namespace,
     NamespaceOptions,
     NamespaceRecord,
     Quota,
 )
+from themis_server.metadata.collection import Collection as Collection
 from themis_server.metadata.collection_ids import COUNTERS, IdAllocator
 from themis_server.metadata.foreign_keys import ForeignKeys, collect_keys
 from themis_server.metadata.graphs import graph_registry
@@ -53,46 +52,13 @@ from themis_server.observability.log import get_logger
 ROOT = "/catalog/"
 _NAMESPACES = "/catalog/namespaces/"
 _COLLECTIONS = "/catalog/collections/"
+_STAGED = "/catalog/staged/"
 _INDEXES = "/catalog/indexes/"
 _DROPPING = "/catalog/dropping/"
 _DAY_MS = 86_400_000
 _RETRY_S = 0.5
 
 _log = get_logger(__name__).limited(burst=3, interval_s=60.0)
-
-
-class Collection(NamedTuple):
-    """A cached collection with its indexes and schema."""
-
-    namespace: str
-    name: str
-    record: CollectionRecord
-    revision: int
-    id: int
-    cache_control: str
-    indexes: tuple[Index, ...] = ()
-    schema: Schema | None = None
-    """None if it never had one."""
-    unique: tuple[IndexRecord, ...] = ()
-    """The unique indexes whose claims writers must maintain."""
-    global_indexes: tuple[IndexRecord, ...] = ()
-    """Those whose copies they must maintain."""
-    routes: tuple[IndexRoute, ...] = ()
-
-    @property
-    def hidden_ids(self) -> list[int]:
-        """The collection ids of its claims and copies."""
-        return [index.claims for index in self.unique] + [index.copies for index in self.global_indexes]
-
-    def copies_of(self, index: IndexRecord) -> Collection:
-        """Return the hidden collection of a global index's copies, with its local index."""
-        local = msgspec.structs.replace(index.index, stored=())
-        return self._replace(id=index.copies, indexes=(local,), unique=(), global_indexes=(), routes=())
-
-    @property
-    def prefix(self) -> UrnPrefix:
-        """The common prefix of its entities' URNs."""
-        return UrnPrefix(self.record.model, self.namespace, self.name)
 
 
 class TransactionExtras(NamedTuple):
@@ -139,6 +105,8 @@ class Catalog:
         self.graphs = graph_registry()
         self.queries = query_registry()
         self.access = access.AccessRecords()
+        self.converting: set[str] = set()
+        """The namespaces that are read-only during a conversion."""
         self.quotas: dict[str, Quota] = {}
         self._foreign_keys = ForeignKeys()
         self._stale_keys: set[str] = set()
@@ -175,6 +143,7 @@ class Catalog:
         self.schemas, self._foreign_keys = {}, ForeignKeys()
         self.graphs, self.queries = graph_registry(), query_registry()
         self.access.clear()
+        self.converting.clear()
         self.quotas.clear()  # others hold this object
         for key, value in listing.values.items():
             self._apply(key, value.data, value.revision)
@@ -241,12 +210,15 @@ class Catalog:
         if key.startswith(_NAMESPACES):
             name = key.removeprefix(_NAMESPACES)
             self.quotas.pop(name, None)
+            self.converting.discard(name)
             self.ids.slots.pop(name, None)
             self.access.invalidate()
             if data is None:
                 self.namespaces.pop(name, None)
             else:
                 self.namespaces[name] = Namespace(name, record := _namespace_decoder.decode(data), revision)
+                if record.conversion is not None and record.conversion.is_active:
+                    self.converting.add(name)
                 if record.quota is not None:
                     self.quotas[name] = record.quota
                 if record.slot is not None:
@@ -256,6 +228,9 @@ class Catalog:
         elif key.startswith(_COLLECTIONS):
             namespace, _, name = key.removeprefix(_COLLECTIONS).partition("/")
             self._apply_collection(namespace, name, data, revision)
+        elif key.startswith(_STAGED):
+            number, _, namespace = key.removeprefix(_STAGED).partition("/")
+            self._apply_staged(int(number), namespace, data, revision)
         elif key.startswith(_INDEXES):
             self._apply_indexes(int(key.removeprefix(_INDEXES)), data, revision)
         elif key.startswith(SCHEMAS):
@@ -278,7 +253,16 @@ class Catalog:
             if not siblings:
                 del self.collections[namespace]
             return
-        record = _collection_decoder.decode(data)
+        self._add_collection(namespace, name, _collection_decoder.decode(data), revision)
+
+    def _apply_staged(self, collection_id: int, namespace: str, data: bytes | None, revision: int) -> None:
+        if data is not None:
+            record = _collection_decoder.decode(data)
+            self._add_collection(namespace, record.staged_for, record, revision)
+        elif (known := self.by_id.get(collection_id)) is not None and known.record.replaces:  # else it is published
+            self._notify(self.by_id.pop(collection_id).id)
+
+    def _add_collection(self, namespace: str, name: str, record: CollectionRecord, revision: int) -> None:
         age_s = record.options.cache_max_age_s
         cache_control = f"private, max-age={age_s}" if age_s else "private, no-cache"
         collection = Collection(namespace, name, record, revision, record.id, cache_control)
@@ -316,8 +300,10 @@ class Catalog:
     def _cache_collection(self, collection: Collection) -> None:
         if collection.schema is not None:
             collection.schema.is_edge_schema = collection.record.model == "graph"
-        self.collections[collection.namespace][collection.name] = collection
-        self.by_prefix[collection.prefix.text] = self.by_id[collection.id] = collection
+        if not collection.record.replaces:
+            self.collections[collection.namespace][collection.name] = collection
+            self.by_prefix[collection.prefix.text] = collection
+        self.by_id[collection.id] = collection
         self._notify(collection.id)
         self._stale_keys.add(collection.namespace)
 
@@ -478,7 +464,7 @@ class Catalog:
         """Remove a collection's name; return the ids whose data is to be removed, then given to `end_drop`."""
         collection = self.collection(namespace, name)
         await self.commit(*self.drop_operations([collection]), extras)
-        return _stored_ids([collection])
+        return stored_ids([collection])
 
     async def begin_drop_namespace(self, name: str, *, force: bool, extras: TransactionExtras = NO_EXTRAS) -> list[int]:
         """Remove a namespace, all access to it, and with `force` its collections; return the ids of their data."""
@@ -504,7 +490,7 @@ class Catalog:
         ops += [*self.graphs.deletes(name), *self.queries.deletes(name), Delete(marker_key(name)), *scopes[1]]
         compares |= {access.MODE: self.access.revision, **scopes[0]}
         await self.commit(compares, [*ops, *self.access.revocations(name), Delete(_NAMESPACES + name)], extras)
-        return _stored_ids(collections)
+        return stored_ids(collections)
 
     def drop_operations(self, collections: Sequence[Collection]) -> tuple[dict[str, int], list[Put | Delete]]:
         """Return the comparisons and operations that drop collections."""
@@ -513,7 +499,7 @@ class Catalog:
         for collection in collections:
             key = collection_key(collection)
             compares[key] = collection.revision
-            ops += [Delete(key), *map(begin_removal, _stored_ids([collection]))]
+            ops += [Delete(key), *map(begin_removal, stored_ids([collection]))]
             indexes = self.indexes.get(collection.id)
             compares[indexes_key(collection)] = 0 if indexes is None else indexes.revision
             if indexes is not None:
@@ -537,6 +523,8 @@ class Catalog:
         ops: Sequence[Put | Delete],
         extras: TransactionExtras,
         precheck: Callable[[], None] = lambda: None,
+        *,
+        converts: bool = False,
     ) -> None:
         """Commit a compare-and-swap transaction and wait until this node has seen it.
 
@@ -545,8 +533,12 @@ class Catalog:
             ops: The puts and deletes.
             extras: Additional comparisons and puts.
             precheck: Raises if the cached catalog forbids the change; called first, and again after a conflict.
+            converts: Whether this is a step of a conversion. Nothing else may change the collections of its namespace.
         """
         precheck()
+        for name in () if converts else self.converting:
+            if any(key.startswith(f"{_COLLECTIONS}{name}/") for key in (*compares, *extras.compares)):
+                raise namespace_converting(name)
         ops = [*ops, *extras.puts, Put(CHANGED, b"{}")]
         revision = await self._store.transaction({**compares, **extras.compares}, ops)
         if revision is None:
@@ -566,7 +558,8 @@ def begin_removal(collection_id: int) -> Put:
     return Put(f"{_DROPPING}{collection_id}", b"{}")
 
 
-def _stored_ids(collections: Iterable[Collection]) -> list[int]:
+def stored_ids(collections: Iterable[Collection]) -> list[int]:
+    """Return the ids under which shards store some collections, hidden ones included."""
     return [number for one in collections for number in (one.id, *one.hidden_ids)]
 
 
@@ -577,6 +570,8 @@ def namespace_key(name: str) -> str:
 
 def collection_key(collection: Collection) -> str:
     """Return the key of a collection; changes to its indexes or schema compare this key's revision."""
+    if collection.record.replaces:
+        return f"{_STAGED}{collection.id}/{collection.namespace}"
     return f"{_COLLECTIONS}{collection.namespace}/{collection.name}"
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from enum import StrEnum
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple, TypeAlias
 
 import msgspec
 
@@ -42,6 +42,31 @@ class Quota(msgspec.Struct, frozen=True, omit_defaults=True):
     concurrent_queries: int | None = None
 
 
+ConversionState: TypeAlias = Literal["copying", "indexing", "publishing", "canceling", "done", "failed", "canceled"]
+
+
+class Conversion(msgspec.Struct, frozen=True, omit_defaults=True):
+    """A change of a namespace's placement (see `conversion`)."""
+
+    state: ConversionState
+    slot: int | None
+    """Where the namespace goes; None if it becomes hashed."""
+    started_ms: int
+    ended_ms: int = 0
+    entities: int = 0
+    """How many were copied, once all are."""
+    error: str = ""
+    min_version: int = 0
+    """While publishing: a shard with this version has its part of the copies."""
+    obsolete: tuple[int, ...] = ()
+    """While publishing: the collection ids to drop."""
+
+    @property
+    def is_active(self) -> bool:
+        """Whether it has not ended, so that the namespace is read-only."""
+        return self.state not in ("done", "failed", "canceled")
+
+
 class NamespaceRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """A namespace as stored."""
 
@@ -51,6 +76,8 @@ class NamespaceRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     quota: Quota | None = None
     slot: int | None = None
     """If it is colocated: where its new collections go (see `storage.placement`)."""
+    conversion: Conversion | None = None
+    """The current or last one."""
 
 
 class NamespaceId(NamedTuple):
@@ -69,6 +96,16 @@ class Namespace(NamedTuple):
     revision: int
 
 
+class Converted(msgspec.Struct, frozen=True):
+    """What a collection keeps of the conversions that gave it new ids."""
+
+    first_id: int
+    min_version: int
+    """A replica with a lower version may lack some of its entities."""
+    former: tuple[tuple[int, int], ...]
+    """Its recent ids, each with the Unix time in ms until which idempotency keys are looked up under it."""
+
+
 class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """A collection as stored."""
 
@@ -80,6 +117,9 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """The latest cutoff up to which an earlier retention setting may have removed points."""
     staged_for: str = ""
     """While a restore fills the collection: the name that it will get (see `backup.restore`)."""
+    replaces: int = 0
+    """While a conversion fills it: the id of the original. No name resolves to it yet."""
+    converted: Converted | None = None
 
 
 class Uniqueness(StrEnum):

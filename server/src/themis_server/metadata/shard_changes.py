@@ -101,6 +101,11 @@ def pin(topology: Topology, group: int, node_id: str) -> Topology:
     return _with_shard(topology, replace(require_shard(topology, shard_id(group)), pinned=node_id))
 
 
+def dedicate(topology: Topology, group: int, slot: int | None) -> Topology:
+    """Reserve a shard for the namespace in a slot; None ends that."""
+    return _with_shard(topology, replace(require_shard(topology, shard_id(group)), dedicated=slot))
+
+
 def retire(topology: Topology, group: int) -> Topology:
     """Take a shard out of service. One that has never owned keys is deleted at once, so it needs no leader.
 
@@ -114,7 +119,7 @@ def retire(topology: Topology, group: int) -> Topology:
         raise refused(f"{shard.shard_id} takes part in a move; wait for it to end")
     if shard.has_initial_ranges:
         return _without(topology, shard)
-    return _with_shard(topology, replace(shard, retired=topology.epoch + 1, pinned=""))
+    return _with_shard(topology, replace(shard, retired=topology.epoch + 1, pinned="", dedicated=None))
 
 
 def reinstate(topology: Topology, group: int) -> Topology:

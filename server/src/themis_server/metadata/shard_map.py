@@ -17,9 +17,21 @@ class ShardMap:
     twice. A shard serves it only while its own ranges are those of `ranges_since`.
     """
 
-    __slots__ = ("__weakref__", "_ranges", "_slots", "epoch", "groups", "ranges_since", "table")
+    __slots__ = (
+        "__weakref__",
+        "_ranges",
+        "_slots",
+        "epoch",
+        "groups",
+        "min_version",
+        "min_versions",
+        "ranges_since",
+        "table",
+    )
 
-    def __init__(self, epoch: int, table: TokenTable, shards: Iterable[tuple[str, int, int]]) -> None:
+    def __init__(
+        self, epoch: int, table: TokenTable, shards: Iterable[tuple[str, int, int]], min_version: int = 0
+    ) -> None:
         """`shards` has the id, the group and `Shard.ranges_since` of each shard."""
         owners = set(table.shard_ids())
         owning = sorted([shard for shard in shards if shard[0] in owners])
@@ -29,6 +41,9 @@ class ShardMap:
         """The shards that own keys, in the order of their ids."""
         self.ranges_since: Mapping[int, int] = {group: since for _, group, since in owning}
         """By group, the epoch that last changed the shard's ranges."""
+        self.min_version = min_version
+        self.min_versions = dict.fromkeys(self.groups, min_version)
+        """`Topology.min_version` as a session."""
         self._ranges: dict[str, HashRanges] = {}
         self._slots: dict[str, list[int]] = {}
 

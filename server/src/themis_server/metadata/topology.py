@@ -78,6 +78,8 @@ class Shard(msgspec.Struct, frozen=True):
     """The node on which an operator wants a voter and the leader, if any."""
     retired: int = 0
     """The epoch at which it was taken out of service (see `shard_changes`), or 0."""
+    dedicated: int | None = None
+    """The slot of the colocated namespace that it is reserved for: it gets no other tenant and no hashed data."""
 
     @property
     def has_initial_ranges(self) -> bool:
@@ -154,6 +156,10 @@ class Topology(msgspec.Struct, frozen=True):
     """The groups of shards that no longer exist."""
     deleted_ranges_since: tuple[tuple[int, int], ...] = ()
     """Their groups and last `Shard.ranges_since`, in the order of deletion: how far a change feed must have got."""
+    min_version: int = 0
+    """Every shard that owns keys has reached it, and no replica serves reads below it. Conversions raise it, together
+    with `tokens_since`.
+    """
 
     @property
     def is_standalone(self) -> bool:
@@ -336,7 +342,9 @@ class TopologyView:
         self.table_epoch = topology.tokens_since
         self.table = TokenTable.from_wire(topology.tokens)
         shards = [(shard.shard_id, shard.group, shard.ranges_since) for shard in topology.shards]
-        self.shard_map = self._maps[self.table_epoch] = ShardMap(self.table_epoch, self.table, shards)
+        self.shard_map = self._maps[self.table_epoch] = ShardMap(
+            self.table_epoch, self.table, shards, topology.min_version
+        )
 
     def shard_map_at(self, table_epoch: int) -> ShardMap | None:
         """Return the current shard map, or an earlier one that something on this node still uses."""

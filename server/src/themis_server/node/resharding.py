@@ -60,7 +60,9 @@ def build_resharding(components: Components, gateway: Gateway, moves: MoveServic
         gateway.routing.replicas, components.topology, components.catalog, components.instruments.shard_bytes
     )
     return Resharding(
-        RebalanceHandlers(operations, records, progress, verifier, strict_json=config.limits.strict_json),
+        RebalanceHandlers(
+            operations, records, progress, verifier, gateway.catalog_sync, strict_json=config.limits.strict_json
+        ),
         {**usage.handlers(), **reaper.handlers(), **scans.handlers()},
         {"rebalance": runner.run, "load-sampling": usage.run, "shard-sizes": sizes.run, "shard-deletion": reaper.run},
     )

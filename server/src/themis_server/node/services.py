@@ -91,6 +91,7 @@ from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import TopologyView
 from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.node.access import AccessServices, build_access
+from themis_server.node.conversion import build_conversions
 from themis_server.node.governance import build_governance
 from themis_server.node.key_management import build_key_management
 from themis_server.node.moves import move_service
@@ -270,6 +271,7 @@ def build_services(components: Components) -> Services:
     exports, imports = _build_file_services(components, queries, admit)
     feeds = ChangeHandlers(gateway.feeds)
     resharding = build_resharding(components, gateway, moves)
+    conversions = build_conversions(components, gateway, changes, queries, search_status.of)
     access = build_access(config, gateway, components.node_calls, clock)
     governance = build_governance(components, gateway, changes)
     key_management = build_key_management(components, workers, governance.recorder)
@@ -277,6 +279,7 @@ def build_services(components: Components) -> Services:
         key_management.handlers,
         *governance.handlers,
         resharding.handlers,
+        conversions.handlers,
         access.handlers,
         access.oidc_handlers,
         feeds,
@@ -349,6 +352,7 @@ def build_services(components: Components) -> Services:
         **imports.handlers(),
         **retention.handlers(),
         **resharding.methods,
+        **conversions.drain.handlers(),
         **access.refusals.handlers(),
         **governance.methods,
         **key_management.methods,
@@ -356,6 +360,7 @@ def build_services(components: Components) -> Services:
     jobs: dict[str, Callable[[], Awaitable[None]]] = {
         "foreign-key-validation": gateway.references.run,
         **resharding.jobs,
+        "conversions": conversions.runner.run,
         **access.jobs,
         **key_management.jobs,
         "moves": moves.run,

@@ -14,6 +14,7 @@ from themis_server.indexes.secondary import layouts
 from themis_server.shard import points
 from themis_server.statemachine import idempotency, move_rows
 from themis_server.statemachine.command import (
+    AdvanceVersion,
     Commit,
     ExpireTransactions,
     LeaseEnd,
@@ -36,7 +37,7 @@ from themis_server.statemachine.move_commands import (
     PurgeRows,
     ReleaseRanges,
 )
-from themis_server.statemachine.version import VERSION_MAX
+from themis_server.statemachine.version import CLOCK_MAX, VERSION_MAX
 from themis_server.storage import values
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.values import NAME_BYTES_MAX
@@ -87,6 +88,8 @@ def checked_step(command: bytes, bytes_max: int) -> TransactionCommand:
     step = _decoded(command, bytes_max, _decode_step)
     if isinstance(step, ExpireTransactions):
         is_valid = step.delete_until_us >= 0
+    elif isinstance(step, AdvanceVersion):
+        is_valid = 0 <= step.version <= CLOCK_MAX
     elif isinstance(step, SetWriteFence):
         is_valid = 0 <= step.collection <= _COLLECTION_MAX
     else:

@@ -74,12 +74,14 @@ class _ReadingPart(_Part, Protocol):
     def version(self) -> int: ...
 
 
+StoredPage = tuple[list[tuple[bytes, bytes]], bool, bool]
 _Counts = tuple[
     bool,
     list[CollectionStats],
     list[dict[int, float]] | None,
     list[tuple[int, SchemaReport | None]] | None,
     list[ReferenceReport],
+    bool,
 ]
 PartT = TypeVar("PartT", bound=_Part)
 ReadingT = TypeVar("ReadingT", bound=_ReadingPart)
@@ -140,8 +142,8 @@ class LocalHost:
     async def page(self, request: ShardRequest[PagePart]) -> list[PageResult | Failure]:
         """Read pages of collections in key order."""
 
-        def make_reader(replica: Replica, part: PagePart) -> Callable[[], tuple[list[tuple[bytes, bytes]], bool]]:
-            return lambda: replica.page(part.collection, part.after, part.limit, part.bytes_max)
+        def make_reader(replica: Replica, part: PagePart) -> Callable[[], StoredPage]:
+            return lambda: read_page(replica, part)
 
         return await self._each_read(
             request, make_reader, lambda page, served: PageResult(served.role, served.lag_ms, served.version, *page)
@@ -163,19 +165,28 @@ class LocalHost:
                     references = [
                         one for one in replica.reports.references.values() if one.collection in part.collections
                     ]
-                return replica.view.rules > 0, statistics, built if part.with_indexes else None, schemas, references
+                pairs = zip(part.collections, statistics, strict=True)
+                dropped = any(replica.is_dropped(number) for number, stats in pairs if not stats.entities)
+                return (
+                    replica.view.rules > 0,
+                    statistics,
+                    built if part.with_indexes else None,
+                    schemas,
+                    references,
+                    dropped,
+                )
 
             return read_storage
 
         def to_result(data: _Counts, served: ReadGrant) -> CountResult:
-            has_versions, statistics, built, schemas, references = data
+            has_versions, statistics, built, schemas, references, dropped = data
             counts = [stats.entities for stats in statistics]
             if not has_versions:
                 return CountResult(served.role, served.lag_ms, served.version, counts)
             versions = [stats.version for stats in statistics]
             sizes = [stats.size_bytes if stats.is_complete else None for stats in statistics]
             return CountResult(
-                served.role, served.lag_ms, served.version, counts, versions, sizes, built, schemas, references
+                served.role, served.lag_ms, served.version, counts, versions, sizes, built, schemas, references, dropped
             )
 
         return await self._each_read(request, make_reader, to_result)
@@ -183,11 +194,13 @@ class LocalHost:
     async def points(self, request: ShardRequest[PointsPart]) -> list[PointsResult | Failure]:
         """Read points of series."""
 
-        def make_reader(replica: Replica, part: PointsPart) -> Callable[[], points.PointPage]:
-            return lambda: points.read(replica.engine, part)
+        def make_reader(replica: Replica, part: PointsPart) -> Callable[[], tuple[points.PointPage, bool]]:
+            return lambda: (points.read(replica.engine, part), replica.is_dropped(part.collection))
 
         return await self._each_read(
-            request, make_reader, lambda found, served: PointsResult(served.role, served.lag_ms, served.version, *found)
+            request,
+            make_reader,
+            lambda found, served: PointsResult(served.role, served.lag_ms, served.version, *found[0], found[1]),
         )
 
     async def lookup(self, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:
@@ -440,3 +453,9 @@ async def _all(coroutines: Sequence[Coroutine[Any, Any, None]]) -> None:
         await coroutines[0]
     elif coroutines:
         await asyncio.gather(*coroutines)
+
+
+def read_page(replica: Replica, part: PagePart) -> StoredPage:
+    """Return the pairs of a page, whether there may be more, and whether it ends because of a drop."""
+    pairs, more = replica.page(part.collection, part.after, part.limit, part.bytes_max)
+    return pairs, more, not more and replica.is_dropped(part.collection)

@@ -261,6 +261,8 @@ class PageResult(msgspec.Struct, array_like=True, frozen=True, tag="p"):
     version: int
     pairs: list[tuple[bytes, bytes]]
     more: bool
+    dropped: bool = False
+    """Whether the shard has dropped the collection."""
 
 
 class SchemaReport(msgspec.Struct, array_like=True, frozen=True):
@@ -301,6 +303,8 @@ class CountResult(msgspec.Struct, array_like=True, frozen=True, tag="c"):
     """If requested: for each collection, its schema revision and the result of its validation scan."""
     references: list[ReferenceReport] = []
     """With `schemas`: the results of the scans for the collections' foreign keys."""
+    dropped: bool = False
+    """Whether the shard has dropped one of the collections."""
 
 
 class PointsResult(msgspec.Struct, array_like=True, frozen=True, tag="w"):
@@ -312,6 +316,8 @@ class PointsResult(msgspec.Struct, array_like=True, frozen=True, tag="w"):
     rows: list[tuple[bytes, bytes]]
     more: bool
     deleted: list[tuple[bytes, int]]
+    dropped: bool = False
+    """Whether the shard has dropped the collection."""
 
 
 class LookupResult(msgspec.Struct, array_like=True, frozen=True, tag="i"):

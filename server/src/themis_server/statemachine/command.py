@@ -324,7 +324,13 @@ class SetWriteFence(msgspec.Struct, array_like=True, frozen=True, tag="W"):
     revision: int
 
 
-TransactionCommand = Prepare | Commit | Resolve | Push | ExpireTransactions | SetWriteFence
+class AdvanceVersion(msgspec.Struct, array_like=True, frozen=True, tag="av"):
+    """Raise the shard's version to at least this one, without a write."""
+
+    version: int
+
+
+TransactionCommand = AdvanceVersion | Prepare | Commit | Resolve | Push | ExpireTransactions | SetWriteFence
 
 
 def started_us(transaction: bytes) -> int:

@@ -14,6 +14,7 @@ from themis_server.statemachine.collection_stats import StatsMaintainer
 from themis_server.statemachine.command import (
     SUCCEEDED,
     ActivateRules,
+    AdvanceVersion,
     BackfillIndex,
     BatchPart,
     Command,
@@ -318,6 +319,11 @@ class DataMachine:
                 return self._transactions.push(command, overlay)
             case ExpireTransactions():
                 return self._transactions.expire(command, overlay)
+            case AdvanceVersion():
+                if self.state.rules < rules.PLACEMENT:
+                    return StepResult(StepStatus.RULES_TOO_OLD, self.state.last_version)
+                self.state.last_version = max(self.state.last_version, command.version)
+                return StepResult(StepStatus.DONE, self.state.last_version)
             case SetWriteFence():
                 if command.collection not in self._dropped:
                     self._schemas.set_fence(command, overlay)

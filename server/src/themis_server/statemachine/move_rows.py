@@ -19,6 +19,7 @@ from xxhash import xxh3_64_intdigest
 
 from themis_server.statemachine import idempotency
 from themis_server.statemachine.move_commands import MoveRecord, Row, Tally
+from themis_server.statemachine.move_filter import MoveFilter
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges
@@ -65,17 +66,32 @@ def store_tallies(overlay: Overlay, shard: int, changes: Mapping[int, Tally]) ->
         overlay.put(key, msgspec.msgpack.encode(change if stored is None else _sum(_decode_tally(stored), change, 1)))
 
 
-def scan(reader: Reader, shard: int, kinds: tuple[bytes, ...], cursor: bytes, limit: int, bytes_max: int) -> Slice:
-    """Return the next rows of some kinds, in or outside any range. A cursor is a key; the first one is empty."""
+def scan(
+    reader: Reader,
+    shard: int,
+    kinds: tuple[bytes, ...],
+    cursor: bytes,
+    limit: int,
+    bytes_max: int,
+    wanted: MoveFilter | None = None,
+) -> Slice:
+    """Return the next rows of some kinds, also some that do not travel. A cursor is a key; the first one is empty."""
     rows: list[tuple[bytes, bytes]] = []
     first = next((at for at, kind in enumerate(kinds) if cursor.startswith(kind)), 0)
     for kind in kinds[first:]:
-        start = keys.with_shard(cursor if cursor.startswith(kind) else kind, shard)
-        for key, value in reader.scan(start, keys.after_prefix(keys.with_shard(kind, shard)), limit - len(rows)):
-            rows.append((keys.without_shard(key), value))
-            bytes_max -= len(value)
-            if len(rows) == limit or bytes_max <= 0:
-                return Slice(rows, rows[-1][0] + b"\0")
+        seek: bytes | None = cursor if cursor.startswith(kind) else kind
+        end = keys.after_prefix(keys.with_shard(kind, shard))
+        while seek is not None:
+            start, seek = keys.with_shard(seek, shard), None
+            for stored_key, value in reader.scan(start, end, limit - len(rows)):
+                rows.append((key := keys.without_shard(stored_key), value))
+                bytes_max -= len(value)
+                if wanted is not None and kind in DATA:
+                    seek = wanted.skip_to(key)
+                if len(rows) == limit or bytes_max <= 0:
+                    return Slice(rows, seek or key + b"\0")
+                if seek is not None:
+                    break
     return Slice(rows, None)
 
 

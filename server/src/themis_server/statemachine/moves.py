@@ -15,7 +15,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary import layouts
-from themis_server.statemachine import events, move_rows
+from themis_server.statemachine import events, move_rows, rules
 from themis_server.statemachine.changes import EntityChange
 from themis_server.statemachine.collection_stats import StatsMaintainer
 from themis_server.statemachine.command import SetIndexes, SetSchema, SetWriteFence, Write, WriteOp
@@ -40,6 +40,7 @@ from themis_server.statemachine.move_commands import (
     Tally,
     Unseal,
 )
+from themis_server.statemachine.move_filter import MoveFilter
 from themis_server.statemachine.ownership import OwnedRanges
 from themis_server.statemachine.points import PointWriter
 from themis_server.statemachine.schemas import SchemaRevisions
@@ -80,6 +81,7 @@ class MoveParticipant:
         self.record = move_rows.load_record(reader, shard)
         stored = reader.get(keys.move_ranges(shard))
         self._ranges = HashRanges(() if stored is None else msgspec.msgpack.decode(stored, type=Ranges))
+        self._filter: MoveFilter | None = None
         self.is_source = False
         """Whether `observe` must see the effects of every command."""
         self._set(self.record)
@@ -135,7 +137,7 @@ class MoveParticipant:
         misplaced = ranges - owned.current.ranges if command.is_source else ranges & owned.current.ranges
         if misplaced or not owned.current.is_assigned:
             return
-        self._ranges = ranges
+        self._ranges, self._filter = ranges, None
         overlay.put(keys.move_ranges(self._shard), msgspec.msgpack.encode(ranges.pairs))
         if not command.is_source:
             owned.update(overlay, has_foreign_rows=True)
@@ -267,7 +269,7 @@ class MoveParticipant:
         return before
 
     def _checksum(self, command: ChecksumRows, overlay: Overlay) -> MoveResult:
-        found = move_rows.scan(overlay, self._shard, move_rows.DATA, command.cursor, command.limit, _SLICE_BYTES)
+        found = self._scan(command.cursor, command.limit, overlay)
         tallies: dict[int, Tally] = {}
         move_rows.count(tallies, move_rows.select(self._ranges, found.rows))
         if found.cursor is None:
@@ -284,9 +286,14 @@ class MoveParticipant:
 
     # Both
 
+    def _scan(self, cursor: bytes, limit: int, overlay: Overlay) -> move_rows.Slice:
+        # Where a step ends is part of the replicated state, so older rules skip nothing.
+        if self._filter is None and self._parts.state.rules >= rules.PLACEMENT:
+            self._filter = MoveFilter(self._ranges)
+        return move_rows.scan(overlay, self._shard, move_rows.DATA, cursor, limit, _SLICE_BYTES, self._filter)
+
     def _purge(self, command: PurgeRows, overlay: Overlay) -> None:
-        cursor = self.record.cursor or b""
-        found = move_rows.scan(overlay, self._shard, move_rows.DATA, cursor, command.limit, _SLICE_BYTES)
+        found = self._scan(self.record.cursor or b"", command.limit, overlay)
         for key, _ in move_rows.select(self._ranges, found.rows):
             self._replace_part(key, None, overlay)
         if found.cursor is None:

@@ -243,6 +243,8 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "adminSplitShard": _fixed(_DRY),
     "adminMergeShard": _fixed(_DRY | {"target": "shard_002"}),
     "adminRemoveShard": _fixed(_DRY),
+    "adminMoveNamespace": _fixed(_DRY | {"dedicated": True}, "placement_refused"),
+    "setPlacement": _fixed({"placement": "hashed"}),
     "adminVerifyShard": _fixed({"checksums": True}),
     "adminRebalance": _fixed(_DRY),
     "adminSetRebalancePace": _fixed({"mode": "fast"}, "rebalance_conflict"),

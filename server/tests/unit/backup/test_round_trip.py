@@ -290,10 +290,13 @@ _COVERED = {
     "Scope": "namespaces read_only",
     "CollectionDefinition": "namespace name record indexes schema",
     "NamedRecord": "namespace name record",
-    "NamespaceRecord": "options created_ms quota slot",
+    "NamespaceRecord": "options created_ms quota slot conversion",
     "Quota": "stored_bytes collections requests_per_s concurrent_queries",
     "NamespaceOptions": "auto_create_collections",
-    "CollectionRecord": "id model options created_ms points_expired_ms staged_for",
+    "CollectionRecord": "id model options created_ms points_expired_ms staged_for replaces converted",
+    # A backup leaves these two out; see unit/conversion.
+    "Conversion": "state slot started_ms ended_ms entities error min_version obsolete",
+    "Converted": "first_id min_version former",
     "CollectionOptions": "description cache_max_age_s change_feed points_retention_days",
     "IndexesRecord": "next_number indexes",
     "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure "

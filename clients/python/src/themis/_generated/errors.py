@@ -201,6 +201,9 @@ class ErrorCode(StrEnum):
     REBALANCE_CONFLICT = "rebalance_conflict"
     """409: Rebalance conflict"""
 
+    CONVERSION_CONFLICT = "conversion_conflict"
+    """409: Conversion conflict"""
+
     NODE_IN_USE = "node_in_use"
     """409: Node is in use"""
 
@@ -287,6 +290,9 @@ class ErrorCode(StrEnum):
 
     NOT_READY = "not_ready"
     """503: Not ready"""
+
+    NAMESPACE_CONVERTING = "namespace_converting"
+    """503: Namespace is being converted"""
 
     SHUTTING_DOWN = "shutting_down"
     """503: Shutting down"""
@@ -916,6 +922,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         remedy="Check adminRebalanceStatus (`themis-admin rebalance-status`); wait for the rebalance, or cancel it.",
         retryable="no",
     ),
+    ErrorCode.CONVERSION_CONFLICT: ErrorInfo(
+        code=ErrorCode.CONVERSION_CONFLICT,
+        status=409,
+        title="Conversion conflict",
+        meaning="The request does not fit the state of the namespace. Nothing was changed.",
+        cause="Another conversion has not ended or is too far to cancel, or a restore or an index build is unfinished.",
+        remedy="Check getPlacement (`themis-admin namespace placement`), and wait for what `detail` names.",
+        retryable="no",
+    ),
     ErrorCode.NODE_IN_USE: ErrorInfo(
         code=ErrorCode.NODE_IN_USE,
         status=409,
@@ -1176,6 +1191,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The node is up, but cannot serve yet.",
         cause="It is replaying its log or has no metadata yet, or the request needs a release that some nodes do not run yet.",
         remedy="Wait for /health/ready, use another node, or finish the cluster upgrade.",
+        retryable="yes",
+    ),
+    ErrorCode.NAMESPACE_CONVERTING: ErrorInfo(
+        code=ErrorCode.NAMESPACE_CONVERTING,
+        status=503,
+        title="Namespace is being converted",
+        meaning="The namespace takes no writes or definition changes while its placement changes.",
+        cause="An operator has started a conversion. A read gets this only if the conversion finished while it ran.",
+        remedy="Retry; getPlacement shows the progress.",
         retryable="yes",
     ),
     ErrorCode.SHUTTING_DOWN: ErrorInfo(

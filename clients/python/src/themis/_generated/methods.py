@@ -87,6 +87,8 @@ from themis._generated.models import (
     OidcToken,
     PasswordChange,
     Placement,
+    PlacementSetting,
+    PlacementStatus,
     PointsAppended,
     PointsDownsampling,
     PointsFound,
@@ -255,6 +257,76 @@ class OperationMethods(Methods):
             )
         )
         return answer.dropped
+
+    def get_placement(self, namespace: str, *, timeout: float | None = None) -> PlacementStatus:
+        """Show the placement of a namespace, and the progress of its conversion.
+
+        `state` is that of the current or last conversion, and `idle` if there has been none.
+
+        Args:
+            namespace: The name of the namespace.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+        """
+        return self._run(
+            call_operation(
+                self._core,
+                "getPlacement",
+                PlacementStatus,
+                timeout,
+                path={"namespace": check_name(namespace, "namespace")},
+            )
+        )
+
+    def set_placement(self, namespace: str, placement: Placement, *, timeout: float | None = None) -> PlacementStatus:
+        """Convert a namespace to another placement.
+
+        Starts to copy the namespace, unless it has that placement or is being converted to it. The conversion survives
+        restarts. Reads go on; writes and definition changes fail with `namespace_converting` until it ends. Entities
+        get new versions, and change feed positions expire.
+
+        Args:
+            namespace: The name of the namespace.
+            placement: The new placement.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            Conflict: The request does not fit the state of the namespace. Nothing was changed.
+        """
+        return self._run(
+            call_operation(
+                self._core,
+                "setPlacement",
+                PlacementStatus,
+                timeout,
+                path={"namespace": check_name(namespace, "namespace")},
+                body=PlacementSetting(placement=check_choice(placement, "placement", ("hashed", "colocated"))),
+            )
+        )
+
+    def cancel_conversion(self, namespace: str, *, timeout: float | None = None) -> PlacementStatus:
+        """Cancel the conversion of a namespace.
+
+        Discards the copy, and lets writes go on. It is refused once the conversion is `publishing`, and does nothing if
+        none is running.
+
+        Args:
+            namespace: The name of the namespace.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            Conflict: The request does not fit the state of the namespace. Nothing was changed.
+        """
+        return self._run(
+            call_operation(
+                self._core,
+                "cancelConversion",
+                PlacementStatus,
+                timeout,
+                path={"namespace": check_name(namespace, "namespace")},
+            )
+        )
 
     def list_collections(self, *, namespace: str | None = None, timeout: float | None = None) -> list[Collection]:
         """List the collections of a namespace.

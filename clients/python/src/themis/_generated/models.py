@@ -143,6 +143,7 @@ __all__ = [
     "NamespaceAlter",
     "NamespaceCreate",
     "NamespaceList",
+    "NamespaceMove",
     "NamespaceOptions",
     "NamespaceOptionsChange",
     "Node",
@@ -163,6 +164,8 @@ __all__ = [
     "PasswordChange",
     "PlacedShard",
     "Placement",
+    "PlacementSetting",
+    "PlacementStatus",
     "Point",
     "PointsAppended",
     "PointsDownsampling",
@@ -3121,7 +3124,72 @@ class ShardMerge(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_field
     """Return the plan and change nothing; false by default."""
 
 
-class RebalanceMove(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+class NamespaceMove(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
+    """Where a colocated namespace goes. It needs `shard`, `dedicated` or both."""
+
+    shard: str | None = None
+    """The destination."""
+
+    dedicated: bool | None = None
+    """Reserve the destination, which must own no other keys; without `shard`, one is added. False by default."""
+
+    mode: RebalanceMode | None = None
+    """The mode; `gradual` for a new rebalance by default."""
+
+    max_bytes_per_s: int | None = None
+    """The limit on the transfer rate; 0 (the default) for none."""
+
+    dry_run: bool | None = None
+    """Return the plan and change nothing; false by default."""
+
+
+class PlacementSetting(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """The placement to convert a namespace to."""
+
+    placement: Placement
+    """The new placement."""
+
+
+class PlacementStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """The placement of a namespace, and its current or last conversion."""
+
+    namespace: str
+    """Its name."""
+
+    placement: str
+    """The placement in force."""
+
+    dedicated: bool
+    """Whether its shard is reserved for it."""
+
+    state: str
+    """Writes are accepted in `idle`, `done`, `failed` and `canceled`."""
+
+    copied_entities: int
+    """How many of `total_entities` are copied."""
+
+    total_entities: int
+    """The documents, edges and series to copy; 0 until they are counted."""
+
+    shard: str | None = None
+    """The shard of a colocated namespace."""
+
+    target: str | None = None
+    """The placement that the conversion leads to."""
+
+    error: str | None = None
+    """Why the conversion failed, or what delays it."""
+
+    started_at: datetime.datetime | None = None
+    """When the conversion started."""
+
+    ended_at: datetime.datetime | None = None
+    """When it ended."""
+
+
+class RebalanceMove(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A move of hash ranges from one shard to another."""
 
     source: str
@@ -3153,6 +3221,9 @@ class RebalanceMove(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
 
     eta_s: int | None = None
     """The estimated seconds until it has copied everything; absent while unknown."""
+
+    namespaces: list[str] | None = None
+    """The colocated namespaces that it moves; absent if there are none."""
 
 
 class Rebalance(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):

@@ -16,12 +16,14 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.maintenance.shard_usage import UsageMeter
 from themis_server.metadata import shard_changes, transitions
+from themis_server.metadata.rebalance import dedication, scheduler
 from themis_server.metadata.rebalance import job as jobs
-from themis_server.metadata.rebalance import planner, scheduler
+from themis_server.metadata.rebalance.dedication import require_shared
 from themis_server.metadata.rebalance.job import Job, Kind, Measure, Step
-from themis_server.metadata.rebalance.planner import Transfer, Usage
+from themis_server.metadata.rebalance.planner import Transfer
+from themis_server.metadata.rebalance.tenants import Layout, Measurement
 from themis_server.metadata.shard_changes import refused, require_shard
-from themis_server.metadata.topology import Shard, Topology
+from themis_server.metadata.topology import Shard, Topology, shard_id
 from themis_server.storage.hash_ranges import HashRanges
 
 
@@ -117,8 +119,8 @@ class RebalanceOperations:
         sizes = await self._usage.sizes()
 
         def plan(topology: Topology, _: Job | None) -> tuple[Topology, Job]:
-            owned, source = _owned(topology), require_shard(topology, name).group
-            transfers = planner.split(source, shard_changes.next_group(topology), owned[source])
+            owned, source = _shared(topology), require_shared(topology, name)
+            transfers = Layout(owned, sizes).split(source, shard_changes.next_group(topology))
             if not transfers:
                 raise refused(f"{name} has no hash ranges to split; a rebalance gives it some")
             return shard_changes.add_many(topology, 1, self._running(topology)), _job("split", transfers, owned, sizes)
@@ -143,15 +145,16 @@ class RebalanceOperations:
         sizes = await self._usage.sizes()
 
         def plan(topology: Topology, _: Job | None) -> tuple[Topology, Job]:
-            owned, source = _owned(topology), require_shard(topology, name).group
+            owned, source = _shared(topology), require_shared(topology, name)
             if not owned[source]:
                 raise jobs.conflict(f"a rebalance has just emptied {name}; try again")
             if len(owned) == 1:
-                raise refused(f"{name} is the only shard; add another first")
+                but = " that is not dedicated" if len(topology.shards_in_service) > 1 else ""
+                raise refused(f"{name} is the only shard{but}; add another first")
             if into is None:
-                transfers = planner.evacuate(source, owned, planner.weigh(owned, sizes))
+                transfers = Layout(owned, sizes).evacuate(source)
             else:
-                transfers = [Transfer(source, require_shard(topology, into).group, owned[source])]
+                transfers = [Transfer(source, require_shared(topology, into), owned[source])]
             return topology, replace(_job(kind, transfers, owned, sizes), removes=source)
 
         return await self._start(plan, options)
@@ -169,13 +172,28 @@ class RebalanceOperations:
         await self._records.change(retired)
         return Job(kind, (), state="done")
 
+    async def move_tenant(self, slot: int, shard: str | None, options: Options, *, dedicated: bool) -> Job:
+        """Move a slot as `dedication.move_tenant` plans it."""
+        await self._measurable()
+        sizes = await self._usage.sizes(slot)
+
+        def plan(topology: Topology, _: Job | None) -> tuple[Topology, Job]:
+            owned, running = _owned(topology), self._running(topology)
+            topology, transfers = dedication.move_tenant(topology, owned, slot, shard, running, dedicated=dedicated)
+            return topology, _job("move", transfers, owned, sizes)
+
+        return await self._start(plan, options)
+
     async def roll_back(self, options: Options) -> Job:
         """Reverse the finished moves of the last rebalance."""
 
         def plan(topology: Topology, last: Job | None) -> tuple[Topology, Job]:
             steps = jobs.inverse(last)
             returning = [partial(shard_changes.reinstate, group=step.target) for step in steps]
-            return transitions.together(topology, returning), Job("rollback", steps)
+            topology = transitions.together(topology, returning)
+            for step in steps:
+                require_shared(topology, shard_id(step.target))
+            return topology, Job("rollback", steps)
 
         return await self._start(plan, options)
 
@@ -204,10 +222,13 @@ class RebalanceOperations:
 
     async def _start(self, plan: Callable[[Topology, Job | None], tuple[Topology, Job]], options: Options) -> Job:
         planned: list[Job] = []
+        slots = await self._usage.slots()
 
         def started(topology: Topology, last: Job | None) -> tuple[Topology, Job | None]:
             features.require(Feature.RESHARDING, topology)
-            changed, job = plan(topology, last)
+            released = dedication.release_vacant(topology, _owned(topology), slots)
+            changed, job = plan(replace(released, epoch=topology.epoch), last)  # both changes share one epoch
+            changed = replace(changed, epoch=max(changed.epoch, released.epoch))
             job = replace(job, gradual=options.gradual, bytes_per_s=options.bytes_per_s)
             stored = jobs.start(last, job, self._clock.unix_ms(), data_nodes(topology))
             planned.append(job if options.dry_run else stored)
@@ -237,16 +258,18 @@ def _owned(topology: Topology) -> dict[int, HashRanges]:
     return {shard.group: HashRanges(table.ranges(shard.shard_id)) for shard in topology.shards_in_service}
 
 
-def _balancing(topology: Topology, by: Measure, usage: Mapping[int, Usage], sizes: Mapping[int, Usage]) -> Job:
+def _shared(topology: Topology) -> dict[int, HashRanges]:
     owned = _owned(topology)
-    return replace(_job("rebalance", planner.balance(owned, planner.weigh(owned, usage)), owned, sizes), by=by)
+    return {shard.group: owned[shard.group] for shard in topology.shards_in_service if shard.dedicated is None}
 
 
-def _job(kind: Kind, transfers: Sequence[Transfer], owned: Mapping[int, HashRanges], sizes: Mapping[int, Usage]) -> Job:
-    steps = [
-        Step(
-            source, target, ranges.pairs, round(sizes.get(source, Usage()).amount * ranges.share / owned[source].share)
-        )
-        for source, target, ranges in transfers
-    ]
-    return Job(kind, tuple(steps))
+def _balancing(topology: Topology, by: Measure, usage: Measurement, sizes: Measurement) -> Job:
+    owned = _shared(topology)
+    return replace(_job("rebalance", Layout(owned, usage).balance(), owned, sizes), by=by)
+
+
+def _job(kind: Kind, transfers: Sequence[Transfer], owned: Mapping[int, HashRanges], sizes: Measurement) -> Job:
+    layout = Layout(owned, sizes)
+    return Job(
+        kind, tuple([Step(one.source, one.target, one.ranges.pairs, layout.amount_of(one)) for one in transfers])
+    )

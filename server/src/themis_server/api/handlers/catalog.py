@@ -241,7 +241,8 @@ class CatalogHandlers:
         assert isinstance(limit, int)
 
         async def read(handle: CollectionHandle) -> tuple[Collection, str, Page]:
-            scope = f"entities/{handle.collection.id}"
+            converted = handle.collection.record.converted
+            scope = f"entities/{handle.collection.id if converted is None else converted.first_id}"
             after = None if cursor is None else _uuid_position(decode_cursor(str(cursor), scope))
             return handle.collection, scope, await self._listing.page(handle, after, limit)
 

@@ -17,10 +17,14 @@ from themis_server.api.catalog import time_of
 from themis_server.api.codec import decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.messages import or_default
+from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.maintenance.verify.verifier import ShardVerifier, checksum
 from themis_server.metadata.rebalance import job as jobs
 from themis_server.metadata.rebalance.job import Job
+from themis_server.metadata.rebalance.tenants import slots_within
+from themis_server.metadata.shard_changes import refused
 from themis_server.metadata.topology import shard_id
 from themis_server.storage.hash_ranges import HashRanges
 
@@ -38,6 +42,7 @@ class RebalanceHandlers:
         records: JobRecords,
         progress: ProgressReader,
         verifier: ShardVerifier,
+        catalog_sync: CatalogSync,
         *,
         strict_json: bool,
     ) -> None:
@@ -45,6 +50,7 @@ class RebalanceHandlers:
         self._records = records
         self._progress = progress
         self._verifier = verifier
+        self._catalog_sync = catalog_sync
         self._strict_json = strict_json
 
     def handlers(self) -> Mapping[str, Handler]:
@@ -55,6 +61,7 @@ class RebalanceHandlers:
             "adminSplitShard": self.split,
             "adminMergeShard": self.merge,
             "adminRemoveShard": self.remove,
+            "adminMoveNamespace": self.move_namespace,
             "adminVerifyShard": self.verify,
             "adminRebalanceStatus": self.status,
             "adminRebalance": self.rebalance,
@@ -95,6 +102,20 @@ class RebalanceHandlers:
         (name,) = call.path_values()
         options = _options(await self._body(call, models.RebalanceOptions))
         return await self._respond(await self._operations.remove(name, None, options), options)
+
+    async def move_namespace(self, call: Call) -> Response:
+        """Move a colocated namespace, or reserve or release its shard."""
+        (name,) = call.path_values()
+        body = await self._body(call, models.NamespaceMove)
+        if body.shard is msgspec.UNSET and body.dedicated is msgspec.UNSET:
+            raise ThemisServerError(ErrorCode.INVALID_BODY, "give a shard, dedicated, or both", pointer="/shard")
+        await self._catalog_sync.confirm(name)
+        slot = self._catalog_sync.catalog.namespace(name).record.slot
+        if slot is None:
+            raise refused(f"namespace {name!r} is hashed over all shards; convert it to colocated first")
+        options, shard = _options(body), or_default(body.shard, None)
+        job = await self._operations.move_tenant(slot, shard, options, dedicated=body.dedicated is True)
+        return await self._respond(job, options)
 
     async def verify(self, call: Call) -> Response:
         """Start or continue to verify a shard."""
@@ -159,10 +180,15 @@ class RebalanceHandlers:
 
     async def _respond(self, job: Job, options: Options | None = None) -> Response:
         is_plan = options is not None and options.dry_run
-        return Response(200, _encode(_rebalance(await self._progress.of(job), is_plan=is_plan)))
+        tenants: dict[int, list[str]] = {}
+        for name, slot in self._catalog_sync.catalog.ids.slots.items():
+            tenants.setdefault(slot, []).append(name)
+        return Response(200, _encode(_rebalance(await self._progress.of(job), tenants, is_plan=is_plan)))
 
 
-def _options(body: models.RebalanceOptions | models.RebalanceRequest | models.ShardMerge) -> Options:
+def _options(
+    body: models.RebalanceOptions | models.RebalanceRequest | models.ShardMerge | models.NamespaceMove,
+) -> Options:
     return Options(body.mode != "fast", or_default(body.max_bytes_per_s, 0), body.dry_run is True)
 
 
@@ -179,7 +205,7 @@ def _placed(placed: Placed) -> Response:
     return Response(200, _encode(models.ShardsPlaced(epoch=placed.epoch, items=items)))
 
 
-def _rebalance(progress: Progress, *, is_plan: bool) -> models.Rebalance:
+def _rebalance(progress: Progress, tenants: Mapping[int, list[str]], *, is_plan: bool) -> models.Rebalance:
     job = progress.job
     return models.Rebalance(
         state="planned" if is_plan else job.state,
@@ -195,12 +221,14 @@ def _rebalance(progress: Progress, *, is_plan: bool) -> models.Rebalance:
         copied_bytes=progress.copied_bytes,
         total_bytes=progress.total_bytes,
         eta_s=progress.eta_s,
-        moves=[_move(step) for step in progress.steps],
+        moves=[_move(step, tenants) for step in progress.steps],
     )
 
 
 def _in_words(job: Job, *, is_plan: bool) -> str:
     count = len(job.steps)
+    if not count and job.kind == "move":
+        return "nothing to move: the namespace stays in its shard"
     if not count:
         return "nothing to move: " + ("the shard owns no keys" if job.kind in ("merge", "remove") else "balanced")
     moves = f"{count} move{'' if count == 1 else 's'}"
@@ -212,8 +240,8 @@ def _in_words(job: Job, *, is_plan: bool) -> str:
     return f"{'rebalancing' if job.state == 'running' else job.state}, {done} of {moves} done"
 
 
-def _move(progress: StepProgress) -> models.RebalanceMove:
-    step = progress.step
+def _move(progress: StepProgress, tenants: Mapping[int, list[str]]) -> models.RebalanceMove:
+    step, ranges = progress.step, HashRanges(progress.step.ranges)
     return models.RebalanceMove(
         source=shard_id(step.source),
         target=shard_id(step.target),
@@ -221,7 +249,8 @@ def _move(progress: StepProgress) -> models.RebalanceMove:
         phase=progress.phase,
         waiting_for=progress.waiting_for,
         error=step.error or None,
-        share=HashRanges(step.ranges).share,
+        share=ranges.share,
+        namespaces=sorted([name for slot in slots_within(ranges, tenants) for name in tenants[slot]]) or None,
         copied_bytes=progress.copied_bytes,
         total_bytes=progress.total_bytes,
         eta_s=progress.eta_s,

@@ -24,9 +24,9 @@ _COLUMNS: Final = (
 )
 
 
-def add_commands(commands: _Actions, add: _AddCommand) -> None:
-    """Declare the subcommands; `add` creates one that connects to a cluster."""
-    group = commands.add_parser("namespace", help="create, list and drop namespaces", allow_abbrev=False)
+def add_commands(commands: _Actions, add: _AddCommand) -> _Actions:
+    """Declare the subcommands and return their group; `add` creates one that connects to a cluster."""
+    group = commands.add_parser("namespace", help="create, list, move, convert and drop namespaces", allow_abbrev=False)
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
     create = add(actions, "create", "create a namespace", create_namespace)
     create.add_argument(
@@ -39,6 +39,7 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     drop.add_argument("--force", action="store_true", help="also drop its collections and their data")
     for command in (create, drop):
         command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
+    return actions
 
 
 def create_namespace(client: Client, options: argparse.Namespace) -> int:

@@ -6,6 +6,7 @@ import argparse
 import os
 import sys
 from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Final, TypeAlias
 
@@ -16,6 +17,7 @@ from themis_server.cli.admin import (
     backup,
     certs,
     cluster,
+    conversion,
     encryption,
     namespaces,
     quotas,
@@ -139,7 +141,7 @@ def _parser() -> argparse.ArgumentParser:
         "fingerprint", metavar="FINGERPRINT", type=trust.parse_fingerprint, help="as the node printed it: sha256:..."
     )
     access.add_commands(commands, _add_api_command)
-    namespaces.add_commands(commands, _add_api_command)
+    _add_placement(namespaces.add_commands(commands, _add_api_command))
     quotas.add_commands(commands, _add_api_command)
     audit.add_commands(commands, _add_api_command)
     encryption.add_commands(commands, _add_api_command)
@@ -234,22 +236,40 @@ def _ttl(text: str) -> int:
     return int(text)
 
 
+def _add_moving(commands: _Actions, name: str, summary: str, verb: _Handler) -> argparse.ArgumentParser:
+    command = _add_api_command(commands, name, summary, verb)
+    command.add_argument("--mode", choices=("gradual", "fast"), help="gradual (the default) yields to client requests")
+    command.add_argument(
+        "--max-transfer-rate",
+        metavar="RATE",
+        type=resharding.parse_rate,
+        help="limit for all moves together, e.g. 100MB/s; 0 for none (the default)",
+    )
+    command.add_argument("--dry-run", action="store_true", help="print the plan and change nothing")
+    command.add_argument("--wait", action="store_true", help="wait until the moves have ended")
+    command.add_argument("--timeout", metavar="SECONDS", type=float, help="timeout of --wait (default: none)")
+    return command
+
+
+def _add_placement(actions: _Actions) -> None:
+    move = _add_moving(actions, "move", "move a colocated namespace to another shard", resharding.move_namespace)
+    move.add_argument("--shard", metavar="SHARD", help="destination")
+    move.add_argument(
+        "--dedicated",
+        action=argparse.BooleanOptionalAction,
+        help="reserve the shard for this namespace; without --shard, add one",
+    )
+    convert = _add_api_command(actions, "convert", "change the placement; pauses writes", conversion.convert)
+    goal = convert.add_mutually_exclusive_group(required=True)
+    goal.add_argument("--placement", choices=("hashed", "colocated"), help="the new placement")
+    goal.add_argument("--cancel", action="store_true", help="cancel the running conversion")
+    show = _add_api_command(actions, "placement", "show the placement and its conversion", conversion.show_placement)
+    for command in (move, _add_wait_flags(convert), _add_wait_flags(show, "wait until the conversion has ended")):
+        command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
+
+
 def _add_resharding(commands: _Actions) -> None:
-    def add_moving(name: str, summary: str, verb: _Handler) -> argparse.ArgumentParser:
-        command = _add_api_command(commands, name, summary, verb)
-        command.add_argument(
-            "--mode", choices=("gradual", "fast"), help="gradual (the default) yields to client requests"
-        )
-        command.add_argument(
-            "--max-transfer-rate",
-            metavar="RATE",
-            type=resharding.parse_rate,
-            help="limit for all moves together, e.g. 100MB/s; 0 for none (the default)",
-        )
-        command.add_argument("--dry-run", action="store_true", help="print the plan and change nothing")
-        command.add_argument("--wait", action="store_true", help="wait until the moves have ended")
-        command.add_argument("--timeout", metavar="SECONDS", type=float, help="timeout of --wait (default: none)")
-        return command
+    add_moving = partial(_add_moving, commands)
 
     command = _add_api_command(
         commands, "init-shard", "adopt a shard that a node holds, and pin it there", resharding.init_shard, places=True

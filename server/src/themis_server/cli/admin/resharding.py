@@ -22,6 +22,7 @@ _UNAVAILABLE: Final = 503
 _VERIFY_ATTEMPTS: Final = 5
 _RATE: Final = re.compile(r"(\d{1,16}(?:\.\d+)?) ?(?:([kmgt])(i?))?b?(?:/s)?", re.IGNORECASE | re.ASCII)
 _RATE_MAX: Final = 10**15
+_NAMED_MAX: Final = 5
 _UNITS: Final = ("B", "kB", "MB", "GB", "TB")
 
 
@@ -111,6 +112,15 @@ def merge_shards(client: Client, options: argparse.Namespace) -> int:
 def remove_shard(client: Client, options: argparse.Namespace) -> int:
     """Spread a shard over the others, and remove it."""
     return _start(client, options, f"{_shard_path(options.shard)}/remove", {})
+
+
+def move_namespace(client: Client, options: argparse.Namespace) -> int:
+    """Move a colocated namespace, or reserve or release its shard."""
+    given = {"shard": options.shard, "dedicated": options.dedicated}
+    body = {name: value for name, value in given.items() if value is not None}
+    if not body:
+        raise AdminError("namespace move needs --shard, --dedicated or --no-dedicated")
+    return _start(client, options, f"/api/admin/namespaces/{quote(options.namespace, safe='')}/move", body)
 
 
 def _shard_path(shard_id: str) -> str:
@@ -242,6 +252,9 @@ def _describe_move(move: Mapping[str, Any]) -> str:
         text = f"waiting for {move['waiting_for']} ({size})"
     else:
         text = f"{move['state']} ({size})"
+    if names := move.get("namespaces"):
+        more = f" and {len(names) - _NAMED_MAX:,} more" if len(names) > _NAMED_MAX else ""
+        text += f", with {', '.join(names[:_NAMED_MAX])}{more}"
     return f"Shard {move['source'].removeprefix('shard_')} → {move['target'].removeprefix('shard_')}: {text}"
 
 

@@ -79,7 +79,8 @@ async def moved_page(
         )
         if pairs or end is None:
             more = end is not None or len(pairs) > request.limit
-            merged = msgspec.structs.replace(pages[0][0], pairs=pairs[: request.limit], more=more)
+            dropped = any([page.dropped for page, _ in pages])
+            merged = msgspec.structs.replace(pages[0][0], pairs=pairs[: request.limit], more=more, dropped=dropped)
             return merged, served_by_all([served for _, served in pages])
         request = request._replace(after=end)
 

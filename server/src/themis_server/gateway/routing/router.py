@@ -12,8 +12,9 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway import features
 from themis_server.gateway.features import Feature
 from themis_server.metadata.topology import TopologyView
-from themis_server.storage.placement import PlacementKey, PlacementText
+from themis_server.storage.placement import PlacementKey, PlacementText, slot_key
 
+_SLOT_PREFIX: Final = uuid_from_bytes(slot_key(0))[:-4]
 _MOVES_S: Final = 3.0
 """How long a write waits for a new token table while its key is moving between shards."""
 
@@ -24,7 +25,7 @@ class Router:
     def __init__(self, topology: TopologyView) -> None:
         self._topology = topology
         self.routed: defaultdict[str, int] = defaultdict(int)
-        """How many keys `shard_of` has routed to each shard: the load that a rebalance can move."""
+        """How many keys `shard_of` has routed, by shard id or slot key: the load that a rebalance can move."""
 
     def has(self, feature: Feature) -> bool:
         """Whether every node's release has a feature."""
@@ -60,5 +61,5 @@ class Router:
     def shard_of(self, key: PlacementText) -> str:
         """Like `owner`, for a key as text."""
         shard_id = self._topology.table.shard_for_uuid(key)
-        self.routed[shard_id] += 1
+        self.routed[key if key.startswith(_SLOT_PREFIX) else shard_id] += 1
         return shard_id

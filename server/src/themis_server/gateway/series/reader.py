@@ -10,7 +10,7 @@ from typing import Any, Final
 import msgspec
 import orjson
 
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
@@ -82,11 +82,16 @@ class PointReader:
         if not series or start >= end:
             return [], provenance
         fetch = partial(self._points, found, request.consistency, provenance)
-        inside, _ = await fetch(None if not tags else list(series), (start, end), _BYTES_MAX)
-        points = inside
-        for context in contexts:
-            outside = await surrounding(fetch, context, list(series), inside, (start, end), _BYTES_MAX)
-            points = await asyncio.to_thread(extended, points, outside)
+        try:
+            inside, _ = await fetch(None if not tags else list(series), (start, end), _BYTES_MAX)
+            points = inside
+            for context in contexts:
+                outside = await surrounding(fetch, context, list(series), inside, (start, end), _BYTES_MAX)
+                points = await asyncio.to_thread(extended, points, outside)
+        except ThemisServerError as error:
+            if error.code != ErrorCode.COLLECTION_NOT_FOUND or await self._resolver.replacement(handle) is None:
+                raise
+            return await self.read(request, namespace, collection, tags, start=start, end=end, contexts=contexts)
         found_series = [Series(document, points[uuid]) for uuid, document in series.items() if uuid in points]
         try:
             return sorted(found_series, key=lambda item: list(item.tags.items())), provenance
@@ -103,6 +108,8 @@ class PointReader:
         pacer = Pacer()
         while True:
             page = await self._scanner.page(handle, after, _PAGE)
+            if page.dropped:
+                return {}
             for uuid, stored in page.entities:
                 if pacer.is_due(stored):
                     await asyncio.sleep(0)
@@ -168,6 +175,8 @@ class PointReader:
         while left:
             more = []
             for (place, part), (found, served) in zip(left, await self._shards.points(left, consistency), strict=True):
+                if found.dropped:
+                    raise collection_not_found(collection.namespace, collection.name)
                 provenance.add(served)
                 size += sum([len(row) for _, row in found.rows])
                 before = by_group.get(part.group)

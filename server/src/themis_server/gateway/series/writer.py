@@ -176,7 +176,7 @@ class PointWriter:
                 waves = [self._partition_samples(collection, series)]
             else:
                 waves = await self._partition(collection, series)
-            rejections = [await self._write(collection, wave, table_epoch, provenance) for wave in waves]
+            rejections = [await self._write(handle, wave, table_epoch, provenance) for wave in waves]
             return None, next(filter(None, rejections), None)
 
         _, rejection = await self._writes.retrier.run(handle, attempt)
@@ -269,12 +269,14 @@ class PointWriter:
         return cached
 
     async def _write(
-        self, collection: Collection, wave: Mapping[str, _Payload], table_epoch: int, provenance: Provenance
+        self, handle: CollectionHandle, wave: Mapping[str, _Payload], table_epoch: int, provenance: Provenance
     ) -> ThemisServerError | None:
         """Write to shards concurrently; return why to retry, if at all. Appending is idempotent."""
 
+        collection = handle.collection
+
         def encode() -> list[tuple[str, Mutate]]:
-            return [(shard_id, _command(collection, part, table_epoch)) for shard_id, part in wave.items()]
+            return [(shard_id, _command(handle, part, table_epoch)) for shard_id, part in wave.items()]
 
         is_large = sum([part.column_count for part in wave.values()]) > _INLINE_COLUMNS_MAX
         commands = await asyncio.to_thread(encode) if is_large else encode()
@@ -282,7 +284,7 @@ class PointWriter:
         failure: ThemisServerError | None = None
         for shard_id, result in zip(wave, await self._writes.propose(commands), strict=True):
             if isinstance(result, ThemisServerError):
-                if result.code in (ErrorCode.STALE_EPOCH, ErrorCode.SCHEMA_CHANGED):  # a move, or the fence of a drop
+                if result.code in (ErrorCode.STALE_EPOCH, ErrorCode.SCHEMA_CHANGED):  # a move, or a write fence
                     rejection = rejection or result
                 else:
                     failure = failure or result
@@ -329,7 +331,8 @@ def _one_by_one(series: Sequence[SeriesInput] | SamplesInput) -> Sequence[Series
     ]
 
 
-def _command(collection: Collection, part: _Payload, table_epoch: int) -> Mutate:
+def _command(handle: CollectionHandle, part: _Payload, table_epoch: int) -> Mutate:
+    collection = handle.collection
     change_feed = collection.record.options.change_feed
     creations = [
         Write(WriteOp.PUT, collection.id, cached.uuid, cached.document, ABSENT, change_feed, cached.name)
@@ -342,7 +345,7 @@ def _command(collection: Collection, part: _Payload, table_epoch: int) -> Mutate
         raise ThemisServerError(
             ErrorCode.INTEGER_OUT_OF_RANGE, "an integer value is outside the signed 64-bit range"
         ) from None
-    return Mutate(tuple(creations), 0, table_epoch=table_epoch, points=rows)
+    return Mutate(tuple(creations), 0, table_epoch=table_epoch, points=rows, catalog_revision=handle.catalog_revision)
 
 
 def _split(points: RawPoints, bytes_max: int) -> Iterator[RawPoints]:

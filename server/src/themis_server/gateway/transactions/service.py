@@ -21,6 +21,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.commands import CommandBuilder, digest, fingerprint, key_in_collection, rules_too_old
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.features import Feature
+from themis_server.gateway.former_keys import FormerKeys
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas, size_of_write
 from themis_server.gateway.resolve import CollectionHandle
@@ -161,6 +162,8 @@ class TransactionService:
         clock: Clock,
     ) -> None:
         self._retrier = retrier
+        self._former_keys = FormerKeys(retrier, shards)
+        self._now_ms = clock.unix_ms
         self._router = router
         self.shards = shards
         self.quotas = quotas
@@ -223,6 +226,9 @@ class TransactionService:
         sizes = ((handle.collection.id, size_of_write(one.op, one.document, one.name)) for handle, one in items)
 
         async def attempt(_: Transaction) -> Report:
+            if (key := options.idempotency_key) and any([one.collection.record.converted for one, _ in request.items]):
+                entities = [(handle.collection, write.uuid) for handle, write in request.items]
+                await self._former_keys.require_unused(key, entities, self._now_ms(), options.part)
             if (report := await self._attempt(attempts, request, provenance)) is None:
                 raise ItemsFailed
             return report
@@ -246,7 +252,7 @@ class TransactionService:
             is_stale = error.code != ErrorCode.LOCK_TIMEOUT and is_rejection(error)
             request.stale_attempts += is_stale
             has_key = options.idempotency_key is not None or options.identity is not None
-            may_retry = is_rejection(error) or (error is request.doubt and has_key)
+            may_retry = is_rejection(error) or (error is request.doubt and has_key and not error.replayed)
             if not may_retry or request.stale_attempts > ATTEMPTS_MAX or attempts.is_out_of_time:
                 self.attempts["error"] += 1
                 raise request.doubt or error from None

@@ -36,6 +36,7 @@ from themis_server.statemachine.move_commands import (
     Tally,
     Unseal,
 )
+from themis_server.statemachine.move_filter import MoveFilter
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 from themis_server.storage.hash_ranges import HashRanges
@@ -117,6 +118,7 @@ class _Mover:
     def __init__(self, move: Move) -> None:
         self._move = move
         self._ranges = HashRanges(move.ranges)
+        self._filter = MoveFilter(self._ranges)
         self._target = MoveResult(MoveRecord())
         """The target's latest answer."""
         self._size = StepSize(1, 1)
@@ -165,7 +167,9 @@ class _Mover:
             rows: list[Row] = []
             for _ in range(_SLICES_PER_IMPORT):
                 source = yield from self._view()
-                found = move_rows.scan(source.reader, self._move.source, move_rows.ALL, cursor, *self._size)
+                found = move_rows.scan(
+                    source.reader, self._move.source, move_rows.ALL, cursor, *self._size, self._filter
+                )
                 rows += move_rows.select(self._ranges, found.rows)
                 self._size = yield Rest(len(found.rows))
                 if found.cursor is None or 2 * len(rows) >= self._size.rows or 2 * _size(rows) >= self._size.size_bytes:
@@ -218,7 +222,7 @@ class _Mover:
         expected: dict[int, Tally] = {}
         cursor: bytes | None = b""
         while cursor is not None:
-            rows, cursor = move_rows.scan(source.reader, move.source, move_rows.DATA, cursor, *self._size)
+            rows, cursor = move_rows.scan(source.reader, move.source, move_rows.DATA, cursor, *self._size, self._filter)
             move_rows.count(expected, move_rows.select(self._ranges, rows))
             self._size = yield Rest(len(rows))
         stored: dict[int, Tally] = {}

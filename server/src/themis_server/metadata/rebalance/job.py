@@ -21,7 +21,7 @@ KEY: Final = "/rebalance"
 RANGES_MAX: Final = 40_000
 """The hash ranges of one plan; more would not fit into a value of the metadata store."""
 
-Kind: TypeAlias = Literal["rebalance", "automatic", "split", "merge", "remove", "rollback"]
+Kind: TypeAlias = Literal["rebalance", "automatic", "split", "merge", "remove", "rollback", "move"]
 Measure: TypeAlias = Literal["size", "load"]
 State: TypeAlias = Literal["running", "paused", "canceling", "done", "failed", "canceled"]
 StepState: TypeAlias = Literal["pending", "running", "done", "failed", "canceled"]

@@ -14,7 +14,7 @@ from themis_server.storage.hash_ranges import HashRanges
 
 TOLERANCE: Final = 0.10
 """Shards are balanced while each is within this fraction of the mean weight."""
-_GOAL: Final = 0.03
+GOAL: Final = 0.03
 """What a plan aims for; less than `TOLERANCE`, so that its estimation errors do not call for another."""
 _PRIOR_ITEMS: Final = 1000
 
@@ -45,15 +45,17 @@ def weigh(owned: Mapping[int, HashRanges], usage: Mapping[int, Usage]) -> dict[i
     return {group: amounts[group].amount + prior * ranges.share for group, ranges in owned.items()}
 
 
-def balance(owned: Mapping[int, HashRanges], weights: Mapping[int, float]) -> list[Transfer]:
-    """Return the moves that bring every shard close to the mean weight; none if they are balanced."""
+def balance(
+    owned: Mapping[int, HashRanges], weights: Mapping[int, float], goals: Mapping[int, float] | None = None
+) -> list[Transfer]:
+    """Return the moves that bring every shard close to its goal, by default the mean weight; none if it is."""
     mean = sum(weights.values()) / len(weights)
-    excess = {group: weight - mean for group, weight in weights.items()}
+    excess = {group: weight - (mean if goals is None else goals[group]) for group, weight in weights.items()}
     if max(map(abs, excess.values())) <= TOLERANCE * mean:
         return []
     remaining = dict(owned)
     transfers = []
-    while max(map(abs, excess.values())) > _GOAL * mean:
+    while max(map(abs, excess.values())) > GOAL * mean:
         source, target = max(excess, key=excess.__getitem__), min(excess, key=excess.__getitem__)
         amount = min(excess[source], -excess[target])
         excess[source] -= amount
@@ -74,7 +76,7 @@ def split(source: int, target: int, ranges: HashRanges) -> list[Transfer]:
 def evacuate(source: int, owned: Mapping[int, HashRanges], weights: Mapping[int, float]) -> list[Transfer]:
     """Return the moves that give all hashes of a shard to the lightest others, of which there must be one."""
     others = sorted(owned.keys() - {source}, key=lambda group: (weights[group], group))
-    ceiling = sum(weights.values()) / len(others) * (1 + _GOAL)
+    ceiling = sum(weights.values()) / len(others) * (1 + GOAL)
     remaining = owned[source]
     transfers = []
     for target in others:

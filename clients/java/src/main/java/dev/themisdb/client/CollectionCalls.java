@@ -13,6 +13,8 @@ import dev.themisdb.client.generated.Model;
 import dev.themisdb.client.generated.Namespace;
 import dev.themisdb.client.generated.NamespaceList;
 import dev.themisdb.client.generated.Operation;
+import dev.themisdb.client.generated.Placement;
+import dev.themisdb.client.generated.PlacementStatus;
 import java.util.List;
 
 /** What a client can do with namespaces and collections. */
@@ -183,6 +185,97 @@ abstract class CollectionCalls extends GraphCalls {
     ask.path("namespace", namespace, RequestBuilder.NAME);
     ask.query("force", force ? true : null, null);
     return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
+  }
+
+  /**
+   * Shows the placement of a namespace, and the progress of its conversion.
+   *
+   * @param namespace the name of the namespace
+   * @return the placement of a namespace, and its current or last conversion
+   */
+  public PlacementStatus getPlacement(String namespace) {
+    return getPlacement(namespace, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Shows the placement of a namespace, and the progress of its conversion.
+   *
+   * <p>{@code state} is that of the current or last conversion, and {@code idle} if there has been
+   * none.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or what any call fails with.
+   *
+   * @param namespace the name of the namespace
+   * @param options the options of this call
+   * @return the placement of a namespace, and its current or last conversion
+   */
+  public PlacementStatus getPlacement(String namespace, CallOptions options) {
+    var ask = new RequestBuilder(Operation.GET_PLACEMENT, options);
+    ask.path("namespace", namespace, RequestBuilder.NAME);
+    return run(() -> ask.answer(core(), PlacementStatus.class));
+  }
+
+  /**
+   * Converts a namespace to another placement.
+   *
+   * @param namespace the name of the namespace
+   * @param placement the new placement
+   * @return the placement of a namespace, and its current or last conversion
+   */
+  public PlacementStatus setPlacement(String namespace, Placement placement) {
+    return setPlacement(namespace, placement, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Converts a namespace to another placement.
+   *
+   * <p>Starts to copy the namespace, unless it has that placement or is being converted to it. The
+   * conversion survives restarts. Reads go on; writes and definition changes fail with {@code
+   * namespace_converting} until it ends. Entities get new versions, and change feed positions
+   * expire.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#CONVERSION_CONFLICT}, or
+   * what any call fails with.
+   *
+   * @param namespace the name of the namespace
+   * @param placement the new placement
+   * @param options the options of this call
+   * @return the placement of a namespace, and its current or last conversion
+   */
+  public PlacementStatus setPlacement(String namespace, Placement placement, CallOptions options) {
+    var ask = new RequestBuilder(Operation.SET_PLACEMENT, options);
+    ask.path("namespace", namespace, RequestBuilder.NAME);
+    ask.member("placement", placement, null);
+    return run(() -> ask.answer(core(), PlacementStatus.class));
+  }
+
+  /**
+   * Cancels the conversion of a namespace.
+   *
+   * @param namespace the name of the namespace
+   * @return the placement of a namespace, and its current or last conversion
+   */
+  public PlacementStatus cancelConversion(String namespace) {
+    return cancelConversion(namespace, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Cancels the conversion of a namespace.
+   *
+   * <p>Discards the copy, and lets writes go on. It is refused once the conversion is {@code
+   * publishing}, and does nothing if none is running.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#CONVERSION_CONFLICT}, or
+   * what any call fails with.
+   *
+   * @param namespace the name of the namespace
+   * @param options the options of this call
+   * @return the placement of a namespace, and its current or last conversion
+   */
+  public PlacementStatus cancelConversion(String namespace, CallOptions options) {
+    var ask = new RequestBuilder(Operation.CANCEL_CONVERSION, options);
+    ask.path("namespace", namespace, RequestBuilder.NAME);
+    return run(() -> ask.answer(core(), PlacementStatus.class));
   }
 
   /**

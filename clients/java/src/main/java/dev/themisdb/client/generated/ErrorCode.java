@@ -489,6 +489,14 @@ public enum ErrorCode {
   REBALANCE_CONFLICT("rebalance_conflict", 409, "Rebalance conflict", Retryable.NO, false),
 
   /**
+   * 409: The request does not fit the state of the namespace. Nothing was changed.
+   *
+   * <p>What to do: Check getPlacement ({@code themis-admin namespace placement}), and wait for what
+   * {@code detail} names.
+   */
+  CONVERSION_CONFLICT("conversion_conflict", 409, "Conversion conflict", Retryable.NO, false),
+
+  /**
    * 409: The node cannot be drained or removed because it holds data that no other node would have;
    * {@code detail} says which. Nothing was changed.
    *
@@ -723,6 +731,14 @@ public enum ErrorCode {
    * <p>What to do: Wait for /health/ready, use another node, or finish the cluster upgrade.
    */
   NOT_READY("not_ready", 503, "Not ready", Retryable.YES, false),
+
+  /**
+   * 503: The namespace takes no writes or definition changes while its placement changes.
+   *
+   * <p>What to do: Retry; getPlacement shows the progress.
+   */
+  NAMESPACE_CONVERTING(
+      "namespace_converting", 503, "Namespace is being converted", Retryable.YES, false),
 
   /**
    * 503: The node is finishing accepted requests and rejects new ones.

@@ -204,6 +204,48 @@ public enum Operation {
       Routing.LEADER,
       false),
 
+  /** Show the placement of a namespace, and the progress of its conversion. */
+  GET_PLACEMENT(
+      "getPlacement",
+      "GET",
+      "/namespaces/{namespace}/placement",
+      List.of("namespace"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Convert a namespace to another placement. */
+  SET_PLACEMENT(
+      "setPlacement",
+      "PUT",
+      "/namespaces/{namespace}/placement",
+      List.of("namespace"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Cancel the conversion of a namespace. */
+  CANCEL_CONVERSION(
+      "cancelConversion",
+      "POST",
+      "/namespaces/{namespace}/placement/cancel",
+      List.of("namespace"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
   /** List the collections of a namespace. */
   LIST_COLLECTIONS(
       "listCollections",
@@ -1463,6 +1505,20 @@ public enum Operation {
       List.of(200),
       Routing.ANY,
       true),
+
+  /** Move a colocated namespace to another shard, or to one of its own. */
+  ADMIN_MOVE_NAMESPACE(
+      "adminMoveNamespace",
+      "POST",
+      "/api/admin/namespaces/{namespace}/move",
+      List.of("namespace"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      false),
 
   /** Describe the current or last rebalance. */
   ADMIN_REBALANCE_STATUS(

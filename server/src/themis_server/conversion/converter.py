@@ -1,0 +1,174 @@
+"""The steps of a conversion. Each can be interrupted anywhere and repeated on any node."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from typing import Final
+
+import msgspec
+from msgspec.structs import replace
+
+from themis_server.clock import Clock
+from themis_server.conversion.copier import Copier, handle_of
+from themis_server.conversion.drain import Drain
+from themis_server.conversion.records import ConversionRecords
+from themis_server.derived.search_indexes import BuildStatus
+from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.former_keys import LOOKUP_MS
+from themis_server.maintenance.min_version import MinVersion
+from themis_server.metadata import indexes
+from themis_server.metadata.catalog import Collection, collection_key, indexes_key, schema_key, stored_ids
+from themis_server.metadata.catalog_records import Conversion, Converted, IndexRecord, Namespace
+from themis_server.metadata.store import Delete, Put
+
+_QUERIES_S: Final = 10.0
+"""How long the originals stay for running queries. Writes wait meanwhile."""
+_RESOLUTION_S: Final = 1.0
+"""Time for a query that has just begun to resolve its collections."""
+
+SearchStatus = Callable[[int, Sequence[IndexRecord]], Awaitable[Mapping[int, BuildStatus]]]
+"""Returns how far the nodes have built the search indexes among a collection's indexes."""
+
+_encode: Final = msgspec.json.Encoder().encode
+
+
+class Converter:
+    """Event loop only."""
+
+    def __init__(
+        self,
+        gateway: Gateway,
+        changes: CatalogChanges,
+        records: ConversionRecords,
+        versions: MinVersion,
+        drain: Drain,
+        search_status: SearchStatus,
+        clock: Clock,
+    ) -> None:
+        self._gateway = gateway
+        self._catalog = gateway.catalog_sync.catalog
+        self._fence = gateway.transaction_service.fence
+        self._changes = changes
+        self._records = records
+        self._versions = versions
+        self._drain = drain
+        self._search_status = search_status
+        self._clock = clock
+
+    async def step(self, name: str) -> None:
+        """Take a namespace's conversion to its next state, unless indexes are still being built.
+
+        Raises:
+            ThemisServerError: the step is unfinished.
+        """
+        await self._gateway.catalog_sync.confirm_all()
+        namespace = self._catalog.namespace(name)
+        steps = {
+            "copying": self._copy,
+            "indexing": self._index,
+            "publishing": self._publish,
+            "canceling": self._discard,
+        }
+        if (conversion := namespace.record.conversion) is not None and conversion.is_active:
+            await steps[conversion.state](namespace, conversion)
+
+    async def _copy(self, namespace: Namespace, conversion: Conversion) -> None:
+        # The new revision shuts out earlier attempts, whose late points would override newer ones.
+        await self._records.store(namespace, conversion)
+        namespace = self._catalog.namespace(namespace.name)
+        if namespace.record.conversion != conversion:
+            return
+        staged = {copy.record.replaces for copy in self._copies(namespace)}
+        for original in list(self._catalog.collections.get(namespace.name, {}).values()):
+            if original.id not in staged:
+                await self._stage(namespace, conversion, original)
+        self._records.require_settled(namespace.name)
+        pairs = self._pairs(namespace)
+        await self._drain.wait(namespace.name)
+        for pair in pairs:
+            for collection in pair:
+                await self._fence(collection, namespace.revision)
+        await self._versions.advance()  # so that no copy has a version that its original ever had
+        entities = await Copier(self._gateway, self._records, namespace).run(pairs)
+        await self._records.store(namespace, replace(conversion, state="indexing", entities=entities))
+
+    async def _stage(self, namespace: Namespace, conversion: Conversion, original: Collection) -> None:
+        taken, key = await self._catalog.ids.take(conversion.slot), collection_key(original)
+        record = replace(original.record, id=taken.first, staged_for=original.name, replaces=original.id)
+        copy = original._replace(id=record.id, record=record)
+        # Rewriting the original's record fails any change of it by a node that does not know of the conversion.
+        puts = [*taken.puts, Put(key, _encode(original.record)), Put(collection_key(copy), _encode(record))]
+        await self._records.commit(namespace, {**taken.compares, key: original.revision}, puts)
+
+    async def _index(self, namespace: Namespace, conversion: Conversion) -> None:
+        pairs = self._pairs(namespace)
+        for original, copy in pairs:
+            if (defined := self._catalog.indexes.get(original.id)) and copy.id not in self._catalog.indexes:
+                await indexes.recreate(self._catalog, copy, defined.record)
+            if original.schema is not None and copy.schema is None:
+                await self._records.commit(namespace, {}, [Put(schema_key(copy), _encode(original.schema.record))])
+        for copy in self._copies(namespace):
+            if not await self._is_built(copy):
+                return
+        for _, copy in pairs:
+            await self._fence(copy, namespace.revision)  # against a late write of the copier
+        version = await self._versions.advance()
+        await self._versions.require(version)
+        await self._drain.wait(namespace.name, _RESOLUTION_S)
+        obsolete = tuple(stored_ids([original for original, _ in pairs]))
+        await self._records.store(
+            namespace, replace(conversion, state="publishing", min_version=version, obsolete=obsolete)
+        )
+
+    async def _is_built(self, copy: Collection) -> bool:
+        records = [index for index in indexes.indexes_of(self._catalog, copy) if index.failure is None]
+        if not all([index.is_built for index in records]):
+            return False
+        built = await self._gateway.scanner.index_progress(handle_of(copy)) if copy.indexes else {}
+        if any([built.get(index.number, 0) < 1 for index in copy.indexes]):
+            return False
+        # A search index that cannot be built says so in its description, as that of the original does.
+        return all([one.progress >= 1 or one.error for one in (await self._search_status(copy.id, records)).values()])
+
+    async def _publish(self, namespace: Namespace, conversion: Conversion) -> None:
+        for original, copy in self._pairs(namespace):
+            record = replace(original.record, id=copy.id, converted=self._converted(original, conversion))
+            deletes = map(Delete, (collection_key(copy), indexes_key(original), schema_key(original)))
+            key = collection_key(original)
+            await self._records.commit(namespace, {key: original.revision}, [Put(key, _encode(record)), *deletes])
+        if namespace.record.slot != conversion.slot:
+            moved = namespace._replace(record=replace(namespace.record, slot=conversion.slot))
+            await self._records.store(moved, conversion)
+            return
+        await self._drain.wait(namespace.name, _QUERIES_S)
+        # Before any write: only the drop tells a node with a stale catalog that it reads an original.
+        await self._changes.remove_data(conversion.obsolete)
+        await self._versions.require(await self._versions.advance())
+        await self._drain.wait(namespace.name)
+        await self._records.store(namespace, replace(conversion, state="done"))
+
+    def _converted(self, original: Collection, conversion: Conversion) -> Converted:
+        now_ms, earlier = self._clock.unix_ms(), original.record.converted or Converted(original.id, 0, ())
+        former = [(number, until_ms) for number, until_ms in earlier.former if now_ms < until_ms]
+        return Converted(earlier.first_id, conversion.min_version, (*former, (original.id, now_ms + LOOKUP_MS)))
+
+    async def _discard(self, namespace: Namespace, conversion: Conversion) -> None:
+        """It needs no shard, so writes can go on although one is unavailable."""
+        dropped: list[int] = []
+        while copies := self._copies(namespace)[:1]:
+            await self._records.commit(namespace, *self._catalog.drop_operations(copies))
+            dropped += stored_ids(copies)
+        await self._records.store(namespace, replace(conversion, state="failed" if conversion.error else "canceled"))
+        await self._changes.remove_dropped(dropped)
+
+    def _copies(self, namespace: Namespace) -> list[Collection]:
+        copies = [
+            one for one in self._catalog.by_id.values() if one.record.replaces and one.namespace == namespace.name
+        ]
+        return sorted(copies, key=lambda copy: copy.name)
+
+    def _pairs(self, namespace: Namespace) -> list[tuple[Collection, Collection]]:
+        """Return each unpublished copy after its original."""
+        by_id = self._catalog.by_id
+        return [(by_id[copy.record.replaces], copy) for copy in self._copies(namespace)]

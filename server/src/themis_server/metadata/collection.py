@@ -1,0 +1,50 @@
+"""A collection as the catalog caches it."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+import msgspec
+
+from themis_server._generated.urn import UrnPrefix
+from themis_server.indexes.secondary.entries import Index
+from themis_server.indexes.secondary.routes import IndexRoute
+from themis_server.metadata.catalog_records import (
+    CollectionRecord,
+    IndexRecord,
+)
+from themis_server.metadata.schemas import Schema
+
+
+class Collection(NamedTuple):
+    """A cached collection with its indexes and schema."""
+
+    namespace: str
+    name: str
+    record: CollectionRecord
+    revision: int
+    id: int
+    cache_control: str
+    indexes: tuple[Index, ...] = ()
+    schema: Schema | None = None
+    """None if it never had one."""
+    unique: tuple[IndexRecord, ...] = ()
+    """The unique indexes whose claims writers must maintain."""
+    global_indexes: tuple[IndexRecord, ...] = ()
+    """Those whose copies they must maintain."""
+    routes: tuple[IndexRoute, ...] = ()
+
+    @property
+    def hidden_ids(self) -> list[int]:
+        """The collection ids of its claims and copies."""
+        return [index.claims for index in self.unique] + [index.copies for index in self.global_indexes]
+
+    def copies_of(self, index: IndexRecord) -> Collection:
+        """Return the hidden collection of a global index's copies, with its local index."""
+        local = msgspec.structs.replace(index.index, stored=())
+        return self._replace(id=index.copies, indexes=(local,), unique=(), global_indexes=(), routes=())
+
+    @property
+    def prefix(self) -> UrnPrefix:
+        """The common prefix of its entities' URNs."""
+        return UrnPrefix(self.record.model, self.namespace, self.name)
