@@ -166,6 +166,7 @@ nav:
       - Access control: internals/access.md
       - Encryption at rest: internals/encryption.md
       - Transactions: internals/transactions.md
+      - Placement: internals/placement.md
       - Range moves: internals/moves.md
       - Conversion: internals/conversion.md
       - Query execution: internals/queries.md
@@ -231,3 +232,4 @@ nav:
       - 0046 Vector indexes keep our own IVF: adr/0046-our-own-vector-segments.md
       - 0047 Full-text search keeps our own index: adr/0047-our-own-inverted-index.md
       - 0048 A second RocksDB binding encrypts: adr/0048-a-second-rocksdb-binding-encrypts.md
+      - 0049 The collection id encodes placement: adr/0049-the-collection-id-encodes-placement.md

@@ -1013,7 +1013,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: create_index
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, index_exists, index_limit, rate_limited]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, index_exists, index_limit, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:

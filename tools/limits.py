@@ -98,6 +98,8 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("saved queries of a namespace", "api.handlers.saved_queries:_QUERIES_MAX"),
     ),
     "Indexes and schemas": (
+        Limit("colocated namespaces that move independently", "storage.placement:SLOTS"),
+        Limit("collections and unique indexes ever created in a colocated slot", "storage.placement:SERIALS"),
         Limit("indexes of a collection", "metadata.indexes:INDEXES_MAX"),
         Limit("fields of an index", "IndexCreate/fields/maxItems"),
         Limit("array elements of a document in a unique index", "gateway.transactions.unique.claims:VALUES_MAX"),

@@ -748,6 +748,14 @@
   cases:
   - integration/access/test_isolation.py::test_a_graph_without_collections_is_not_found_inline_by_a_foreigner
 
+- name: foreigner-learns-placement
+  about: "Themis-Placement reveals another tenant's namespace."
+  file: themis_server/api/placement.py
+  find: "not self._access.allows(call.principal, \"reader\", namespace)"
+  replace: "False"
+  cases:
+  - integration/access/test_placement_header.py::test_only_a_reader_learns_the_key
+
 - name: reader-writes-inline
   about: "An inline query writes without the role writer."
   file: themis_server/coordinator/inline_store.py

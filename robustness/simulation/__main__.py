@@ -9,6 +9,7 @@ import sys
 import time
 from collections.abc import Sequence
 
+from robustness.simulation.plan import PLACEMENTS
 from robustness.simulation.run import Outcome, RunStatistics, run, run_many
 
 
@@ -21,17 +22,21 @@ def main(argv: Sequence[str] | None = None) -> int:
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1, help="how many processes (one a core)")
     parser.add_argument("--keep-going", action="store_true", help="go on after a seed that fails")
     parser.add_argument("--trace", action="store_true", help="print everything that happened in each run")
+    parser.add_argument("--placement", choices=PLACEMENTS, default="", help="only moves on five nodes, under this rule")
     arguments = parser.parse_args(argv)
     started_s = time.monotonic()
     tally, failed = RunStatistics(), []
-    if arguments.trace:
-        outcomes = (run(arguments.first + at, whole_trace=True) for at in range(arguments.seeds))
+    if arguments.trace or arguments.placement:
+        outcomes = (
+            run(arguments.first + at, whole_trace=arguments.trace, placement=arguments.placement)
+            for at in range(arguments.seeds)
+        )
     else:
         outcomes = run_many(arguments.first, arguments.seeds, arguments.jobs)  # type: ignore[assignment]
     for outcome in outcomes:
         tally.add(outcome)
         if outcome.broken or arguments.trace:
-            _show(outcome)
+            _show(outcome, arguments.placement)
         if outcome.broken:
             failed.append(outcome)
             if not arguments.keep_going:
@@ -50,13 +55,14 @@ def main(argv: Sequence[str] | None = None) -> int:
     return 1 if failed else 0
 
 
-def _show(outcome: Outcome) -> None:
+def _show(outcome: Outcome, placement: str) -> None:
     print(f"seed {outcome.seed}: {outcome.broken or 'everything held'} (trace {outcome.digest})")
     for line in outcome.trace:
         print(line)
     if outcome.broken:
         print(f"seed {outcome.seed}: {outcome.broken}: {outcome.detail}")
-        print(f"again: python -m robustness.simulation --from {outcome.seed} --seeds 1 --trace")
+        rule = f" --placement {placement}" if placement else ""
+        print(f"again: python -m robustness.simulation --from {outcome.seed} --seeds 1 --trace{rule}")
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@ the first is still running, and sometimes after it was answered. `ledger.py` jud
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Awaitable, Callable, Generator
 from functools import partial
 from random import Random
@@ -23,11 +24,13 @@ import orjson
 from robustness.simulation.gateway import SimulatedGateway, running_gateways
 from robustness.simulation.invariants import require
 from robustness.simulation.ledger import AccountState, BankOperation, Ledger, Report
+from robustness.simulation.model import hash_of
 from robustness.simulation.moving import keys_of_shards
 from robustness.simulation.serving import ACCOUNTS
 from themis_server._generated.placement import TokenTable
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.gateway.commands import rules_too_old
+from themis_server.gateway.context import RequestContext
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.routing.rerouting import PageRequest
@@ -37,10 +40,12 @@ from themis_server.gateway.transactions.transaction import Item, Retry
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord
+from themis_server.metadata.topology import shard_id
 from themis_server.shard.read_guard import STRONG, Consistency, Level
-from themis_server.statemachine.command import SUCCEEDED, MutateResult, Outcome, Write, WriteOp
+from themis_server.statemachine.command import SUCCEEDED, MutateResult, Outcome, Status, Write, WriteOp
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
+from themis_server.storage.placement import placement_key
 
 if TYPE_CHECKING:
     from robustness.simulation.world import World
@@ -60,9 +65,6 @@ _SKEW_ROUNDS: Final = 0.25
 """The share of rounds in which all clients start a guarded write."""
 _ATTEMPTS_MAX: Final = 4
 _HOUR_US: Final = 3_600_000_000
-_COLLECTION: Final = Collection(
-    "bank", "accounts", CollectionRecord(ACCOUNTS, "document", CollectionOptions(), 0), 0, ACCOUNTS, ""
-)
 
 
 class Account(NamedTuple):
@@ -70,6 +72,22 @@ class Account(NamedTuple):
 
     group: int
     uuid: bytes
+    collection: int
+    key: bytes
+    """Its placement key, derived without the server's function."""
+
+
+def _account(placement: str, table: TokenTable, group: int, uuid: bytes) -> Account:
+    """Return an account of a shard. Unless it is hashed, its uuid says nothing about the shard."""
+    if placement == "hashed":
+        return Account(group, uuid, ACCOUNTS, uuid)
+    candidates = (
+        Account(group, n.to_bytes(4) + b"\xff" + uuid[5:], 1 << 30 | ACCOUNTS, n.to_bytes(4) + bytes(12))
+        if placement == "prefix"
+        else Account(group, b"\xff" + uuid[1:], 1 << 31 | n << 17, bytes.fromhex("c010ca7e") + n.to_bytes(12))
+        for n in itertools.count(1)
+    )
+    return next(one for one in candidates if table.shard_for_hash(hash_of(one.key)) == shard_id(group))
 
 
 class _Answer(NamedTuple):
@@ -85,7 +103,12 @@ class Bank:
         self._random = random
         plan = world.plan
         found = keys_of_shards(table, plan.shards, plan.keys + plan.accounts)
-        self.accounts = [Account(group, uuid) for group, uuids in found.items() for uuid in uuids[plan.keys :]]
+        self.accounts = [
+            _account(plan.placement, table, group, uuid)
+            for group, uuids in found.items()
+            for uuid in uuids[plan.keys :]
+        ]
+        self.collections = sorted({account.collection for account in self.accounts})
         self.ledger = Ledger(range(len(self.accounts)))
         self.commits = 0
         """How many transactions were acknowledged."""
@@ -106,8 +129,8 @@ class Bank:
         if model is None:
             return
         for number, account in enumerate(self.accounts):
-            if model.has(account.uuid) if model.handovers else account.group == group:
-                stored = overlay.get(keys.entity_prefix(group, ACCOUNTS) + account.uuid)
+            if model.has(account.key) if model.handovers else account.group == group:
+                stored = overlay.get(keys.entity_prefix(group, account.collection) + account.uuid)
                 self.ledger.applied(number, AccountState.of(stored))
 
     def is_at_rest(self) -> bool:
@@ -220,10 +243,10 @@ class BankClient:
         return operation
 
     def _read(self, account: int, consistency: Consistency) -> _Script[AccountState | None]:
-        uuid = self._bank.accounts[account].uuid
+        _, uuid, collection, _ = self._bank.accounts[account]
         found = yield lambda gateway: gateway.shards.read_one(
-            _owner(gateway, uuid),
-            ACCOUNTS.to_bytes(4) + uuid,
+            _owner(gateway, collection, uuid),
+            collection.to_bytes(4) + uuid,
             for_table(consistency, gateway.shards.routing.topology.table_epoch),
         )
         if isinstance(found, ThemisServerError):
@@ -241,7 +264,7 @@ class BankClient:
     def _scan(self) -> _Script[None]:
         """List the accounts. To the ledger that is a strong read of each, so none may be missing or stale."""
         operations = [self._begin("scan") for _ in self._bank.accounts]
-        pairs = yield _list
+        pairs = yield partial(_list, collections=self._bank.collections)
         if isinstance(pairs, ThemisServerError):
             return
         found = dict(pairs)
@@ -263,11 +286,11 @@ class BankClient:
         """Send the writes of an operation and record what is reported; return the answer if it succeeded."""
         random = self._random
         key = operation.id if random.random() < 0.6 else None
-        writes = [self._write(operation, account) for account in accounts]
+        writes = [(self._bank.accounts[account].collection, self._write(operation, account)) for account in accounts]
         lease_ms, locks_first = self._world.plan.lease_ms, random.random() < 0.2
         work: _Work = partial(_transact, writes=writes, key=key, lease_ms=lease_ms, locks_first=locks_first)
         if is_plain:
-            work = partial(_write_plainly, write=writes[0], key=key)
+            work = partial(_write_plainly, collection=writes[0][0], write=writes[0][1], key=key)
         answer: _Answer | None = None
         is_in_doubt = False
         for _ in range(_ATTEMPTS_MAX):
@@ -305,13 +328,24 @@ class BankClient:
         return EntityWrite(WriteOp.PUT, uuid, document, (read.version,))
 
 
+def _handle(context: RequestContext, number: int) -> CollectionHandle:
+    record = CollectionRecord(number, "document", CollectionOptions(), 0)
+    collection = Collection("bank", f"accounts{number}", record, 0, number, "")
+    return CollectionHandle(context, collection.prefix.text, Action.WRITE, collection)
+
+
 async def _transact(
-    gateway: SimulatedGateway, *, writes: list[EntityWrite], key: str | None, lease_ms: int, locks_first: bool
+    gateway: SimulatedGateway,
+    *,
+    writes: list[tuple[int, EntityWrite]],
+    key: str | None,
+    lease_ms: int,
+    locks_first: bool,
 ) -> _Answer:
     service, context = gateway.server.transaction_service, gateway.server.context()
-    handle = CollectionHandle(context, _COLLECTION.prefix.text, Action.WRITE, _COLLECTION)
-    items, provenance = [Item(handle, write) for write in writes], Provenance(gateway.shards.routing.me)
-    _, anchor = min([(write.op == WriteOp.CHECK, write.uuid) for write in writes])
+    items = [Item(_handle(context, collection), write) for collection, write in writes]
+    provenance = Provenance(gateway.shards.routing.me)
+    _, anchor = min([(item.write.op == WriteOp.CHECK, item.placement) for item in items])
     begun = service.begin(context, anchor, lease_ms)
     if locks_first:
         try:
@@ -331,18 +365,24 @@ def _answer(gateway: SimulatedGateway, outcomes: list[Outcome], session: dict[st
     return _Answer(outcomes, {**session, EPOCH: gateway.shards.routing.topology.table_epoch})
 
 
-def _owner(gateway: SimulatedGateway, uuid: bytes) -> str:
-    return gateway.shards.routing.topology.table.shard_for_uuid(uuid_from_bytes(uuid))
+def _owner(gateway: SimulatedGateway, collection: int, uuid: bytes) -> str:
+    return gateway.shards.routing.topology.shard_map.owner(placement_key(collection, uuid))
 
 
-async def _list(gateway: SimulatedGateway) -> list[tuple[bytes, bytes]]:
-    wanted = [PageRequest(place, ACCOUNTS, None, 100, 1 << 20) for place in gateway.shards.routing.placements()]
+async def _list(gateway: SimulatedGateway, *, collections: list[int]) -> list[tuple[bytes, bytes]]:
+    wanted = [
+        PageRequest(place, number, None, 100, 1 << 20)
+        for number in collections
+        for place in gateway.shards.routing.placements(collections=[number])
+    ]
     return [pair for page, _ in await gateway.shards.pages(wanted, STRONG) for pair in page.pairs]
 
 
-async def _write_plainly(gateway: SimulatedGateway, *, write: EntityWrite, key: str | None) -> _Answer:
-    command = gateway.server.writes.commands.command((Write(write.op, ACCOUNTS, write.uuid, write.document),), key)
-    owner = _owner(gateway, write.uuid)
+async def _write_plainly(gateway: SimulatedGateway, *, collection: int, write: EntityWrite, key: str | None) -> _Answer:
+    command = gateway.server.writes.commands.command((Write(write.op, collection, write.uuid, write.document),), key)
+    owner = _owner(gateway, collection, write.uuid)
     result, _ = await gateway.shards.mutate(owner, command)
     assert isinstance(result, MutateResult), "no key is used for two requests"
+    if result.outcomes[0].status == Status.RULES_TOO_OLD:
+        raise rules_too_old()
     return _answer(gateway, list(result.outcomes), {owner: result.version})

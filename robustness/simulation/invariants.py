@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 from robustness.simulation.indexing import wrong_entries
 from robustness.simulation.model import ShardModel, SharedState
-from robustness.simulation.serving import ACCOUNTS, COLLECTION, ReadResponse
+from robustness.simulation.serving import COLLECTION, ReadResponse
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.shard.errors import Rejected
 from themis_server.statemachine.collection_stats import CollectionStats
@@ -410,7 +410,7 @@ def _compare_logs(
 def _is_for_bank(command: Command) -> bool:
     """Whether `ledger.py` judges a command by its effects. The model only follows the versions that it takes."""
     if isinstance(command, Mutate):
-        return command.writes[0].collection == ACCOUNTS
+        return command.writes[0].collection != COLLECTION
     return isinstance(command, TransactionCommand)
 
 

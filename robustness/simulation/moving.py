@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from robustness.simulation.invariants import require
 from robustness.simulation.model import hash_of
-from robustness.simulation.serving import ACCOUNTS, COLLECTION
+from robustness.simulation.serving import COLLECTION
 from themis_server._generated.placement import HASH_MAX, TokenTable
 from themis_server.errors import ThemisServerError
 from themis_server.metadata import moves
@@ -26,6 +26,7 @@ from themis_server.storage.engine import Reader
 from themis_server.storage.hash_ranges import HashRanges
 
 if TYPE_CHECKING:
+    from robustness.simulation.bank import Bank
     from robustness.simulation.process import Process
     from robustness.simulation.world import World
 
@@ -128,7 +129,7 @@ class MoveWorkload:
 
     def _begin(self) -> None:
         random, table = self._random, TokenTable.from_wire(self._topology.tokens)
-        hashes = [hash_of(key) for key in (*self._keys, *[account.uuid for account in self._world.bank.accounts])]
+        hashes = [hash_of(key) for key in (*self._keys, *[account.key for account in self._world.bank.accounts])]
         chosen = random.choice(hashes)
         owner = table.shard_for_hash(chosen)
         (source,) = [shard.group for shard in self._topology.shards if shard.shard_id == owner]
@@ -182,15 +183,18 @@ class MoveWorkload:
         for process in self._running():
             for group in process.driver.groups.keys() & self._world.keys.keys():
                 state, where = process.node.state, f"n{process.id} g{group}"
-                left = list(_leftovers(state, group, HashRanges(table.ranges(shard_id(group)))))
+                left = list(_leftovers(state, group, HashRanges(table.ranges(shard_id(group))), self._world.bank))
                 require(not left, "a move leaves nothing behind", f"{where}: {left}")
-                sizes = [len(stored) for _, stored in state.scan(*keys.entity_range(group, ACCOUNTS))]
-                stats = collection_stats.decode(state.get(keys.count(group, ACCOUNTS)))
-                is_counted = stats.entities == len(sizes) and (stats.size_bytes == sum(sizes) or not stats.is_complete)
-                require(is_counted, "what is there is counted", f"{where}: {stats}, and the accounts have {sizes}")
+                for collection in self._world.bank.collections:
+                    sizes = [len(stored) for _, stored in state.scan(*keys.entity_range(group, collection))]
+                    stats = collection_stats.decode(state.get(keys.count(group, collection)))
+                    is_counted = stats.entities == len(sizes) and (
+                        stats.size_bytes == sum(sizes) or not stats.is_complete
+                    )
+                    require(is_counted, "what is there is counted", f"{where}: {stats}, and the accounts have {sizes}")
 
 
-def _leftovers(state: Reader, group: int, ranges: HashRanges) -> Iterator[str]:
+def _leftovers(state: Reader, group: int, ranges: HashRanges, bank: Bank) -> Iterator[str]:
     owned = ownership.load(state, group)
     if (phase := move_rows.load_record(state, group).phase) != Phase.IDLE:
         yield f"the phase {phase.name}"
@@ -200,7 +204,8 @@ def _leftovers(state: Reader, group: int, ranges: HashRanges) -> Iterator[str]:
         yield "the filter of foreign rows"
     if any(state.scan(*keys.move_log_range(group))) or move_rows.load_tallies(state, group):
         yield "a move log or tallies"
-    for collection in (COLLECTION, ACCOUNTS):
+    placed = {account.uuid: account.key for account in bank.accounts}
+    for collection in (COLLECTION, *bank.collections):
         for key, _ in state.scan(*keys.entity_range(group, collection)):
-            if key[-16:] not in ranges:
+            if placed.get(key[-16:], key[-16:]) not in ranges:
                 yield f"the foreign row k{key[-1]}"

@@ -60,6 +60,8 @@ MOVE_FAULTS = ("rivals", "slow_movers", "lost_steps", "late_steps", "cancels", "
 """Drawn in the runs with moves; `movers.py` says what each does."""
 _MOVE_FAULT_SHARE = 0.5
 
+PLACEMENTS = ("hashed", "prefix", "colocated")
+
 _INDEXES_SHARE = 0.3
 _QUERIES_SHARE = 0.5
 
@@ -138,6 +140,8 @@ class Plan:
     moves: bool = False
     """Whether hash ranges move between shards."""
     move_faults: tuple[str, ...] = ()
+    placement: str = "hashed"
+    """The rule that places the accounts: one of `PLACEMENTS`."""
     queries: bool = False
     """Whether nodes read all their replicas strongly, as queries do."""
 
@@ -152,8 +156,11 @@ class Plan:
         return {*self.faults, *self.transaction_faults, *self.move_faults, *workloads}
 
 
-def draw(seed: int, *, transactions: bool = True, moves: bool = True) -> Plan:
-    """Return the plan of a seed. It may have `transactions` if it has several shards, and `moves` if it has those."""
+def draw(seed: int, *, transactions: bool = True, moves: bool = True, placement: str = "") -> Plan:
+    """Return the plan of a seed. It may have `transactions` if it has several shards, and `moves` if it has those.
+
+    With a `placement` it has both, on five nodes.
+    """
     random = Random(f"plan {seed}")
     nodes = random.choice((3, 3, 3, 4, 5, 5, 7))
     voters = min(nodes, random.choice((3, 3, 3, 5)))
@@ -197,6 +204,9 @@ def draw(seed: int, *, transactions: bool = True, moves: bool = True) -> Plan:
         upgrade_us=upgrade.choice((0, upgrade.randint(1_000_000, 4_000_000))),
         faults=faults or ("crash", "isolate"),
     )
+    if placement:
+        plan = replace(plan, nodes=5, voters=5, shards=2, placement=placement)
+        return _with_moves(_with_transactions(plan), share=1.0)
     if not transactions or plan.shards == 1:
         return plan
     plan = _with_transactions(plan)
@@ -216,9 +226,9 @@ def _with_transactions(plan: Plan) -> Plan:
     )
 
 
-def _with_moves(plan: Plan) -> Plan:
+def _with_moves(plan: Plan, share: float = _MOVES_SHARE) -> Plan:
     random = Random(f"moves {plan.seed}")
-    if random.random() >= _MOVES_SHARE:
+    if random.random() >= share:
         return plan
     faults = tuple(kind for kind in MOVE_FAULTS if random.random() < _MOVE_FAULT_SHARE)
     return replace(plan, moves=True, move_faults=faults)

@@ -81,7 +81,13 @@ class RunStatistics:
 
 
 def run(
-    seed: int, *, whole_trace: bool = False, last_lines: int = 60, transactions: bool = True, moves: bool = True
+    seed: int,
+    *,
+    whole_trace: bool = False,
+    last_lines: int = 60,
+    transactions: bool = True,
+    moves: bool = True,
+    placement: str = "",
 ) -> Outcome:
     """Run one seed.
 
@@ -91,8 +97,9 @@ def run(
         last_lines: how much of the trace of a failed run to return.
         transactions: whether the run may have transactions.
         moves: whether a run with transactions may also move ranges.
+        placement: move ranges on five nodes, with accounts that are placed by this rule.
     """
-    world = World(draw(seed, transactions=transactions, moves=moves))
+    world = World(draw(seed, transactions=transactions, moves=moves, placement=placement))
     broken = detail = ""
     try:
         world.run()

@@ -11,6 +11,7 @@ import pytest
 
 from robustness.simulation.__main__ import main
 from robustness.simulation.mutants.planting import load, planted
+from robustness.simulation.plan import PLACEMENTS
 from robustness.simulation.run import RunStatistics, run, run_many
 
 ROOT = Path(__file__).parents[3]
@@ -45,6 +46,19 @@ def test_the_seeds_are_worth_running(tally: RunStatistics) -> None:
     assert tally.moves > SEEDS // 2
     assert tally.canceled_moves > 0
     assert tally.transactions > 2 * SEEDS
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("placement", PLACEMENTS)
+def test_moves_hold_on_five_nodes_under_every_placement(placement: str) -> None:
+    tally = RunStatistics()
+    for seed in range(1, 9):
+        outcome = run(seed, placement=placement)
+        assert not outcome.broken, f"seed {seed}: {outcome.broken}: {outcome.detail}"
+        tally.add(outcome)
+
+    assert tally.moves > tally.seeds
+    assert tally.transactions > 2 * tally.seeds
 
 
 @pytest.mark.parametrize("seed", [3, 8, 28])

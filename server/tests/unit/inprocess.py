@@ -31,7 +31,8 @@ from themis_server.gateway.routing.hedge import Hedge
 from themis_server.gateway.routing.replica_selection import METADATA, Routing
 from themis_server.gateway.shards import Shards
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection
+from themis_server.metadata.catalog_records import NamespaceOptions, NamespaceRecord
 from themis_server.metadata.embedded import EmbeddedStore
 from themis_server.metadata.topology_manager import load_or_create
 from themis_server.replication.driver import Driver, DriverLimits, Work
@@ -81,6 +82,15 @@ async def refused(call: Coroutine[object, object, object], code: ErrorCode) -> T
         await call
     assert raised.value.code == code, repr(raised.value)
     return raised.value
+
+
+async def colocate(node: InProcess, group: int, namespace: str = "app") -> int:
+    """Create a colocated namespace in a shard, and return its slot."""
+    await node.catalog.confirm_all()
+    slots = node.topology.shard_map.slots(topologies.shard_id(group))
+    slot = next(slot for slot in slots if slot not in node.catalog.ids.slots.values())
+    await node.catalog.add_namespace(namespace, NamespaceRecord(NamespaceOptions(), 5, slot=slot), NO_EXTRAS)
+    return slot
 
 
 class _Nothing:

@@ -20,6 +20,7 @@ T = TypeVar("T")
 
 _ITEM_BYTES = 256
 """The most that a listed item adds to its document."""
+_SHARE_BYTES_MAX = 8 << 20
 _SHARE_ITEMS_MIN = 8
 
 
@@ -152,9 +153,9 @@ class Scanner:
         streams = [
             _Stream(place, after) for place in routing.placements(routing.shard_map_for(consistency), [collection.id])
         ]
-        share = max(limit // len(streams) + limit // 8, _SHARE_ITEMS_MIN)
+        share = max(min(limit // len(streams) + limit // 8, limit), _SHARE_ITEMS_MIN)
         bytes_max = self._page_bytes_max
-        share_bytes = bytes_max // len(streams)
+        share_bytes = min(bytes_max // len(streams), _SHARE_BYTES_MAX)
 
         async def fill(subset: list[_Stream]) -> bool:
             wanted = [
@@ -181,8 +182,11 @@ class Scanner:
                 return Page(entities, entities[-1][0], provenance)
             entities.append(pair)
             stream.at += 1
-            if stream.at == len(stream.pairs) and stream.more and not await fill([stream]):
-                return Page([], None, provenance, dropped=True)
+            if stream.at == len(stream.pairs) and stream.more:
+                if len(entities) == limit:
+                    return Page(entities, pair[0], provenance)
+                if not await fill([stream]):
+                    return Page([], None, provenance, dropped=True)
             if stream.at < len(stream.pairs):
                 heapq.heapreplace(heap, (stream.pairs[stream.at][0], index))
             else:

@@ -17,7 +17,7 @@ import orjson
 import pytest
 
 from server.tests.unit.gateway.test_catalog_sync import hold_back
-from server.tests.unit.inprocess import SHARDS, prefix, urn, uuid
+from server.tests.unit.inprocess import SHARDS, colocate, prefix, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.coordinator.query_writer import QueryWriter
@@ -40,6 +40,7 @@ from themis_server.gateway.transactions.service import Identity, Options
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.collection_ids import IdAllocator
 from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
 from themis_server.query.store import Mutation
@@ -47,6 +48,7 @@ from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import SetOwnership, WriteOp, encode_command
 from themis_server.storage import keys, values
 from themis_server.storage.ownership import Ownership
+from themis_server.storage.placement import placement_key, prefix_placed
 from themis_server.timeseries.json_input import parse_points
 
 USERS = prefix().text
@@ -246,21 +248,44 @@ def is_current(read, result, n):
     return result == n or (result == DECLINED and read in LOCAL_READS)
 
 
-@pytest.fixture
-async def cluster():
+_ON_FIVE = [
+    pytest.param((5, rule), id=f"five-{rule}", marks=pytest.mark.slow) for rule in ("hashed", "prefix", "colocated")
+]
+
+
+@pytest.fixture(params=[pytest.param((3, "hashed"), id="three"), *_ON_FIVE])
+async def cluster(request, monkeypatch):
     """Generation 1, with leases; node-1 leads every shard."""
-    async with InProcessCluster(lease_reads=True, leader_wait_s=1.0) as started:
+    nodes, rule = request.param
+    take = IdAllocator.take
+
+    async def take_prefix_placed(*arguments):
+        taken = await take(*arguments)
+        return taken._replace(first=prefix_placed(taken.first))
+
+    if rule == "prefix":
+        monkeypatch.setattr(IdAllocator, "take", take_prefix_placed)
+    async with InProcessCluster(lease_reads=True, leader_wait_s=1.0, racks=("rack",) * nodes) as started:
+        if rule == "colocated":
+            await colocate(started.nodes["node-1"], 1)
         for group in GROUPS:
             await started.move(group, started.nodes["node-1"])
         await populate(started.nodes["node-1"], 1)
         yield started
 
 
+async def owner_of_first(node):
+    return node.router.owner(placement_key((await node.collection(USERS)).id, KEY))
+
+
 async def drop_unnoticed(cluster):
-    stale, other, _ = cluster.nodes.values()
+    stale, other, *_ = cluster.nodes.values()
     hold_back(stale)
     for name in ("users", "cpu"):
         await other.changes.drop_collection("app", name, NO_EXTRAS)
+    if other.gateway.placement.slots:  # the successors are in another shard
+        await other.changes.drop_namespace("app", force=False, extras=NO_EXTRAS)
+        await colocate(other, 2)
     return stale, other
 
 
@@ -269,7 +294,7 @@ async def move_unnoticed(cluster):
     stale, *others = cluster.nodes.values()
     cpu = await stale.gateway.resolve(prefix("cpu", model="timeseries").text, Action.READ)
     ((series, _),) = (await stale.scanner.page(cpu, None, 1)).entities
-    owners = {stale.router.shard_of(uuid(1)), stale.router.shard_of(uuid_from_bytes(series))}
+    owners = {await owner_of_first(stale), stale.router.owner(placement_key(cpu.collection.id, series))}
     owners.add(stale.router.shard_of(uuid_from_bytes(identity_of(RECORD, KEY).anchor)))
     heir = min(stale.replicas.by_shard.keys() - owners)
     for shard_id, replica in stale.replicas.by_shard.items():
@@ -282,7 +307,7 @@ async def move_unnoticed(cluster):
 
 
 async def depose_unnoticed(cluster):
-    stale, other, _ = cluster.nodes.values()
+    stale, other, *_ = cluster.nodes.values()
     stale.held = True
     cluster.cut.add(stale.me.node_id)
     await cluster.settled(stale.me.node_id)
@@ -366,15 +391,16 @@ async def test_a_write_to_a_range_that_moved_reaches_the_new_owner(cluster, writ
 
 @pytest.mark.parametrize("read", [read for read in READS if read is not points])
 async def test_a_read_sees_an_acknowledged_transaction_whose_intents_are_not_resolved_yet(cluster, read, monkeypatch):
-    node, other, _ = cluster.nodes.values()
+    node, other, *_ = cluster.nodes.values()
     await read(node)  # fills the caches
-    home = next(number for number in range(41, 99) if cluster.group_of(number) != cluster.group_of(1))
+    group = node.topology.groups[await owner_of_first(node)]
+    home = next(number for number in range(41, 99) if cluster.group_of(number) != group)
     monkeypatch.setattr(Driver, "release", lambda *_: asyncio.sleep(0))  # the coordinator dies after it has answered
     service, handle = other.gateway.transaction_service, await other.gateway.resolve(USERS, Action.WRITE)
     items = [Item(handle, EntityWrite(WriteOp.PUT, uuid_to_bytes(uuid(n)), b'{"n":9}')) for n in range(1, 10)]
     options = Options(identity=Identity(KEY, KEY, uuid_to_bytes(uuid(home))))
     await service.run(BACKGROUND, items, options, Provenance(other.me.node_id))
-    assert node.replicas.by_group[cluster.group_of(1)].view.intents
+    assert node.replicas.by_group[group].view.intents
 
     reading = asyncio.create_task(read(node))
     await asyncio.wait([reading], timeout=0.02)

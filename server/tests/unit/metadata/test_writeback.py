@@ -7,7 +7,7 @@ import msgspec
 from server.tests.unit.metadata.world import node
 from themis_server.metadata import topology as topologies
 from themis_server.metadata import transitions
-from themis_server.metadata.collection_ids import IDS_SKIPPED
+from themis_server.metadata.collection_ids import IDS_SKIPPED, SKIPPED
 from themis_server.metadata.local_cache import InMemoryCache, fingerprint
 from themis_server.metadata.store import Delete, Listing, Put, Value
 from themis_server.metadata.topology import Topology
@@ -56,6 +56,17 @@ def test_an_older_store_gets_the_catalog_and_the_topology_with_the_next_epoch() 
     assert Put("/catalog/namespaces/app", b"app") in ops  # unchanged, but rewritten at a revision that no node has seen
     assert Put("/catalog/next_id", b"%d" % (7 + IDS_SKIPPED)) in ops
     assert made.differences() == (1, 0, 1)
+
+
+def test_no_counter_of_a_slot_goes_back() -> None:
+    made = comparison()
+    made.stored.catalog.values.update({f"/catalog/slots/{slot}": Value(b"10", 1) for slot in (1, 2, 3)})
+    cached = made.cached._replace(catalog={"/catalog/slots/1": b"9", "/catalog/slots/2": b"11", SKIPPED: b"1000"})
+
+    ops = Comparison(cached, made.stored, made.others, made.without).catalog()
+
+    assert [op.data for op in ops if "/slots/" in op.key] == [b"10", b"11", b"10"]
+    assert Put(SKIPPED, b"2000") in ops
 
 
 def test_the_revision_is_raised_above_what_any_node_has_seen() -> None:

@@ -1702,6 +1702,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "metadata_unavailable",
             "outcome_unknown",
             "disk_full",
+            "quota_exceeded",
         ),
         item_codes=(),
     ),
