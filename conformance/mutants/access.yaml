@@ -756,6 +756,14 @@
   cases:
   - integration/access/test_placement_header.py::test_only_a_reader_learns_the_key
 
+- name: foreign-placement-in-routing
+  about: "The routing of a query shows that a foreign namespace exists."
+  file: themis_server/gateway/facade.py
+  find: "self.access.allows(principal, \"reader\", namespace)"
+  replace: "True"
+  cases:
+  - unit/coordinator/test_colocated_queries.py::test_a_forwarded_query_has_the_rights_of_its_caller
+
 - name: reader-writes-inline
   about: "An inline query writes without the role writer."
   file: themis_server/coordinator/inline_store.py
