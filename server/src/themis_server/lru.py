@@ -61,6 +61,11 @@ class LruCache(Generic[K, V]):
         self.weight -= self._weigh(value)
         return value
 
+    def clear(self) -> None:
+        """Remove all entries."""
+        self._entries.clear()
+        self.weight = 0
+
     def values(self) -> ValuesView[V]:
         """Return the values, least recently used first."""
         return self._entries.values()

@@ -26,6 +26,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, not
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.graphs import find_graph
 from themis_server.gateway.local_state import LocalState
+from themis_server.gateway.probe_session import run_probes
 from themis_server.gateway.read_session import ReadSession, query_collection
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.routing.trace import untraced
@@ -38,6 +39,7 @@ from themis_server.observability.log import get_logger
 from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting
+from themis_server.query.scatter.probes import Matches
 from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.timeseries.json_output import as_json
@@ -58,6 +60,7 @@ from themis_server.worker.messages import (
     ListCollections,
     OpenSnapshot,
     Page,
+    ProbeRequest,
     ReadPage,
     ReadPoints,
     Reply,
@@ -159,6 +162,7 @@ class QueryDataService:
         replicas = routing.replicas.by_shard
         self.has_all_shards = not request.is_snapshot and all(place.shard_id in replicas for place in placements)
         """Whether this node has a replica of every shard, which the query may read."""
+        self.scatters = reads.scatters and not self._is_fragment
         self.lease: Lease | None = None
         """Keeps the query's snapshot of all shards open, if it has one."""
         self._fragments: Fragments | None = None
@@ -204,6 +208,7 @@ class QueryDataService:
             WatchSearchIndex: self._watch_index,
             FindSearchIndex: self._find_index,
             FindEntries: self._find_entries,
+            ProbeRequest: self._probe,
             Fetch: self._fetch,
             RoutedLookupRequest: self._routed_lookup,
             CountEntities: self._count,
@@ -408,6 +413,9 @@ class QueryDataService:
         return await self.reads.index_lookup(
             request.collection, request.shards, request.index, request.spans, _INDEX_ENTRIES_MAX
         )
+
+    async def _probe(self, request: ProbeRequest) -> list[Matches]:
+        return await run_probes(self.reads, self._services.gateway.routed, request.probes, request.bytes_max)
 
     async def _fetch(self, request: Fetch) -> list[bytes | None]:
         return await self.reads.fetch(request.collection, request.uuids)

@@ -83,6 +83,7 @@ class _Routing(msgspec.Struct, frozen=True):
 
 class _Stats(msgspec.Struct):
     documents_scanned: int
+    documents_looked_up: int = 0
     spilled_bytes: int = 0
     routing: _Routing = _Routing()
 
@@ -182,7 +183,7 @@ class Fragments:
             for shard_id, version in first.session.items():
                 self._provenance.add(ServedBy(node_id, shard_id, "leader", 0, version))
             body: bytes | None = first.body
-            scanned = spilled = warning_count = 0
+            scanned = looked_up = spilled = warning_count = 0
             while body is not None:
                 result = _decode(body)
                 cursor, extra = result.cursor, result.extra
@@ -192,7 +193,9 @@ class Fragments:
                 scanned += count
                 steps = () if extra.plan is None else extra.plan.steps
                 size, spilled = extra.stats.spilled_bytes - spilled, extra.stats.spilled_bytes
-                await self._enqueue(FragmentRows(bytes(result.results), warnings, count, node_id, steps, size), cursor)
+                lookups, looked_up = extra.stats.documents_looked_up - looked_up, extra.stats.documents_looked_up
+                rows = FragmentRows(bytes(result.results), warnings, count, node_id, steps, size, lookups)
+                await self._enqueue(rows, cursor)
                 if cursor is not None:
                     rounds = trace.send(node_id, (), rounds)
                     body = await self._runner.next(cursor, None, None, self._request.principal)

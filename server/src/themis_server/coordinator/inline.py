@@ -11,13 +11,15 @@ from __future__ import annotations
 
 import traceback
 from collections.abc import Awaitable, Callable, Sequence
-from random import SystemRandom
+from functools import partial
+from random import Random, SystemRandom
 from typing import Any, Final, NamedTuple
 
 import msgspec
 
 from themis_server.clock import Clock
 from themis_server.coordinator.inline_reader import ReadBudget
+from themis_server.coordinator.inline_scatter import ProbeError, evaluate_in_rounds, select_inline
 from themis_server.coordinator.inline_store import (
     ROUTED_LOOKUPS_MAX,
     InlineSources,
@@ -44,7 +46,9 @@ from themis_server.query.execution.writer import Conflict
 from themis_server.query.inline_engine import Evaluation, evaluate
 from themis_server.query.planning import Plan, Statement, plan_query
 from themis_server.query.run import Run
+from themis_server.query.scatter.store import LongReadError, ScatterStore, SpeculationLimitError
 from themis_server.query.store import CommitStatus
+from themis_server.shard.scatter import LocalReader
 from themis_server.storage.engine import EngineError
 from themis_server.worker.api_models import query_extra
 from themis_server.worker.messages import Rows
@@ -61,8 +65,18 @@ _PLAIN_EXTRA: Final = (
     b'"documents_looked_up":%d,"execution_time_s":%.6f,"memory_bytes_max":0}}'
 )
 """The usual `QueryExtra`, as a template: building and encoding the model costs as much as reading a document."""
-_OVER_BUDGET: Final = (NeedsWorker, InlineCostError, SliceExpired, NotAtomic, EngineError, RecursionError)
+_OVER_BUDGET: Final = (
+    NeedsWorker,
+    InlineCostError,
+    SliceExpired,
+    NotAtomic,
+    EngineError,
+    RecursionError,
+    LongReadError,
+    SpeculationLimitError,
+)
 _FOR_A_WORKER_TO_REPORT: Final = (QueryError, ThemisServerError, Conflict)
+_SEED_BITS: Final = 128
 _RANDOM: Final = SystemRandom()
 """Shared by all callers, so it must not be predictable."""
 
@@ -96,6 +110,8 @@ class InlineExecutor:
         self._clock = clock
         limits = sources.limits
         self._bytes_max = min(RESULT_BYTES_MAX, limits.batch_bytes_max, limits.row_bytes_max)
+        select = partial(select_inline, time_slice) if limits.inline_s else None
+        sources.gateway.routing.local_host.scatter_server.reader = LocalReader(sources.cache.cursor, select)
 
     def register(self, request: QueryRequest, rows: Rows | None) -> None:
         """Record that a worker has run a query; `rows` is None unless they fitted one batch."""
@@ -133,7 +149,12 @@ class InlineExecutor:
             await reads.sync_local_replicas(request.fragment_shards)
         for _ in range(_ATTEMPTS_MAX):
             try:
-                attempt = await self._attempt_with_lookups(request, reads, prefetched, looked_up, history)
+                if reads.scatters and not request.fragment_shards:
+                    attempt = await self._scattered_attempt(request, reads, deadline_s)
+                else:
+                    attempt = await self._attempt_with_lookups(request, reads, prefetched, looked_up, history)
+            except ProbeError as failure:
+                raise failure.error from None
             except NeedsFetch as missing:
                 if await _prefetch(missing, reads, prefetched):
                     continue
@@ -200,6 +221,34 @@ class InlineExecutor:
         looked_up: _LookedUp,
         history: InlineHistory,
     ) -> _Attempt:
+        store = InlineStore(
+            self._sources,
+            request,
+            reads,
+            prefetched,
+            ReadBudget(self._time_slice),
+            prefers_barrier=history.needs_barrier,
+            looked_up=looked_up,
+        )
+        return self._evaluate(request, store, self._clock.unix_ms())
+
+    async def _scattered_attempt(self, request: QueryRequest, reads: ReadSession, deadline_s: float) -> _Attempt:
+        """Every evaluation gets the same time and random numbers, so that it asks for what the last one lacked."""
+        base = InlineStore(
+            self._sources, request, reads, {}, ReadBudget(self._time_slice), prefers_barrier=False, looked_up={}
+        )
+        now_ms, seed = self._clock.unix_ms(), _RANDOM.getrandbits(_SEED_BITS)
+
+        def evaluate_on(store: ScatterStore) -> _Attempt:
+            if self._clock.monotonic_s() >= deadline_s:
+                raise NeedsWorker
+            return self._evaluate(request, base, now_ms, store, seed)
+
+        return await evaluate_in_rounds(evaluate_on, base, reads, self._sources.gateway.routed)
+
+    def _evaluate(
+        self, request: QueryRequest, store: InlineStore, now_ms: int, scatter: ScatterStore | None = None, seed: int = 0
+    ) -> _Attempt:
         statement = Statement(
             request.text,
             _decode_params(request.params),
@@ -207,20 +256,12 @@ class InlineExecutor:
             rules=request.rules,
             is_fragment=bool(request.fragment_shards),
             is_inline=True,
+            scatters=scatter is not None,
         )
         clock, time_slice = self._clock, self._time_slice
-        store = InlineStore(
-            self._sources,
-            request,
-            reads,
-            prefetched,
-            ReadBudget(time_slice),
-            prefers_barrier=history.needs_barrier,
-            looked_up=looked_up,
-        )
         run = Run(
-            store,
-            now_ms=clock.unix_ms(),
+            scatter or store,
+            now_ms=now_ms,
             random=_RANDOM,
             fails_on_warning=request.fail_on_warning,
             warnings_max=request.max_warning_count,
@@ -230,6 +271,8 @@ class InlineExecutor:
                 plan = plan_query(statement, run)
                 if not plan.can_inline:
                     raise NeedsWorker
+                if seed and plan.depends_on is None:
+                    run.random = run.key_random = Random(seed)
                 time_slice.start_counting()
                 started_s = clock.monotonic_s()
                 evaluation = evaluate(plan, run, statement.params, rows_max=request.rows_max, bytes_max=self._bytes_max)

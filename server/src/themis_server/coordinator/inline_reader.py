@@ -20,7 +20,7 @@ DOCUMENT_BYTES_MAX: Final = 64 << 10
 class ReadBudget:
     """What one attempt may still read. Its methods return their argument, or raise `NeedsWorker`."""
 
-    def __init__(self, time_slice: TimeSlice) -> None:
+    def __init__(self, time_slice: TimeSlice | None = None) -> None:
         self._time_slice = time_slice
         self._documents = DOCUMENTS_MAX
         self._entries = ENTRIES_MAX
@@ -31,7 +31,7 @@ class ReadBudget:
         size = sum(map(len, filter(None, values)))
         self._documents -= len(values)
         self._bytes -= size
-        if self._documents < 0 or self._bytes < 0 or self._time_slice.is_expired:
+        if self._documents < 0 or self._bytes < 0 or (self._time_slice and self._time_slice.is_expired):
             raise NeedsWorker
         if size > DOCUMENT_BYTES_MAX and max(map(len, filter(None, values))) > DOCUMENT_BYTES_MAX:
             raise NeedsWorker
@@ -45,7 +45,7 @@ class ReadBudget:
     def entries(self, keys: list[bytes]) -> list[bytes]:
         """Deduct index entries."""
         self._entries -= len(keys)
-        if self._entries < 0 or self._time_slice.is_expired:
+        if self._entries < 0 or (self._time_slice and self._time_slice.is_expired):
             raise NeedsWorker
         return keys
 

@@ -216,6 +216,7 @@ class RunningQuery:
             is_fragment=bool(request.fragment_shards),
             fragment_count=self.data.fragment_count,
             is_snapshot=request.is_snapshot,
+            scatters=self.data.scatters,
             has_all_shards=self.data.has_all_shards,
             runtime_s=request.runtime_s,
             runtime_per_write_s=request.runtime_per_write_s,

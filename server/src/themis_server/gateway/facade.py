@@ -24,6 +24,7 @@ from themis_server.gateway.retry import Retrier
 from themis_server.gateway.routed_reads import RoutedReader
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.scan import Scanner
+from themis_server.gateway.scatter import Scatter
 from themis_server.gateway.schemas import SchemaMonitor
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
@@ -85,6 +86,7 @@ class Gateway:
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)
         self.feeds = FeedReader(resolver, router, shards, clock)
+        self._scatter = Scatter(shards, clock)
         self.schemas = SchemaMonitor(shards)
         self.unique = UniqueConstraint(AliasFinder(catalog_sync.catalog, shards))
         service.constraints += [self.unique, GlobalIndexConstraint()]  # they must see the changes of cascades
@@ -130,7 +132,9 @@ class Gateway:
         if consistency.level_at_floor is not None:  # a strong query takes any response as proof that a shard is current
             consistency = STRONG
         context = RequestContext(consistency, principal=principal, min_version=shard_map.min_version)
-        return ReadSession(context, self.resolver, self.router, self._shards, self.scanner, shard_map, slot)
+        return ReadSession(
+            context, self.resolver, self.router, self._shards, self.scanner, self._scatter, shard_map, slot
+        )
 
     def require(self, feature: Feature) -> None:
         """Raise not_ready unless every node's release has a feature."""

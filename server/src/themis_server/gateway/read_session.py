@@ -17,6 +17,7 @@ from typing import Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, namespace_converted
 from themis_server.gateway.context import RequestContext
+from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.local_state import LocalState, generation, intact_shards
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, QualifiedName, Resolver
@@ -26,11 +27,13 @@ from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.routing.trace import RoutingTrace
 from themis_server.gateway.scan import Scanner
+from themis_server.gateway.scatter import Scatter, ScatterRead
 from themis_server.gateway.shards import Shards
 from themis_server.indexes.secondary.entries import Span
 from themis_server.metadata import catalog
 from themis_server.metadata.shard_map import ShardMap
 from themis_server.metadata.topology import shard_id as shard_name
+from themis_server.query.scatter.probes import Matches, ShardProbe
 from themis_server.query.store import Collection
 from themis_server.shard.read_guard import (
     STRONG,
@@ -91,6 +94,7 @@ class ReadSession:
         router: Router,
         shards: Shards,
         listing: Scanner,
+        scatter: Scatter,
         shard_map: ShardMap,
         slot: int | None = None,
     ) -> None:
@@ -103,6 +107,7 @@ class ReadSession:
         """Whether the query is in a colocated namespace, and has resolved no collection outside its slot."""
         self._resolver = resolver
         self._listing = listing
+        self._scatter = scatter
         self._snapshot: tuple[Replica, ...] = ()
         self._router = router
         self._shards = shards
@@ -362,6 +367,18 @@ class ReadSession:
                 raise namespace_converted(collection.namespace)
             raise collection_not_found(collection.namespace, collection.name)
         return await self.replacement(collection)
+
+    @property
+    def scatters(self) -> bool:
+        """Whether it reads indexes by probes: this node's state does not suffice, and all nodes know them."""
+        is_local = self._requested.snapshot is None and self.has_local_replicas
+        return not is_local and is_enabled(Feature.PROBES, self._shards.routing.topology.current)
+
+    async def scatter(self, probes: Sequence[ShardProbe], shard_ids: tuple[str, ...], bytes_max: int) -> list[Matches]:
+        """Run probes in some shards, with one request to each node; raises `ThemisServerError`."""
+        consistency = self.consistency(*shard_ids)
+        read = ScatterRead(self.shard_map, shard_ids, consistency, self._is_strong, self.observe, self.trace)
+        return await self._scatter.probe(read, probes, bytes_max)
 
     async def index_lookup(
         self, collection: int, groups: Sequence[int], index: int, spans: Sequence[Span], count_max: int

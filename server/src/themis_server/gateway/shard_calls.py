@@ -12,6 +12,7 @@ from themis_server.shard.read_guard import (
     Consistency,
     requirement_for,
 )
+from themis_server.shard.scatter_wire import ProbePart
 from themis_server.shard.snapshot_wire import SnapshotResult, SnapshotStep
 from themis_server.shard.wire import (
     CountPart,
@@ -28,6 +29,7 @@ from themis_server.shard.wire import (
     PageResult,
     PointsPart,
     PointsResult,
+    ProbeResult,
     ReadPart,
     ReadResult,
     ShardRequest,
@@ -105,3 +107,8 @@ async def drop(host: ShardHost, request: ShardRequest[DropPart]) -> list[DropRes
 async def move(host: ShardHost, request: ShardRequest[MutatePart]) -> list[MoveResult | Failure]:
     """Call `ShardHost.move`."""
     return await host.move(request)
+
+
+async def probe(host: ShardHost, request: ShardRequest[ProbePart]) -> list[ProbeResult | Failure]:
+    """Call `ShardHost.probe`."""
+    return await host.probe(request)

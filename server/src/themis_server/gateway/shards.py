@@ -40,6 +40,7 @@ from themis_server.shard.read_guard import (
     requirement_for,
 )
 from themis_server.shard.replica import Replica
+from themis_server.shard.scatter_wire import ProbePart
 from themis_server.shard.snapshot_wire import ReadEvents, SnapshotResult, SnapshotStep
 from themis_server.shard.wire import (
     ENTITY_KEY_BYTES,
@@ -57,6 +58,7 @@ from themis_server.shard.wire import (
     PageResult,
     PointsPart,
     PointsResult,
+    ProbeResult,
     ReadPart,
     ReadResult,
     ReadResultT,
@@ -496,6 +498,12 @@ class Shards:
     ) -> list[tuple[LookupResult, ServedBy]]:
         """Look up an index in several shards, in request order; raises as `points`."""
         return await self._read_all(wanted, consistency, shard_calls.lookup)
+
+    async def probe(
+        self, wanted: Sequence[tuple[Placement, ProbePart]], consistency: Consistency
+    ) -> list[tuple[ProbeResult, ServedBy]]:
+        """Run probes in several shards, in request order; raises as `points`."""
+        return await self._read_all(wanted, consistency, shard_calls.probe)
 
     async def snapshot_events(self, shard_id: str, after: int, consistency: Consistency) -> Sequence[tuple[int, bytes]]:
         """Return the next (version, event) above `after` that a shard has in a snapshot; none after the last."""

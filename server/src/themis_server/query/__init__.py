@@ -26,6 +26,7 @@ the unoptimized one.
     values/             ordering, equality, truthiness and casts
     functions/          built-in functions, one family per file
     aggregates/         aggregate functions for COLLECT and WINDOW
+    scatter/            index reads on a node that lacks some shards
     graph/              traversals and path searches
     geometry/           geospatial predicates and measures
     check_constraints   CHECK constraints written as AQL expressions

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from random import Random
-from typing import Any
+from typing import Any, Final
 
 import msgspec
 
@@ -19,12 +19,19 @@ from themis_server.query.planner.steps import Block
 from themis_server.query.planning import Plan, Statement, plan_query
 from themis_server.query.routing import PredictedRouting, ShardedStore, targets_of
 from themis_server.query.run import Run, Stats
+from themis_server.query.scatter.probes import ProbingStore
+from themis_server.query.scatter.short_reads import may_be_short, short_or_split
+from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Store, WritingStore
 from themis_server.query.vector_check import check_searches, checked_rows
 from themis_server.query.write_executor import SEED_BITS, WriteExecutor, replay_result
 
 __all__ = ["Explanation", "QueryExecution", "Statement", "Stats", "execute_query", "explain"]
+
+_PROBE_CACHE_BYTES: Final = 64 << 20
+_PROBE_CACHE_SHARE: Final = 8
+"""The results of probes get at most this fraction of the memory limit."""
 
 
 class QueryExecution:
@@ -88,14 +95,19 @@ def execute_query(
     def compiler(block: Block) -> Callable[[], Iterator[Any]]:
         return partial(plan.compile_variant(block, profiler, run), run, statement.params)
 
+    def read() -> Iterator[Any]:
+        if statement.scatters and profiler is None and may_be_short(plan.block):
+            return short_or_split(statement, run, compiler(plan.block))
+        return compiler(plan.block)()
+
     changes_data = bool(plan.writes.collections)
     if changes_data:
         check_searches(run, plan.vector_searches, statement.params)
         rows = _run_writes(plan, run, compiler, journal, atomic=statement.atomic)
     elif plan.vector_searches:
-        rows = checked_rows(compiler(plan.block), run, plan.vector_searches, statement.params)
+        rows = checked_rows(read, run, plan.vector_searches, statement.params)
     else:
-        rows = compiler(plan.block)()
+        rows = read()
     if profiler is not None:
         explain_profile = partial(_explanation, plan, run, store, statement.params, profiler)
         return QueryExecution(
@@ -149,6 +161,10 @@ def explain(
 
 
 def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, spill: SpillSpace | None) -> Run:
+    if statement.scatters:
+        assert isinstance(store, ProbingStore)
+        room = _PROBE_CACHE_BYTES if spill is None else spill.memory_bytes_max // _PROBE_CACHE_SHARE
+        store = ScatterStore(store, store.probe, min(room, _PROBE_CACHE_BYTES))
     return Run(
         store,
         now_ms=now_ms,

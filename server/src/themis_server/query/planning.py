@@ -69,6 +69,8 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     """Whether to fail rather than write in parts."""
     is_inline: bool = False
     """Whether it runs on the node's event loop, so that its program must check the sizes of values."""
+    scatters: bool = False
+    """Whether it reads indexes by probes (see `query.scatter`)."""
 
 
 class Plan(NamedTuple):
@@ -104,7 +106,11 @@ class Plan(NamedTuple):
             found = {id(one): known.get(id(one)) or numbers.get((type(one), one.at)) for one in nodes(block)}
             profiler.numbers = {step: number for step, number in found.items() if number is not None}
         return compile_plan(
-            block, reads_used_attributes=self.reads_used_attributes, profiler=profiler, count=run.store.count
+            block,
+            reads_used_attributes=self.reads_used_attributes,
+            profiler=profiler,
+            count=run.store.count,
+            scatters=run.scatter is not None,
         )
 
 
@@ -128,6 +134,7 @@ def plan_query(statement: Statement, run: Run) -> Plan:
         statement.is_fragment,
         statement.is_snapshot,
         statement.is_inline,
+        statement.scatters,
         store.fragment_count > 1,
         store.has_all_data,
         *params,
@@ -194,7 +201,10 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
         enabled -= NEED_LOCAL_FILES
     optimizer = Optimizer(enabled)
     if (
-        LARGEST_FIRST in enabled and store.fragment_count == 1 and not statement.is_fragment
+        LARGEST_FIRST in enabled
+        and store.fragment_count == 1
+        and not statement.is_fragment
+        and not (statement.scatters and statement.is_inline)
     ):  # all nodes must derive the same plan
         ordered = order_joins(block, store.count)
         if ordered is not block:
@@ -202,7 +212,11 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
             block = ordered
     block = optimizer.optimize(block)
     # A write query must track the version of everything it reads, so it is not split.
-    splits = store.fragment_count > 1 and not writes.collections and not (store.has_all_data and is_ranked(block))
+    splits = (
+        store.fragment_count > 1
+        and not writes.collections
+        and not (store.has_all_data and not statement.scatters and is_ranked(block))
+    )
     splits = splits and all([slot_of(one.id) is None for one in builder.collections.read.values()])
     if RUN_AT_THE_DATA in enabled and (statement.is_fragment or splits):
         fragmented = split_plan(block)
@@ -220,7 +234,11 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
         sorted(collections.read),
         writes,
         compile_plan(
-            block, reads_used_attributes=reads_used_attributes, is_inline=statement.is_inline, count=store.count
+            block,
+            reads_used_attributes=reads_used_attributes,
+            is_inline=statement.is_inline,
+            count=store.count,
+            scatters=statement.scatters,
         ),
         list(run.warnings),
         tuple(sorted([collection.id for collection in collections.read.values()])) if is_pure(unoptimized) else None,

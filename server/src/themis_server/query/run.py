@@ -9,6 +9,7 @@ from typing import Any, Final, TypeVar
 import msgspec
 
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection, Store
 
@@ -40,6 +41,7 @@ class Run:
         "now_ms",
         "on_key_reads",
         "random",
+        "scatter",
         "spill",
         "stats",
         "store",
@@ -69,6 +71,8 @@ class Run:
             spill: where operators put the rows that do not fit in memory; None: they never spill.
         """
         self.store = store
+        self.scatter = store if isinstance(store, ScatterStore) else None
+        """The store below any that tracks writes, if it reads by probes."""
         self.spill = spill
         self.now_ms = now_ms
         self.random = random
@@ -85,6 +89,11 @@ class Run:
         self.warning_count = 0
         """The number of warnings, including those not retained."""
         self._shared: dict[Hashable, Any] = {}
+
+    def speculative(self) -> Run:
+        """Return a context for `ScatterStore.speculate`, whose warnings, counters and reads are not recorded."""
+        assert self.scatter is not None
+        return Run(self.scatter, now_ms=self.now_ms, random=self.random, warnings_max=0)
 
     def shared(self, key: Hashable, make: Callable[[], T]) -> T:
         """Return a value shared by the operators of this execution, creating it on first use."""

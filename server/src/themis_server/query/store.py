@@ -171,6 +171,7 @@ class FragmentRows(msgspec.Struct, frozen=True, array_like=True):
     steps: tuple[StepProfile, ...] = ()
     """The fragment's statistics per step so far, when profiling."""
     spilled_bytes: int = 0
+    documents_looked_up: int = 0
 
 
 ReadStored: TypeAlias = Callable[[Iterable[bytes]], Iterable[tuple[Any, ...]]]
@@ -342,7 +343,7 @@ class Store(Protocol):
     fragment_count: int
     """The number of nodes that would run a query fragment. With 1, plans are not split."""
     has_all_data: bool
-    """Whether this node has a replica of every shard."""
+    """Whether all index reads reach every shard: in local replicas, or by probes."""
 
     def gather(self) -> Iterator[FragmentRows]:
         """Run the current statement's fragment on every data node, and yield rows as they arrive."""
@@ -462,8 +463,10 @@ class Store(Protocol):
 class WritingStore(Store, Protocol):
     """A store that can be written."""
 
-    transaction_limits: TransactionLimits | None
-    """None if the store has no transactions, as during an upgrade."""
+    @property
+    def transaction_limits(self) -> TransactionLimits | None:
+        """None if the store has no transactions, as during an upgrade."""
+        ...
 
     def commit(
         self,

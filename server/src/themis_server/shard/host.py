@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Protocol
 
+from themis_server.shard.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
 from themis_server.shard.snapshot_wire import SnapshotResult, SnapshotStep
 from themis_server.shard.wire import (
     ChangePart,
@@ -22,6 +23,7 @@ from themis_server.shard.wire import (
     PageResult,
     PointsPart,
     PointsResult,
+    ProbeResult,
     ReadPart,
     ReadResult,
     ShardRequest,
@@ -54,6 +56,14 @@ class ShardHost(Protocol):
 
     async def points(self, request: ShardRequest[PointsPart]) -> list[PointsResult | Failure]:
         """Read points of series."""
+        ...
+
+    async def scatter(self, request: ScatterRequest, timeout_s: float) -> ScatterResponse | None:
+        """Run short probes in several shards together; None if they must be asked one by one."""
+        ...
+
+    async def probe(self, request: ShardRequest[ProbePart]) -> list[ProbeResult | Failure]:
+        """Run probes of any length, shard by shard."""
         ...
 
     async def lookup(self, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine, Sequence
+from contextlib import ExitStack
 from functools import partial
 from typing import Any, Final, Protocol, TypeVar
 
@@ -20,6 +21,8 @@ from themis_server.shard.errors import Reason, Rejected, damaged
 from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica, barrier_timeout_s
 from themis_server.shard.replicas import Replicas
+from themis_server.shard.scatter import ScatterServer, owned_pages, read_parts
+from themis_server.shard.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
 from themis_server.shard.snapshot_views import SnapshotViews
 from themis_server.shard.snapshot_wire import SnapshotResult, SnapshotStep
 from themis_server.shard.wire import (
@@ -40,6 +43,7 @@ from themis_server.shard.wire import (
     PageResult,
     PointsPart,
     PointsResult,
+    ProbeResult,
     ReadPart,
     ReadResult,
     ReadResultT,
@@ -57,8 +61,10 @@ from themis_server.statemachine.command import (
     StepResult,
 )
 from themis_server.statemachine.move_commands import MoveResult
+from themis_server.storage.engine import CorruptionError, ViewLost
 from themis_server.storage.ownership import FIRST_EPOCH
-from themis_server.storage.pages import STEP
+from themis_server.storage.pages import STEP, PagedReader
+from themis_server.storage.view_pages import ViewPages
 
 T = TypeVar("T")
 A = TypeVar("A")
@@ -121,6 +127,7 @@ class LocalHost:
         self._snapshots = snapshots
         self._command_bytes_max = command_bytes_max
         self._idempotency_retention_ms = idempotency_retention_ms
+        self.scatter_server = ScatterServer(replicas, clock)
         self.requests = 0
         """How many reads and entity writes it has served."""
         self.is_busy: Callable[[], bool] = lambda: False
@@ -212,6 +219,44 @@ class LocalHost:
         return await self._each_read(
             request, make_reader, lambda found, served: LookupResult(served.role, served.lag_ms, served.version, *found)
         )
+
+    async def scatter(self, request: ScatterRequest, timeout_s: float) -> ScatterResponse | None:
+        """Run short probes in several shards together; None if they must be asked one by one."""
+        self.requests += 1
+        return await self.scatter_server.serve(request)
+
+    async def probe(self, request: ShardRequest[ProbePart]) -> list[ProbeResult | Failure]:
+        """Run probes of any length, shard by shard."""
+        views: list[tuple[ProbePart, PagedReader]] = []
+        outputs: list[ProbeResult] = []
+
+        def open_view(replica: Replica, part: ProbePart) -> tuple[ProbePart, PagedReader]:
+            if request.level == Level.SNAPSHOT:
+                return part, ViewPages(replica.engine)
+            view = self._snapshots.take_view()
+            held.callback(view.release)
+            return part, owned_pages(ViewPages(view, view.last_keys), [(part.group, replica.ownership)])
+
+        def to_result(view: tuple[ProbePart, PagedReader], served: ReadGrant) -> ProbeResult:
+            views.append(view)
+            outputs.append(ProbeResult(served.role, served.lag_ms, served.version, []))
+            return outputs[-1]
+
+        with ExitStack() as held:
+            results = await self._each_read(request, lambda *shard: partial(open_view, *shard), to_result)
+            began_s = self._clock.monotonic_s()
+            try:
+                found = await asyncio.to_thread(read_parts, views) if views else []
+            except CorruptionError:
+                return [Failure.of(damaged(group_name(part.group))) for part in request.parts]
+            except ViewLost:
+                return [Failure.of(Rejected(Reason.BUSY, "the node has reopened its storage; retry"))] * len(results)
+        for output, matches in zip(outputs, found, strict=True):
+            output.matches.extend(matches)
+        if request.level in (Level.STRONG, Level.SNAPSHOT):
+            return results
+        took_s = self._clock.monotonic_s() - began_s
+        return [done if isinstance(done, Failure) else add_lag(done, took_s) for done in results]
 
     async def feed(self, request: ShardRequest[FeedPart]) -> list[FeedResult | Failure]:
         """Read the change feeds of collections."""
@@ -414,6 +459,8 @@ def _footprint(part: _ReadingPart) -> tuple[Sequence[int] | None, bytes]:
     """Return the collections and the entities that a part reads, as `ReadRequirement` has them."""
     if isinstance(part, ReadPart):
         return None, part.entity_keys
+    if isinstance(part, ProbePart):
+        return part.collections, b""
     if isinstance(part, CountPart):
         return None if part.awaits_all_intents else part.collections, b""
     return (part.collection,) if isinstance(part, PagePart | PointsPart | LookupPart | FeedPart) else None, b""

@@ -11,6 +11,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.errors import PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
 from themis_server.shard.errors import ResponseLost, unreachable
+from themis_server.shard.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
 from themis_server.shard.snapshot_wire import SnapshotResult, SnapshotStep
 from themis_server.shard.wire import (
     ChangePart,
@@ -29,6 +30,7 @@ from themis_server.shard.wire import (
     PageResult,
     PointsPart,
     PointsResult,
+    ProbeResult,
     ReadPart,
     ReadResult,
     ShardRequest,
@@ -48,6 +50,8 @@ PAGE: Final = "shard.page"
 COUNT: Final = "shard.count"
 POINTS: Final = "shard.points"
 LOOKUP: Final = "shard.found"
+SCATTER: Final = "shard.scatter"
+PROBE: Final = "shard.probe"
 SNAPSHOT: Final = "shard.snapshot"
 FEED: Final = "shard.feed"
 WATCH: Final = "shard.watch"
@@ -65,6 +69,8 @@ _decode_page = msgspec.msgpack.Decoder(ShardResponse[PageResult | Failure]).deco
 _decode_count = msgspec.msgpack.Decoder(ShardResponse[CountResult | Failure]).decode
 _decode_points = msgspec.msgpack.Decoder(ShardResponse[PointsResult | Failure]).decode
 _decode_lookup = msgspec.msgpack.Decoder(ShardResponse[LookupResult | Failure]).decode
+_decode_scatter = msgspec.msgpack.Decoder(ScatterResponse | None).decode
+_decode_probe = msgspec.msgpack.Decoder(ShardResponse[ProbeResult | Failure]).decode
 _decode_snapshot = msgspec.msgpack.Decoder(ShardResponse[SnapshotResult | Failure]).decode
 _decode_feed = msgspec.msgpack.Decoder(ShardResponse[FeedResult | Failure]).decode
 _decode_watch = msgspec.msgpack.Decoder(ShardResponse[WatchResult | Failure]).decode
@@ -109,6 +115,19 @@ class RemoteHost:
     async def lookup(self, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:
         """Look up entities by an index."""
         return await self._call(LOOKUP, request, _decode_lookup)
+
+    async def scatter(self, request: ScatterRequest, timeout_s: float) -> ScatterResponse | None:
+        """Run short probes in several shards together; None if they must be asked one by one."""
+        try:
+            raw = await self._calls.call(self.address, SCATTER, encode(request), timeout_s=timeout_s)
+            response: ScatterResponse | None = _decode_scatter(raw)
+        except (PeerUnreachable, PeerLost, PeerRefused, msgspec.MsgspecError):  # `probe` reports what persists
+            return None
+        return response
+
+    async def probe(self, request: ShardRequest[ProbePart]) -> list[ProbeResult | Failure]:
+        """Run probes of any length, shard by shard."""
+        return await self._call(PROBE, request, _decode_probe)
 
     async def snapshot(self, request: ShardRequest[SnapshotStep]) -> list[SnapshotResult | Failure]:
         """Run steps of a snapshot."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, TypeVar
 
@@ -20,11 +21,14 @@ from themis_server.shard.remote import (
     MUTATE,
     PAGE,
     POINTS,
+    PROBE,
     READ,
+    SCATTER,
     SNAPSHOT,
     TRANSACT,
     WATCH,
 )
+from themis_server.shard.scatter_wire import ProbePart, ScatterRequest
 from themis_server.shard.snapshot_wire import SnapshotStep
 from themis_server.shard.wire import (
     ChangePart,
@@ -49,7 +53,17 @@ Handler = Callable[[Identity, bytes], Awaitable[bytes]]
 
 def handlers(host: ShardHost) -> Mapping[str, Handler]:
     """Return the handlers by method; each validates a request, runs it on `host`, and encodes the results."""
+    decode_scatter = msgspec.msgpack.Decoder(ScatterRequest).decode
+
+    async def scatter(peer: Identity, payload: bytes) -> bytes:
+        try:
+            return encode(await host.scatter(decode_scatter(payload), math.inf))
+        except (msgspec.DecodeError, UnicodeDecodeError) as error:
+            raise ThemisServerError(ErrorCode.INVALID_BODY, f"invalid request from {peer.node_id}: {error}") from error
+
     return {
+        SCATTER: scatter,
+        PROBE: _handler(msgspec.msgpack.Decoder(ShardRequest[ProbePart]).decode, host.probe),
         READ: _handler(msgspec.msgpack.Decoder(ShardRequest[ReadPart]).decode, host.read),
         PAGE: _handler(msgspec.msgpack.Decoder(ShardRequest[PagePart]).decode, host.page),
         COUNT: _handler(msgspec.msgpack.Decoder(ShardRequest[CountPart]).decode, host.count),

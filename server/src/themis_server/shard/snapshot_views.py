@@ -85,7 +85,7 @@ class SnapshotViews:
 
     def __init__(self, replicas: Replicas, take_view: Callable[[], ReadView], hold: WriteHold) -> None:
         self._replicas = replicas
-        self._take_view = take_view
+        self.take_view = take_view
         self.hold = hold
         self.idle_s = VIEW_IDLE_S
         self._terms: dict[bytes, dict[int, int]] = {}
@@ -147,7 +147,7 @@ class SnapshotViews:
             await self._apply_committed(replicas)
             self._held_terms(snapshot)
             before = [replica.capture_start(confirmed=True) for replica in replicas]
-            storage = self._take_view()
+            storage = self.take_view()
         finally:
             self._terms.pop(snapshot, None)
             self.hold.release(snapshot)

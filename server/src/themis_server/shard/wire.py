@@ -15,6 +15,7 @@ from msgspec import Meta
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import Span
+from themis_server.query.scatter.probes import Matches
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.storage.ownership import FIRST_EPOCH
 
@@ -373,7 +374,18 @@ class WatchResult(msgspec.Struct, array_like=True, frozen=True, tag="a"):
     written: int
 
 
-ReadResultT = TypeVar("ReadResultT", ReadResult, PageResult, CountResult, PointsResult, LookupResult, FeedResult)
+class ProbeResult(msgspec.Struct, array_like=True, frozen=True, tag="b"):
+    """A result for each probe."""
+
+    role: str
+    lag_ms: int | None
+    version: int
+    matches: list[Matches]
+
+
+ReadResultT = TypeVar(
+    "ReadResultT", ReadResult, PageResult, CountResult, PointsResult, LookupResult, FeedResult, ProbeResult
+)
 
 
 def add_lag(result: ReadResultT, waited_s: float) -> ReadResultT:

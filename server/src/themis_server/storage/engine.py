@@ -62,6 +62,10 @@ class ReadView(Reader, Protocol):
     released or the store is closed or reopened.
     """
 
+    def last_keys(self, start: bytes, end: bytes, limit: int) -> list[bytes]:
+        """Return the greatest keys with start <= key < end, in descending order."""
+        ...
+
     def release(self) -> None:
         """Release the snapshot. Idempotent; waits for another thread's read to finish its slice."""
         ...

@@ -208,6 +208,10 @@ class MemoryView:
             self._held()
             yield pair
 
+    def last_keys(self, start: bytes, end: bytes, limit: int) -> list[bytes]:
+        """Return the greatest keys with start <= key < end, in descending order."""
+        return [key for key, _ in self.scan(start, end)][: -limit - 1 : -1]
+
     def _held(self) -> dict[bytes, bytes]:
         if self._values is None:
             raise ViewLost("the view was released, or its store was closed")

@@ -6,6 +6,7 @@ import threading
 from collections.abc import Callable, Iterator
 
 from themis_server.storage.binding import RdictIter
+from themis_server.storage.cursor import RocksCursor
 from themis_server.storage.engine import ViewLost
 
 _VIEW_SLICE_PAIRS = 256
@@ -43,11 +44,19 @@ class RocksView:
             start = found[-1][0] + b"\0"
             left = None if left is None else left - len(found)
 
+    def last_keys(self, start: bytes, end: bytes, limit: int) -> list[bytes]:
+        """Return the greatest keys with start <= key < end, in descending order."""
+        with self._reading:
+            return next(RocksCursor(self._held(), self._check).scan_keys(start, end, descends=True, first=limit), [])
+
+    def _held(self) -> RdictIter:
+        if self._cursor is None:
+            raise ViewLost("the view was released, or its store was closed or reopened")
+        return self._cursor
+
     def _slice(self, start: bytes, end: bytes, wanted: int) -> list[tuple[bytes, bytes]]:
         with self._reading:
-            cursor = self._cursor
-            if cursor is None:
-                raise ViewLost("the view was released, or its store was closed or reopened")
+            cursor = self._held()
             cursor.seek(start)
             found: list[tuple[bytes, bytes]] = []
             size = 0

@@ -16,6 +16,7 @@ from themis_server.indexes.secondary.routes import RoutedLookup
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import Target
 from themis_server.query.run import WARNINGS_MAX
+from themis_server.query.scatter.probes import Probe
 from themis_server.query.store import Collection, SeriesQuery, TransactionLimits
 from themis_server.worker.memory_messages import MemoryRequest, UnmapFiles
 from themis_server.worker.write_messages import WriteRequest
@@ -67,6 +68,8 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     """What each document written in parts adds to `runtime_s`."""
     slot: int | None = None
     """`shards` are those of the collections in this slot; None: of hashed ones."""
+    scatters: bool = False
+    """Whether it reads indexes by probes."""
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):
@@ -429,6 +432,14 @@ class RoutedLookupRequest(msgspec.Struct, array_like=True, frozen=True, tag=61):
     lookup: RoutedLookup
 
 
+class ProbeRequest(msgspec.Struct, array_like=True, frozen=True, tag=45):
+    """Run probes in one round: `list[Matches]`."""
+
+    number: int
+    probes: tuple[Probe, ...]
+    bytes_max: int
+
+
 class FindEntries(msgspec.Struct, array_like=True, frozen=True, tag=34):
     """Look up an index in remote shards: `bytes | None`, the concatenated uuids.
 
@@ -530,6 +541,7 @@ Request = (
     | ReportProgress
     | Gather
     | FindEntries
+    | ProbeRequest
     | Fetch
     | RoutedLookupRequest
     | CountEntities

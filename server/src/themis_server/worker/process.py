@@ -305,4 +305,5 @@ def _statement(command: RunQuery) -> Statement:
         warm_up=command.is_index_build,
         idempotency_key=command.idempotency_key,
         atomic=command.atomic,
+        scatters=command.scatters,
     )

@@ -2,35 +2,24 @@
 
 from __future__ import annotations
 
-import heapq
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, islice
-from operator import itemgetter
 from typing import Final
 
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
-from themis_server.indexes.secondary.key_encoding import ordering_prefix
 from themis_server.indexes.secondary.layouts import IndexLayout, decode
-from themis_server.indexes.secondary.lookup import document_keys, is_complete, shard_keys
+from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED, document_keys, is_complete, shard_keys
+from themis_server.indexes.secondary.ordered import batches_with_ties, merged_entries
 from themis_server.storage import keys
 from themis_server.storage.pages import STEP, PagedReader, Pair, entities_at, paged, values_at
 from themis_server.storage.read_ahead import read_ahead
 
 _BATCH_MAX: Final = 256
-_SECOND_ORDERED_BATCH: Final = 8
-"""An ordered scan first reads what is wanted. If filters have dropped some of that, batches grow from this size."""
-_PAGE_SLACK: Final = 3
-"""What a shard's first page holds beyond its even share."""
 _FIRST_EQUAL_BATCH: Final = 64
-_MATCHES_ALWAYS_ALLOWED: Final = 1000
-"""An index is always used for up to this many matches, however small the collection."""
 _EXCERPTS_BYTES_MAX: Final = 32 << 20
 """The most covering data to buffer; beyond it the documents are fetched in small batches."""
-_TIES_MAX: Final = 10_000
 _UUID_BYTES: Final = 16
 _COUNT_BYTES: Final = 8
-_ENTRY_AT: Final = len(keys.index_prefix(0, 0, 0))
-_entry_and_uuid: Final = itemgetter(slice(_ENTRY_AT, None))
 
 Pairs = list[tuple[bytes, bytes]]
 """Documents as (uuid, stored form)."""
@@ -71,7 +60,7 @@ class IndexReader:
                 return None
             for page in self._pages(collection, index, spans):
                 entries += page
-                if len(entries) > _MATCHES_ALWAYS_ALLOWED:
+                if len(entries) > MATCHES_ALWAYS_ALLOWED:
                     entries_max = entries_max or self._matches_max(collection, part_max)
                     if len(entries) > entries_max:
                         return None
@@ -115,7 +104,7 @@ class IndexReader:
                 yield key[-_UUID_BYTES:], stored
 
     def _matches_max(self, collection: int, part_max: float) -> int:
-        return max(int(part_max * self.document_count(collection)), _MATCHES_ALWAYS_ALLOWED)
+        return max(int(part_max * self.document_count(collection)), MATCHES_ALWAYS_ALLOWED)
 
     def scan_equal(self, collection: int, index: int, entry: Span) -> Iterator[Pairs] | None:
         """Lazily read the documents with one entry; None if the index is incomplete.
@@ -138,30 +127,11 @@ class IndexReader:
         """Implement `query.store.Store.ordered_index_scan`; None if the index is incomplete."""
         if not self._is_complete(collection, index):
             return None
-        batches = self._ordered_keys(collection, index, span, order)
+        entries = merged_entries(self._state, shard_keys(self._shards, collection, index)[1], span, order)
+        batches = (batch and document_keys(batch) for batch in batches_with_ties(entries, order))
         if order.read_ahead_bytes:
             return read_ahead(self._state, batches, order.read_ahead_bytes)
         return (None if wanted is None else entities_at(self._state, wanted) for wanted in batches)
-
-    def _ordered_keys(self, collection: int, index: int, span: Span, order: ScanOrder) -> Iterator[list[bytes] | None]:
-        """Merge the shards lazily. Each first gives little more than its share of what is wanted."""
-        _, prefixes = shard_keys(self._shards, collection, index)
-        size, growing = min(max(order.wanted, 1), _BATCH_MAX), _SECOND_ORDERED_BATCH
-        scan, descends, first = self._state.scan_keys, order.descends, size // len(prefixes) + _PAGE_SLACK
-        shards = [scan(prefix + span.start, prefix + span.end, descends=descends, first=first) for prefix in prefixes]
-        entries = heapq.merge(*map(chain.from_iterable, shards), key=_entry_and_uuid, reverse=descends)
-        batch = list(islice(entries, size))
-        while batch:
-            entries_max = len(batch) + _TIES_MAX
-            tie = ordering_prefix(batch[-1][_ENTRY_AT:-_UUID_BYTES], order.fixed_bytes, order.fields)
-            while (following := next(entries, None)) is not None and following.startswith(tie, _ENTRY_AT):
-                batch.append(following)
-                if len(batch) > entries_max:
-                    yield None
-                    return
-            yield document_keys(batch)
-            batch = [] if following is None else [following, *islice(entries, growing - 1)]
-            growing = min(2 * growing, _BATCH_MAX)
 
     def _is_complete(self, collection: int, index: int) -> bool:
         return is_complete(self._state, self._shards, collection, index)

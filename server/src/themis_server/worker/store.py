@@ -1,18 +1,10 @@
-"""The `Store` of a query in a worker: local shards are read from a snapshot, all else is requested from the node.
-
-Remote scans prefetch:
-
-    worker   request 1, 2 | read 1 ... request 3 | read 2 ... request 4 |
-    node     1, 2 .................... 3 .................... 4
-"""
+"""The `Store` of a query in a worker: local shards are read from a snapshot, all else through the node."""
 
 from __future__ import annotations
 
 import math
-from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
-from itertools import chain, islice
 from typing import Any, Final, TypeVar
 
 import msgspec
@@ -26,6 +18,7 @@ from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting, Target
+from themis_server.query.scatter.probes import Matches, Probe
 from themis_server.query.store import (
     Collection,
     Columns,
@@ -61,14 +54,14 @@ from themis_server.worker.messages import (
     FindGraph,
     Gather,
     ListCollections,
-    Page,
-    ReadPage,
+    ProbeRequest,
     ReadPoints,
     Request,
     RoutingRequest,
     ShardsRequest,
 )
 from themis_server.worker.neighbor_search import NeighborSearch
+from themis_server.worker.remote_scan import RemoteScan
 from themis_server.worker.routed_lookups import RoutedLookups
 from themis_server.worker.search_indexes import SearchIndexProvider
 from themis_server.worker.snapshot import Snapshot
@@ -89,8 +82,6 @@ from themis_server.worker.write_messages import (
 
 T = TypeVar("T")
 
-_PREFETCH_SHARDS: Final = 2
-"""This many shards are read concurrently, each one page ahead."""
 _FETCH_BATCH: Final = 250
 """Entities per request; larger fetches are split into pipelined requests."""
 _FETCHES_PER_SNAPSHOT: Final = 64
@@ -102,12 +93,12 @@ _UUID_BYTES: Final = 16
 _collection = msgspec.msgpack.Decoder(Collection | None)
 _collections = msgspec.msgpack.Decoder(list[Collection])
 _graph = msgspec.msgpack.Decoder(Graph | None)
-_page = msgspec.msgpack.Decoder(Page)
 _fetched = msgspec.msgpack.Decoder(list[bytes | None])
 _gathering = msgspec.msgpack.Decoder(FragmentRows | None)
 _entries = msgspec.msgpack.Decoder(bytes | None)
 _routing = msgspec.msgpack.Decoder(PredictedRouting)
 _numbers = msgspec.msgpack.Decoder(list[int])
+_matches = msgspec.msgpack.Decoder(list[Matches])
 _number = msgspec.msgpack.Decoder(int)
 _json = msgspec.msgpack.Decoder(bytes)
 _documents = msgspec.msgpack.Decoder(list[bytes])
@@ -123,39 +114,6 @@ class _Points(msgspec.Struct):
 
 
 _points = msgspec.json.Decoder(_Points)
-
-
-class RemoteScan:
-    """A scan through the node. The first pages are requested on construction."""
-
-    def __init__(self, channel: Channel, collection: int, shards: Sequence[int]) -> None:
-        self._channel = channel
-        self._collection = collection
-        self._shards = iter(shards)
-        self._in_flight: deque[tuple[int, int]] = deque()
-        for shard in islice(self._shards, _PREFETCH_SHARDS):
-            self._request(shard, None)
-
-    def _request(self, shard: int, after: bytes | None) -> None:
-        number = self._channel.request(ReadPage(self._channel.next_number(), self._collection, shard, after))
-        self._in_flight.append((shard, number))
-
-    def __iter__(self) -> Iterator[Sequence[tuple[bytes, bytes]]]:
-        """Yield batches of (uuid, stored form)."""
-        while self._in_flight:
-            shard, number = self._in_flight.popleft()
-            page = _page.decode(self._channel.wait_reply(number))
-            if page.more:
-                self._request(shard, page.pairs[-1][0])
-            elif (next_shard := next(self._shards, None)) is not None:
-                self._request(next_shard, None)
-            if page.pairs:
-                yield page.pairs
-
-    def close(self) -> None:
-        """Discard the outstanding replies."""
-        for _, number in self._in_flight:
-            self._channel.discard_reply(number)
 
 
 class NodeStore:
@@ -284,18 +242,15 @@ class NodeStore:
         shards = frozenset[int]() if snapshot is None else snapshot.shards
         while True:
             remote_shards = [shard for shard in self._shards_of(collection) if shard not in shards]
-            with closing(RemoteScan(self._channel, collection.id, remote_shards)) as pages:
-                files = (
-                    []
-                    if snapshot is None
-                    else [local(snapshot, collection.id, shard) for shard in sorted(snapshot.shards)]
-                )
-                for batch in chain.from_iterable(files):
-                    found = True
-                    yield batch
-                for pairs in pages:
-                    found = True
-                    yield remote(pairs)
+            with closing(RemoteScan(self._channel, collection.id, sorted(remote_shards))) as scan:
+                for shard in sorted({*shards, *remote_shards}):  # the order of index reads, wherever shards are
+                    if snapshot is not None and shard in shards:
+                        batches = local(snapshot, collection.id, shard)
+                    else:
+                        batches = map(remote, scan.pages(shard))
+                    for batch in batches:
+                        found = True
+                        yield batch
             if not remote_shards and snapshot is not None and not snapshot.is_dropped(collection.id):
                 return
             successor = _collection.decode(self._call(EndScan(self._channel.next_number(), collection, found)))
@@ -437,6 +392,10 @@ class NodeStore:
         if snapshot is None or (parts := self._indexes.find(kind, collection.id, names, snapshot)) is None:
             return None
         return parts, snapshot
+
+    def probe(self, probes: Sequence[Probe], bytes_max: int) -> Sequence[Matches]:
+        """Run probes in one round."""
+        return _matches.decode(self._call(ProbeRequest(self._channel.next_number(), tuple(probes), bytes_max)))
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read entities by their uuids."""

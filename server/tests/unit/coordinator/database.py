@@ -93,7 +93,7 @@ def data_service(node: InProcess, gateway: Gateway, runtime_per_write_s: float =
     return QueryDataService(data_services(node, gateway), asked, gateway.read_session(asked.consistency), None)
 
 
-class _Channel:
+class ServedChannel:
     """Has the event loop serve each request at once."""
 
     def __init__(self, serve) -> None:
@@ -135,7 +135,9 @@ class Database(Shop):
             return await data.serve(request)
 
         limits = msgspec.structs.replace(data.transaction.limits(1 << 20), writes_max=writes_max)
-        store = NodeStore(_Channel(serve), "app", data.shards, lambda: None, runtime_s=30, transaction_limits=limits)
+        store = NodeStore(
+            ServedChannel(serve), "app", data.shards, lambda: None, runtime_s=30, transaction_limits=limits
+        )
         try:
             return await asyncio.to_thread(run_query, text, store, params, **options)
         finally:

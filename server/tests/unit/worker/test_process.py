@@ -195,7 +195,7 @@ def test_deep_recursion_is_an_error_of_the_query() -> None:
         assert broken.number == Number.TOO_MUCH_NESTING
 
 
-def test_pages_are_prefetched_from_two_shards_at_a_time() -> None:
+def test_pages_are_prefetched_from_two_shards_at_a_time_and_come_in_shard_order() -> None:
     def make(_: Statement, store: Store) -> Iterator[Any]:
         return (stored.decode() for page in store.scan(ITEMS) for _, stored in page)
 
@@ -217,7 +217,7 @@ def test_pages_are_prefetched_from_two_shards_at_a_time() -> None:
         assert isinstance(end, EndScan)
         assert (end.collection, end.found) == (ITEMS, True)
         node.send(make_reply(end.number, None))
-        assert _json(node.receive()) == ["a", "b", "c"]
+        assert _json(node.receive()) == ["a", "c", "b"]
 
 
 def _stored(engine: RocksEngine, shard: int, *names: bytes) -> None:

@@ -21,6 +21,7 @@ from themis_server.storage.ownership import FIRST_EPOCH
 
 METADATA: Final = "metadata"
 """The pseudo shard id of the metadata group."""
+_OTHER_DATACENTER: Final = 3
 
 
 class Placement(NamedTuple):
@@ -107,7 +108,7 @@ class Routing:
             return 0
         here = self._nodes.get(self.me)
         if here is None or node.datacenter != here.datacenter:
-            return 3
+            return _OTHER_DATACENTER
         return 1 if node.rack == here.rack else 2
 
     def placement(self, shard_id: str) -> Placement:
@@ -235,6 +236,14 @@ class Routing:
         return None if node is None else node.endpoint
 
     # Replicas
+
+    def nearby(self, place: Placement) -> list[str]:
+        """Return the best nodes to read a shard on: this one, else responsive ones, if possible in its datacenter."""
+        nodes = self.nearest(place)
+        if self.me in nodes:
+            return [self.me]
+        nodes = [one for one in nodes if not (self._is_down(one) or self.is_silent(one))] or nodes
+        return [one for one in nodes if self._distances.get(one, _OTHER_DATACENTER) < _OTHER_DATACENTER] or nodes
 
     def nearest(self, place: Placement, *, anew: bool = True) -> list[str]:
         """Return the nodes with a replica: this one, then the same rack, the same datacenter, others, and down nodes

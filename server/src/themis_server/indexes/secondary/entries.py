@@ -198,6 +198,8 @@ class ScanOrder(NamedTuple):
     """How many documents will probably be needed."""
     read_ahead_bytes: int = 0
     """If everything will be read, the memory for documents that are not yet due."""
+    is_streamed: bool = False
+    """Whether the rows of a batch are final before the next is read."""
 
 
 class IndexCondition(NamedTuple):

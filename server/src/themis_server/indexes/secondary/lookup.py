@@ -13,6 +13,8 @@ from themis_server.storage import keys
 from themis_server.storage.engine import BatchReader
 from themis_server.storage.pages import KeyReader
 
+MATCHES_ALWAYS_ALLOWED: Final = 1000
+"""An index is always used for up to this many matches, however small the collection."""
 _SHARD_AND_COLLECTION: Final = slice(1, keys.ENTITY_PREFIX_BYTES)
 _UUID: Final = slice(-16, None)
 _COMBINED_SPANS_MIN: Final = 16
@@ -34,6 +36,11 @@ def lookup_keys(
     if len(entries) > count_max or not _has_complete(tuple(engine.multi_get(layout_keys)), index):
         return None
     return document_keys(entries)
+
+
+def document_key(entry: bytes) -> bytes:
+    """Return the key of the document that an entry key belongs to."""
+    return b"E%b%b" % (entry[_SHARD_AND_COLLECTION], entry[_UUID])
 
 
 def document_keys(entries: Iterable[bytes]) -> list[bytes]:

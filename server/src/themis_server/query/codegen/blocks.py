@@ -15,6 +15,7 @@ from themis_server.query.codegen.bindings import DocumentBinding, LocalBinding
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import ONCE, FunctionBuilder
 from themis_server.query.codegen.graph import emit_graph_search
+from themis_server.query.codegen.index_scans import emit_fulltext_scan, emit_geo_scan, emit_index_scan
 from themis_server.query.codegen.joins import (
     emit_documents,
     emit_key_lookup,
@@ -25,6 +26,7 @@ from themis_server.query.codegen.joins import (
 )
 from themis_server.query.codegen.modifications import emit_modify, emit_track_source
 from themis_server.query.codegen.projection import Projection, Use, projections_of, variable_uses
+from themis_server.query.codegen.read_ahead import emit_read_ahead
 from themis_server.query.codegen.windows import emit_window
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentReader, FieldReader, decoder
 from themis_server.query.execution.gather import row_decoder
@@ -45,7 +47,6 @@ from themis_server.query.planner.steps import (
     Gather,
     GeoRange,
     GraphSearch,
-    IndexRange,
     Limit,
     Modify,
     Result,
@@ -97,7 +98,7 @@ class BlockWriter:
         """Whether the block may run several times, as a subquery does for each outer row."""
         self._profiler = profiler
         self._at = 0
-        self._sort_buffer = ""
+        self.sort_buffer = ""
         """The name of the next SORT's input list, if an ordered scan watches its length to stop early."""
         self._incremental_sort = ""
         """The name of the next SORT's `IncrementalSort`, if it streams."""
@@ -110,23 +111,36 @@ class BlockWriter:
         self._invariant: set[str] = set()
         """The names that the block sets before its first loop. They stay valid, so no row holds them."""
         self._documents: dict[int, tuple[DocumentBinding, str]] = {}
-        self._counters: dict[int, str] = {}
+        self.counters: dict[int, str] = {}
         """By variable, the index scanners that may return empty rows in place of documents that pass the filters."""
         self.hash_tables: dict[int, str] = {}
         """The Python name of each join's hash table, by the id of its scan variable."""
 
-    def function(self) -> FunctionBuilder:
-        """Return the function that yields the block's rows."""
+    def sibling(self, steps: tuple[Step, ...]) -> BlockWriter:
+        """Return a writer for other steps over the rows that reach the current one."""
+        is_output = self._is_output and steps[-1] is self.steps[-1]
+        other = BlockWriter(self.write, self._projections, Block(steps=steps), is_output=is_output)
+        other._live = list(self._live)
+        return other
+
+    def function(self, source: str = "") -> FunctionBuilder:
+        """Return the function that yields the block's rows; `source` is the head of a loop over its input rows."""
         write, outer, computed, profiler = self.write, self.write.function, self.write.computed, self._profiler
         wrapper = FunctionBuilder(write.name("q"))
-        self._wrapper = wrapper
+        self.wrapper = wrapper
         write.function = FunctionBuilder(write.name("w"))
         write.function.repeats = self.repeats
+        if source:
+            write.function.loop(source)
         for at, step in enumerate(self.steps):
             self._at = at - 1  # the step's own inputs must stay live
+            if write.reads_ahead and not write.is_speculative:
+                emit_read_ahead(self, at)
             emit_documents(self, step)
             self._at = at
             self._step(step)
+            if write.is_speculative and isinstance(step, Scan | Unnest | GraphSearch):
+                write.function.line("run.scatter.step()")
             if profiler is not None and not isinstance(step, Result | SourceTracking) and not self._stops_early(step):
                 self._split_function()
         if not isinstance(self.steps[-1], Result):
@@ -156,7 +170,7 @@ class BlockWriter:
                 pass
             case Filter(condition):
                 self.read(condition)
-                counters = [self._counters[one] for one in used_variables(condition) if one in self._counters]
+                counters = [self.counters[one] for one in used_variables(condition) if one in self.counters]
                 unless = "".join([f"not {counter}.is_counting and " for counter in counters])
                 write.function.line(f"if {unless}not {write.truth(condition)}: continue")
             case Compute(variable, value):
@@ -230,7 +244,7 @@ class BlockWriter:
         """Whether a LIMIT, here or in an enclosing block, may stop the current loop before its last row."""
         for step in self.later_steps():
             if isinstance(step, Limit | Sort | Collect):
-                return isinstance(step, Limit) or bool(self._sort_buffer or self._incremental_sort)
+                return isinstance(step, Limit) or bool(self.sort_buffer or self._incremental_sort)
         return self.repeats or not self._is_output
 
     def live_names(self) -> list[str]:
@@ -255,10 +269,10 @@ class BlockWriter:
         function = self.write.function
         self._ensure_loop()
         names = self.live_names()
-        rows = self._sort_buffer or self.write.name("r")
-        if not self._sort_buffer:
+        rows = self.sort_buffer or self.write.name("r")
+        if not self.sort_buffer:
             function.prologue(f"{rows} = []")
-        self._sort_buffer = ""
+        self.sort_buffer = ""
         function.line(f"{rows}.append(({''.join([f'{column}, ' for column in (*columns, *names)])}))")
         for line in after:
             function.line(line.replace("@", rows))
@@ -307,10 +321,10 @@ class BlockWriter:
     def _next_function(self) -> str:
         """Begin a new function, and return a call of the finished one."""
         finished, self.write.function = self.write.function, FunctionBuilder(self.write.name("w"))
-        self._wrapper.functions.append(finished)
+        self.wrapper.functions.append(finished)
         for name in sorted(self._invariant):
             finished.prologue(f"nonlocal {name}")
-            self._wrapper.prologue(f"{name} = None")
+            self.wrapper.prologue(f"{name} = None")
         return f"{finished.name}()"
 
     def _profiled(self, rows: str) -> str:
@@ -356,11 +370,11 @@ class BlockWriter:
         if step.knn is not None:
             source = f"({self._vector_scan(step, collection, read)} or {source})"
         if step.fulltext is not None:
-            source = f"({self._fulltext_scan(step, collection, read)} or {source})"
+            source = f"({emit_fulltext_scan(self, step, collection, read)} or {source})"
         if isinstance(step.index_range, GeoRange):
-            source = f"({self._geo_scan(step.index_range, collection, read)} or {source})"
+            source = f"({emit_geo_scan(self, step.index_range, collection, read)} or {source})"
         elif step.index_range is not None:
-            source = f"({self._index_scan(step, step.index_range, collection, read)} or {source})"
+            source = f"({emit_index_scan(self, step, step.index_range, collection, read)} or {source})"
         if not self._at:
             constants = list(filter(is_constant, following_conditions(self.steps, 0)))
             self.applied_filters += constants
@@ -374,7 +388,7 @@ class BlockWriter:
         """Generate a vector search, which evaluates to None if a full scan is needed."""
         write, knn = self.write, step.knn
         assert knn is not None
-        self._sort_buffer = write.once("[]")
+        self.sort_buffer = write.once("[]")
         recall = "1.0" if knn.options is None else f"recall_of({write.value(knn.options)})"
         near = f"{write.value(knn.target)}, {knn.attribute!r}, {knn.metric!r}, {knn.limit}, {recall}"
         entity, _ = self.entity(step)
@@ -383,69 +397,7 @@ class BlockWriter:
             if name not in SYSTEM_ATTRIBUTES:
                 binding = DocumentBinding(step.variable.id, entity.documents, {name: 0})
                 tests += f"({name!r}, {self._predicate(binding, step.variable.id, name, condition)}), "
-        return f"vector_scan(run, {collection}, {read}, {self._sort_buffer}, {near}, ({tests}))"
-
-    def _fulltext_scan(self, step: Scan, collection: str, read: str) -> str:
-        """Generate a full-text search, which evaluates to None if a full scan is needed."""
-        write, fulltext = self.write, step.fulltext
-        assert fulltext is not None
-        query = write.value(fulltext.query)
-        if fulltext.formula is None or fulltext.weights is None:
-            return f"fulltext_scan(run, {collection}, {read}, {query})"
-        self._sort_buffer = write.once("[]")
-        best = (
-            f"{write.value(fulltext.formula)}, {write.value(fulltext.weights)}, {self._sort_buffer}, {fulltext.limit}"
-        )
-        return f"fulltext_scan(run, {collection}, {read}, {query}, {best})"
-
-    def _geo_scan(self, geo_range: GeoRange, collection: str, read: str) -> str:
-        """Generate a geo index scan, which evaluates to None if a full scan is needed."""
-        write = self.write
-        self.read(geo_range.shape, geo_range.radius, in_loop=False)
-        where = f"run, {collection}, {read}, {write.constant(geo_range.index)}, {write.value(geo_range.shape)}"
-        if geo_range.limit is not None:
-            self._sort_buffer = write.once("[]")
-            is_plain = geo_range.measure == "DISTANCE"
-            return f"geo_nearest_scan({where}, {self._sort_buffer}, {geo_range.limit}, is_plain={is_plain})"
-        return (
-            f"geo_shape_scan({where})"
-            if geo_range.radius is None
-            else f"geo_radius_scan({where}, {write.value(geo_range.radius)})"
-        )
-
-    def _index_scan(self, step: Scan, index_range: IndexRange, collection: str, read: str) -> str:
-        """Generate an index scan, which evaluates to None if a full scan is needed."""
-        write = self.write
-        self.read(index_range, in_loop=False)
-        index = write.constant(index_range.index)
-        index += f", {write.constant(index_range.route)}, is_covered={index_range.is_covered}"
-        found = write.once(f"IndexScanner(run, {collection}, {read}, {index}, is_joined={bool(step.build_keys)})")
-        if index_range.limit is not None:
-            self._sort_buffer = write.name("r")
-            self._wrapper.prologue(f"{self._sort_buffer} = []")
-            arguments = f"{self._sort_buffer}, {index_range.limit}, {self._index_arguments(index_range)}"
-            return f"{found}.scan_ordered({arguments}, {index_range.sorted_fields}, descends={index_range.descending})"
-        candidates = [
-            ", ".join([f"({write.constant(one.index)}, {self._index_arguments(one)})" for one in (first, *first.union)])
-            for first in (index_range, *index_range.alternatives)
-        ]
-        scan = f"{found}.scan([{', '.join([f'[{union}]' for union in candidates])}])"
-        if index_range.counted is None or not self.entity(step)[0].is_projected:
-            return scan
-        self._counters[step.variable.id] = found
-        return f"{found}.count({self._index_arguments(index_range)}, {index_range.counted}) or {scan}"
-
-    def _index_arguments(self, index_range: IndexRange) -> str:
-        """Generate the arguments of an index scan: the prefix values and two bounds."""
-        write = self.write
-        equal = [
-            f"members({write.value(value)})" if is_list else f"[{write.value(value)}]"
-            for value, is_list in zip(index_range.equal, index_range.is_list, strict=True)
-        ]
-        low, high = [
-            "None" if bound is None else f"({write.value(bound)},)" for bound in (index_range.low, index_range.high)
-        ]
-        return f"[{', '.join(equal)}], {low}, {high}"
+        return f"vector_scan(run, {collection}, {read}, {self.sort_buffer}, {near}, ({tests}))"
 
     def pushed_predicates(self, step: Scan) -> str:
         """Generate the scan argument with the single-attribute predicates that can be pushed into it."""

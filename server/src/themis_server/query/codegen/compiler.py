@@ -43,6 +43,8 @@ from themis_server.query.planner.analysis import has_writing_subquery
 from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.steps import Block
 from themis_server.query.run import Run
+from themis_server.query.scatter import read_ahead
+from themis_server.query.scatter.pushdown import plan_pushdowns
 from themis_server.query.store import Collection
 from themis_server.query.values import arrays, casts, order
 
@@ -71,6 +73,7 @@ _MODULES: Final = (
     grouping,
     incremental_sort,
     key_join,
+    read_ahead,
     row_buffer,
     search_operators,
     upsert,
@@ -108,6 +111,7 @@ def generate_source(
     profiler: Profiler | None = None,
     is_inline: bool = False,
     count: Callable[[Collection], int] | None = None,
+    scatters: bool = False,
 ) -> tuple[str, dict[str, Any]]:
     """Return the Python source of a plan, and its globals."""
     constants: dict[str, Any] = {"__builtins__": _BUILTINS, "profiler": profiler}
@@ -120,12 +124,20 @@ def generate_source(
 
     def write_block(inner: Block, is_output: bool) -> str:
         function = BlockWriter(
-            write, projections, inner, is_output=is_output, profiler=profiler, count=count
+            write,
+            projections,
+            inner,
+            is_output=is_output,
+            profiler=None if write.is_speculative else profiler,
+            count=count,
         ).function()
         write.function.functions.append(function)
         return function.name
 
     write = ExpressionWriter(constants, write_block, reads_used_attributes=reads_used_attributes, checks=checks)
+    write.reads_ahead = scatters and count is not None
+    if scatters and profiler is None:  # the row counts would miss what other nodes drop
+        write.pushdowns = plan_pushdowns(block)
     write.program.line(f"return {write_block(block, True)}()")
     return "\n".join(write.program.text()), constants
 
@@ -137,16 +149,22 @@ def compile_plan(
     profiler: Profiler | None = None,
     is_inline: bool = False,
     count: Callable[[Collection], int] | None = None,
+    scatters: bool = False,
 ) -> Program:
     """Compile a plan; with `profiler`, instrument each step; with `is_inline`, check the sizes of values.
 
-    `count` returns the size of a collection, and lets joins read rows ahead.
+    `count` returns the size of a collection, and lets joins read rows ahead. `scatters`: it will run on probes.
 
     Raises:
         QueryError: the query exceeds Python's nesting limit.
     """
     text, names = generate_source(
-        block, reads_used_attributes=reads_used_attributes, profiler=profiler, is_inline=is_inline, count=count
+        block,
+        reads_used_attributes=reads_used_attributes,
+        profiler=profiler,
+        is_inline=is_inline,
+        count=count,
+        scatters=scatters,
     )
     try:
         code = compile(text, SOURCE_NAME, "exec")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from math import inf
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from themis_server.query.codegen.arrays import emit_expansion, emit_match
 from themis_server.query.codegen.bindings import Binding
@@ -32,6 +32,9 @@ from themis_server.query.tree import (
     Ternary,
     Unary,
 )
+
+if TYPE_CHECKING:
+    from themis_server.query.scatter.pushdown import Pushdown
 
 _BOOLS: Final = frozenset({"==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN", "LIKE", "NOT LIKE", "=~", "!~"})
 _DEPTH_MAX: Final = 30
@@ -70,6 +73,12 @@ class ExpressionWriter:
         """The name of `Element` in each enclosing expansion."""
         self.computed: dict[int, str] = {}
         """The names that already hold the values of calls in the current step, by the `id()` of their nodes."""
+        self.pushdowns: dict[int, Pushdown] = {}
+        """What the probes of each scan carry, by the id of its variable."""
+        self.reads_ahead = False
+        """Whether loops batch their probes."""
+        self.is_speculative = False
+        """Whether the current code is the copy of a step that does so."""
         self._block = block
         self._checks = checks
         self._names = 0

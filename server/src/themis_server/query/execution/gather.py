@@ -34,6 +34,7 @@ def _batches(run: Run, decode: Rows, profiler: Profiler | None) -> Iterator[Iter
         if profiler is not None:
             profiler.fragments[batch.source] = batch.steps
         run.stats.documents_scanned += batch.documents_scanned
+        run.stats.documents_looked_up += batch.documents_looked_up
         if run.spill is not None:
             run.spill.fragment_bytes += batch.spilled_bytes
         for number, detail in batch.warnings:

@@ -80,12 +80,15 @@ def _rings(
     seen: set[bytes] = set()
     radius_m = _FIRST_RADIUS_M
     while radius_m < _GROWTH * _FARTHEST_M:
+        guesses = run.scatter and run.scatter.guesses
         pages = run.store.index_scan(
             collection, index.number, geo_spans(boxes_around(point, radius_m)), SELECTIVITY_MAX
         )
         if pages is None:
             yield None
             return
+        if run.scatter is not None and run.scatter.guesses != guesses:
+            return  # this ring may suffice, once it is loaded
         ring = []
         for uuid, stored in chain.from_iterable(pages):
             if uuid not in seen:

@@ -48,7 +48,9 @@ class IncrementalSort:
         assert everything is not None
         spill = self._run.spill
         free_bytes = 0 if spill is None else max(spill.memory_bytes_max - spill.memory_bytes(), 0)
-        order = ScanOrder(0, self._columns, self._descends, _FIRST_BATCH, free_bytes // _READ_AHEAD_SHARE)
+        order = ScanOrder(
+            0, self._columns, self._descends, _FIRST_BATCH, free_bytes // _READ_AHEAD_SHARE, is_streamed=True
+        )
         batches = self._run.store.ordered_index_scan(collection, self._index.number, everything[0], order)
         if batches is None:
             return None

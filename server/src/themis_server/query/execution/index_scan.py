@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import AbstractContextManager, nullcontext
+from copy import copy
 from functools import partial
 from itertools import chain, islice, repeat, starmap
-from typing import Any, Final
+from typing import Any, Final, Self
 
+import msgspec
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import (
@@ -26,7 +29,9 @@ from themis_server.query.execution.documents import FieldReader
 from themis_server.query.execution.numeric_strings import check_ordering, excluded_mismatch, mismatches
 from themis_server.query.execution.routed_scan import ordered_batches, routed
 from themis_server.query.execution.scan import Read, scan_pages
+from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.run import Run
+from themis_server.query.scatter.probes import Selection
 from themis_server.query.store import Collection
 from themis_server.storage import attributes
 from themis_server.storage.pages import Pair, paged
@@ -40,10 +45,12 @@ _PROBE_COST: Final = 20
 """The cost of one index probe, in documents scanned to build a hash table."""
 _REMOTE_PROBES_MIN: Final = 4
 _REMOTE_PROBE_COST: Final = 1000
-"""The same when part of the index is on other nodes."""
+"""The same when part of the index is on nodes of release 0.4."""
 _TYPE_SAMPLE_MAX: Final = 100
 _SELECTIVE_MATCHES_MAX: Final = 1000
 """A routed lookup with more matches gives way to alternative indexes."""
+_SELECTION_BYTES_MAX: Final = 16 << 10
+_NO_SELECTION: Final = nullcontext()
 
 Lookup = tuple[Index, Sequence[Sequence[Any]], tuple[Any] | None, tuple[Any] | None]
 """An index, the allowed values of its leading fields, and inclusive bounds on the next."""
@@ -79,6 +86,37 @@ class IndexScanner:
         if not run.store.has_all_data and route is None:
             self._probes_min, self._probe_cost = _REMOTE_PROBES_MIN, _REMOTE_PROBE_COST
         self._probes_max = self._probes_min if is_joined else None
+        self._selection: Selection | None = None
+        self._may_select = True
+
+    def selecting(self, text: str, values: list[Any], stops_after: int | None) -> Self:
+        """Push a selection down with the next scan (see `scatter.pushdown`)."""
+        store, collection, self._selection = self._run.store, self._collection, None
+        if self._may_select and (not isinstance(store, TrackingStore) or store.shows_stored(collection)):
+            params = msgspec.json.encode(values)
+            self._may_select = len(text) + len(params) <= _SELECTION_BYTES_MAX
+            if self._may_select:
+                self._selection = Selection(text, params, collection.namespace, collection.name, stops_after)
+        return self
+
+    def _selected(self) -> AbstractContextManager[None]:
+        if self._selection is None or self._run.scatter is None:
+            return _NO_SELECTION
+        return self._run.scatter.selecting(self._selection, self._count_rejected)
+
+    def _count_rejected(self, documents: int) -> None:
+        self._run.stats.documents_looked_up += documents
+
+    def _in_one_round(self, begin: Callable[[IndexScanner], object]) -> None:
+        """A range also probes for mistyped values: load both together."""
+
+        def speculate() -> None:
+            other = copy(self)
+            other._run, other._checked = self._run.speculative(), set(self._checked)
+            begin(other)
+
+        if self._run.scatter is not None and not self._checked:
+            self._run.scatter.speculate(speculate)
 
     def scan(self, candidates: Sequence[Sequence[Lookup]]) -> Iterator[Any] | None:
         """Return the documents that one of the candidates finds, each of which is a union of lookups.
@@ -88,13 +126,16 @@ class IndexScanner:
         """
         if self._is_over_budget():
             return None
+        if self._run.scatter is not None and any(low or high for _, _, low, high in candidates[0]):
+            self._in_one_round(lambda other: other.scan(candidates))
         if self._route is not None and (pairs := self._scan_routed(candidates)) is not None:
             self._run.stats.documents_looked_up += len(pairs)
             return iter(self._read(pairs) if pairs else ())
         usable = [(union, ranges) for union in candidates if (ranges := _ranges(union)) is not None]
         for fraction in _SELECTIVITY_STEPS if len(usable) > 1 else (SELECTIVITY_MAX,):
             for union, ranges in usable:
-                pages = self._pages(union[0][0], ranges, fraction)
+                with self._selected():
+                    pages = self._pages(union[0][0], ranges, fraction)
                 if pages is not None and all(starmap(self._check_types, union)):
                     return chain.from_iterable(map(self._read, count_lookups(self._run, pages)))
         return None
@@ -145,6 +186,8 @@ class IndexScanner:
         doubtful = [OVERFLOW_SPAN] if any(parse_field(field).each for field in index.fields) else []
         for mismatch in mismatches(low, high):
             doubtful += _spans(index, equal, (mismatch.low,), (mismatch.high,)) or ()
+        if doubtful:
+            self._in_one_round(lambda other: other.count(equal, low, high, is_open))
         count_entries = partial(self._count_entries, equal)
         if (doubtful and count_entries(doubtful) != 0) or (count := count_entries(ranges)) is None:
             return None
@@ -188,15 +231,18 @@ class IndexScanner:
         ranges = _spans(self._index, equal, low, high)
         if ranges is None or self._is_over_budget():
             return None
+        if low or high:
+            self._in_one_round(lambda other: other.scan_ordered((), count, equal, low, high, fields, descends=descends))
         run, collection = self._run, self._collection
         fixed_bytes = sum([len(encode_sortable(value)) for (value,) in equal])
         # The range includes a bound that the filter may exclude.
         order = ScanOrder(fixed_bytes, fields, descends, count + ((high if descends else low) is not None))
-        unrouted = partial(run.store.ordered_index_scan, collection, self._index.number, ranges[0], order)
-        if (lookup := routed(self._route, equal, ranges, self._needs)) is None:
-            pages = unrouted()
-        else:
-            pages = ordered_batches(run.store, collection, replace(lookup, order=order), unrouted)
+        with self._selected():
+            unrouted = partial(run.store.ordered_index_scan, collection, self._index.number, ranges[0], order)
+            if (lookup := routed(self._route, equal, ranges, self._needs)) is None:
+                pages = unrouted()
+            else:
+                pages = ordered_batches(run.store, collection, replace(lookup, order=order), unrouted)
         if pages is None or not self._check_types(self._index, equal, low, high):
             return None
         first = next(pages, ())

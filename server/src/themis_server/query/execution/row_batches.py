@@ -14,6 +14,7 @@ from themis_server.query.spill.space import MemoryWatch
 from themis_server.storage.pages import page_capacity
 
 _BATCH_MAX: Final = 2000
+_REMOTE_ROWS: Final = 128
 _SINGLE_ROWS: Final = 64
 """If a LIMIT may end the loop, so many rows come one by one, and a batch is at most a quarter of those before."""
 
@@ -26,6 +27,8 @@ class RowBatches:
     def __init__(self, run: Run, *, may_end_early: bool) -> None:
         self._may_end_early = may_end_early
         self._batch_rows = KEYS_FIRST
+        if run.scatter is not None:  # a round costs more than many documents that turn out not to be needed
+            self._may_end_early, self._batch_rows = False, KEYS_FIRST if may_end_early else _REMOTE_ROWS
         self._rows = 0
         self._watch = MemoryWatch(run.spill)
 

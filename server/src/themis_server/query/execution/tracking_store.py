@@ -26,6 +26,7 @@ from themis_server.query.execution.write_buffer import WriteBuffer
 from themis_server.query.execution.write_log import WriteLog
 from themis_server.query.parts.sources import SourceRows
 from themis_server.query.parts.staging import RowWrites, StagingArea
+from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.store import (
     Collection,
     Columns,
@@ -94,6 +95,8 @@ class TrackingStore:
         """How many writes this evaluation has made."""
         self.namespace = store.namespace
         self.has_all_data = store.has_all_data
+        if isinstance(store, ScatterStore):
+            store.written = written
         self.log = log
         self._remainder = remainder
         self._store = store
@@ -172,6 +175,10 @@ class TrackingStore:
 
     def _is_written(self, collection: Collection) -> bool:
         return collection.name in self._read_sets and collection.namespace == self.namespace
+
+    def shows_stored(self, collection: Collection) -> bool:
+        """Whether every stored document of a collection reaches the plan as it is, which a pushed LIMIT assumes."""
+        return self.sources is None and self._remainder is None and not self._is_altered(collection)
 
     def _is_altered(self, collection: Collection) -> bool:
         """Whether this evaluation's view of a collection differs from the store and its indexes."""

@@ -9,8 +9,11 @@ search is therefore not tracked as a read, and never forces the query to be re-e
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import nullcontext, suppress
+from functools import partial
+from itertools import islice
 from typing import Any, NamedTuple
 
 from themis_server._generated.urn import uuid_from_bytes
@@ -18,7 +21,7 @@ from themis_server.query.errors import QueryError
 from themis_server.query.execution.access import attribute
 from themis_server.query.execution.index_scan import IndexScanner
 from themis_server.query.execution.remainder import Row
-from themis_server.query.execution.scan import as_stored, scan_collection, uuid_of
+from themis_server.query.execution.scan import as_stored, scan_collection, uuid_of, uuids_of
 from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.execution.write_log import BATCH_MAX
 from themis_server.query.execution.writer import Conflict, Document, PendingWrite, Writer
@@ -79,10 +82,36 @@ class Upserter(Writer):
 
     def upsert(self, rows: Iterable[Row]) -> Iterator[Row]:
         """Process all rows, then yield (old, new, ...rest)."""
+        if self.run.scatter is not None and self.collection.id and (self._index or self._key_at is not None):
+            rows = self._read_ahead(iter(rows))
         for number, (search, document, update, *rest) in enumerate(rows):
             self._upsert(_Upsert(number, search, document, update, tuple(rest), self._key_bits()))
         self._flush()
         return iter([self._done[number] for number in sorted(self._done)])
+
+    def _read_ahead(self, rows: Iterator[Row]) -> Iterator[Row]:
+        """Search for many rows in one round. A write may invalidate the results; then fewer are read ahead."""
+        scatter, ahead, size = self.run.scatter, deque[Row](), BATCH_MAX
+        assert scatter is not None
+        while True:
+            ahead.extend(islice(rows, max(size - len(ahead), 0)))
+            if not ahead:
+                return
+            scatter.speculate(partial(self._search_all, [row[0] for row in islice(ahead, size)]))
+            used, invalidations = 0, scatter.cache.invalidations
+            while ahead and used < size and invalidations == scatter.cache.invalidations:
+                used += 1
+                yield ahead.popleft()
+            size = min(4 * used, BATCH_MAX)
+
+    def _search_all(self, examples: Sequence[list[Any]]) -> None:
+        run = self.run.speculative()
+        if self._key_at is not None:
+            run.store.fetch(self.collection, uuids_of([values[self._key_at] for values in examples]))
+        elif self._index is not None and (chosen := upsert_index(self.collection, self._paths)) is not None:
+            index = _IndexLookup(run, self.collection, chosen)
+            for values in examples:
+                index.candidates(values)
 
     def _upsert(self, row: _Upsert) -> None:
         if not self._paths:
@@ -286,13 +315,13 @@ class _IndexLookup:
         self._positions = [
             (at, field in EDGE_ENDPOINTS) for at, field in zip(positions, self._index.fields, strict=False)
         ]
-        assert isinstance(run.store, TrackingStore)
+        self._untracked = run.store.untracked if isinstance(run.store, TrackingStore) else nullcontext
         self._store = run.store
 
     def candidates(self, values: Sequence[Any]) -> list[Pair] | None:
         """Return the candidates for an example; None if the index is unusable or not selective."""
         equal = [[self._endpoint(values[at]) if is_endpoint else values[at]] for at, is_endpoint in self._positions]
-        with self._store.untracked():
+        with self._untracked():
             pairs = self._scanner.scan([[(self._index, equal, None, None)]])
             return None if pairs is None else list(pairs)
 

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from typing import Any, Final
 
 from themis_server.indexes.secondary.entries import Index, IndexCondition, equality_spans, spans
-from themis_server.indexes.secondary.routes import Needs, RoutedLookup, routing_key
+from themis_server.indexes.secondary.routes import Needs, RoutedLookup, RoutedMatches, routing_key
 from themis_server.query.execution.documents import DocumentReader, FieldReader
 from themis_server.query.graph.adjacency import Directions, Hop
 from themis_server.query.graph.edge_documents import EdgeProjection, SizedDocument
 from themis_server.query.graph.traversal import growing_batches
 from themis_server.query.planner.steps import EdgeSource, EdgeWeight
 from themis_server.query.run import Run
-from themis_server.storage.pages import Pair
+from themis_server.storage.pages import Pair, paged
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 
 _EDGE_BUDGET_MIN: Final = 1000
@@ -58,11 +59,14 @@ class IndexedEdges:
         assert index is not None, "the plan names an index for each end that its search needs"
         # With a compound index or remote shards, all edges of a vertex must be read before they can be ordered.
         can_stream = len(index.fields) == 1 and self._run.store.has_all_data
+        scatter = self._run.scatter
         for batch in growing_batches(vertices):
             missing = [vertex for vertex in dict.fromkeys(batch) if vertex not in cached]
-            if missing and self._look_up_routed(missing, outbound):
-                missing = []
-            if len(missing) > (1 if can_stream else 0):
+            if scatter is not None:  # it caches each vertex on its own, however the search groups them
+                scatter.step()
+                if len(missing) > 1:
+                    scatter.speculate(partial(self._request, index, missing, outbound))
+            elif missing and not self._look_up_routed(missing, outbound) and len(missing) > (1 if can_stream else 0):
                 are_few = self._look_up(index, missing, outbound)
                 if not are_few and not can_stream:
                     raise TooManyEdges
@@ -89,23 +93,26 @@ class IndexedEdges:
 
     def _look_up_routed(self, vertices: Sequence[str], outbound: bool) -> bool:
         """Read the edges of vertices from a global index; return False if there is none, or it cannot serve that."""
-        if (route := self._routes[outbound]) is None:
-            return False
-        keys = tuple([key for vertex in vertices if (key := routing_key([vertex])) is not None])
-        ranges = tuple([span for vertex in vertices for span in equality_spans(route.index, vertex) or ()])
-        if not len(keys) == len(ranges) == len(vertices):
-            return False
-        used = self._projection or ()
-        needs: Needs = (
-            "covered" if isinstance(used, tuple) and route.covers([*self._fields.names, *used]) else "documents"
-        )
-        if (found := self._run.store.routed_lookup(self._collection, RoutedLookup(route, keys, ranges, needs))) is None:
+        if (found := self._routed(vertices, outbound)) is None:
             return False
         hops: dict[str, list[Hop]] = {vertex: [] for vertex in vertices}
         if found.pairs:
             self._add_page(found.pairs, hops, outbound)
         self._hops[outbound].update(hops)
         return True
+
+    def _routed(self, vertices: Sequence[str], outbound: bool) -> RoutedMatches | None:
+        if (route := self._routes[outbound]) is None:
+            return None
+        keys = tuple([key for vertex in vertices if (key := routing_key([vertex])) is not None])
+        ranges = tuple([span for vertex in vertices for span in equality_spans(route.index, vertex) or ()])
+        if not len(keys) == len(ranges) == len(vertices):
+            return None
+        used = self._projection or ()
+        needs: Needs = (
+            "covered" if isinstance(used, tuple) and route.covers([*self._fields.names, *used]) else "documents"
+        )
+        return self._run.store.routed_lookup(self._collection, RoutedLookup(route, keys, ranges, needs))
 
     def _look_up(self, index: Index, vertices: Sequence[str], outbound: bool) -> bool:
         """Read the edges of several vertices in one lookup; return False if there are too many."""
@@ -123,10 +130,21 @@ class IndexedEdges:
         self._hops[outbound].update(hops)
         return True
 
+    def _request(self, index: Index, vertices: Sequence[str], outbound: bool) -> None:
+        for vertex in vertices:
+            self._pages_of(index, vertex, outbound)
+
+    def _pages_of(self, index: Index, vertex: str, outbound: bool) -> Iterator[Sequence[Pair]] | None:
+        if self._run.scatter is not None and (found := self._routed([vertex], outbound)) is not None:
+            return paged(found.pairs)
+        ranges, store = equality_spans(index, vertex), self._run.store
+        if ranges is None:
+            return None
+        return store.index_lookup(self._collection, index.number, ranges[0])
+
     def _stream(self, index: Index, vertex: str, outbound: bool) -> Iterator[Hop]:
         """Yield the steps from one vertex, reading lazily because it may be a hub."""
-        ranges = equality_spans(index, vertex)
-        pages = None if ranges is None else self._run.store.index_lookup(self._collection, index.number, ranges[0])
+        pages = self._pages_of(index, vertex, outbound)
         if pages is None:
             raise TooManyEdges
         hops: list[Hop] = []

@@ -267,7 +267,10 @@ class PathOperator(_GraphOperator):
             if path is not None:
                 yield from self._rows_along(path)
             return
-        for batch in self._batches(self._paths(begins, ends, first, last)):
+        paths = self._paths(begins, ends, first, last)
+        # With remote edges, each further path of Yen's algorithm may take rounds of its own.
+        is_costly = self._kind == "K_SHORTEST_PATHS" and self._run.scatter is not None
+        for batch in zip(paths) if is_costly else self._batches(paths):
             self._load(batch)
             yield from [(self._path_value(path),) for path in batch]
 

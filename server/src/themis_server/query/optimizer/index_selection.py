@@ -182,7 +182,7 @@ def select_index_count(steps: Steps, is_nested: bool) -> Steps:
         if any(isinstance(step, Limit) or scan.variable.id in used_variables(step) for step in later):
             return scan
         used = [one for one in following_conditions(steps, at) if scan.variable.id in used_variables(one)]
-        counted = _open_bounds(within, [part for one in used for part in conjuncts(one)], scan.variable)
+        counted = open_bounds(within, [part for one in used for part in conjuncts(one)], scan.variable)
         return msgspec.structs.replace(scan, index_range=msgspec.structs.replace(within, counted=counted))
 
     return rewrite_scans(tuple([map_children(step, _count_subqueries) for step in steps]), rewrite)
@@ -201,7 +201,7 @@ def _count_subqueries(node: Node) -> Node:
     return node if isinstance(node, Block) else map_children(node, _count_subqueries)
 
 
-def _open_bounds(within: IndexRange, conditions: Sequence[Node], document: Variable) -> tuple[bool, bool] | None:
+def open_bounds(within: IndexRange, conditions: Sequence[Node], document: Variable) -> tuple[bool, bool] | None:
     """Return whether each bound is excluded; None unless the range has one entry for each match of the conditions."""
     fields, prefix = [parse_field(field) for field in within.index.fields], len(within.equal)
     if any(field.each for field in fields[prefix:]) or any(field.names[0] in EDGE_ENDPOINTS for field in fields):

@@ -1,0 +1,55 @@
+"""Runs a round of a query's probes: groups them by the shards that they read, and sends all groups at once."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Sequence
+from itertools import chain, compress
+from typing import Final
+
+from themis_server.gateway.read_session import ReadSession
+from themis_server.gateway.routed_reads import RoutedReader
+from themis_server.query.scatter.probes import (
+    DEFERRED,
+    UNUSABLE,
+    KeyProbe,
+    Matches,
+    Probe,
+    RoutedProbe,
+    ShardProbe,
+    Status,
+)
+
+_ROUTED_MAX: Final = 256
+"""Each takes requests of its own, and a node accepts only so many at once."""
+
+
+async def run_probes(
+    reads: ReadSession, router: RoutedReader, probes: Sequence[Probe], bytes_max: int
+) -> list[Matches]:
+    """Return the result of each probe; raises `ThemisServerError`."""
+    by_key = [probe for probe in probes if isinstance(probe, KeyProbe)]
+    routed = [probe for probe in probes if isinstance(probe, RoutedProbe)][:_ROUTED_MAX]
+    others = [probe for probe in probes if isinstance(probe, ShardProbe)]
+    shards = {one: tuple(reads.shard_map.shards_of([one])) for one in {probe.collection for probe in others}}
+    by_shards: dict[tuple[str, ...], list[ShardProbe]] = {}
+    for probe in others:
+        by_shards.setdefault(shards[probe.collection], []).append(probe)
+    calls: list[Awaitable[list[Matches]]] = [_fetch(reads, probe) for probe in by_key]
+    calls += [_look_up(reads, router, probe) for probe in routed]
+    calls += [reads.scatter(some, shard_ids, bytes_max) for shard_ids, some in by_shards.items()]
+    if len(calls) == 1:
+        return await calls[0]
+    sent: list[Probe] = [*by_key, *routed, *chain.from_iterable(by_shards.values())]
+    results = dict(zip(sent, chain.from_iterable(await asyncio.gather(*calls)), strict=True))
+    return [results.get(probe, DEFERRED) for probe in probes]
+
+
+async def _fetch(reads: ReadSession, probe: KeyProbe) -> list[Matches]:
+    values = await reads.fetch(probe.collection, b"".join(probe.uuids))
+    return [Matches(Status.OK, len(values), list(compress(probe.uuids, values)), list(filter(None, values)))]
+
+
+async def _look_up(reads: ReadSession, router: RoutedReader, probe: RoutedProbe) -> list[Matches]:
+    found = await router.lookup(reads, probe.collection, probe.lookup)
+    return [UNUSABLE if found is None else Matches(routed=found)]

@@ -1,0 +1,213 @@
+"""Answers probes from one point-in-time view of some shards, within limits."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterator, Sequence
+from itertools import compress
+from typing import Final
+
+from themis_server.indexes.secondary.entries import ScanOrder
+from themis_server.indexes.secondary.lookup import (
+    MATCHES_ALWAYS_ALLOWED,
+    document_key,
+    document_keys,
+    is_complete,
+    shard_keys,
+)
+from themis_server.indexes.secondary.ordered import batches_with_ties, merged_entries, tie_of
+from themis_server.query.scatter.probes import (
+    NO_MATCHES,
+    TOO_LONG,
+    UNUSABLE,
+    IndexProbe,
+    Matches,
+    ScanProbe,
+    Selection,
+    ShardProbe,
+    Status,
+)
+from themis_server.storage import keys
+from themis_server.storage.pages import STEP, PagedReader, Pair, values_within
+from themis_server.worker.secondary_indexes import IndexReader
+
+Selector = Callable[[Selection, Sequence[Pair]], Sequence[bool] | None]
+"""Returns whether each document is selected; None if it cannot tell."""
+
+DOCUMENTS_MAX: Final = 1000
+_ENTRIES_MAX: Final = 10_000
+_SEEKS_MAX: Final = 4000
+_BYTES_MAX: Final = 1 << 20
+"""The limits of a short probe. Each takes the event loop a few milliseconds."""
+_MATCHES_MAX: Final = 2000
+"""The most documents that a short probe returns, over all shards."""
+_SCANNED_MAX: Final = 300
+"""The size of a small collection, over all shards."""
+_LONG_MATCHES_MAX: Final = 1_000_000
+"""The most keys that a long probe returns, over all shards."""
+_DEVIATIONS: Final = 5
+_UUID: Final = slice(-16, None)
+
+
+class ProbeReader:
+    """The probes of one request. Any thread, unless it has a selector."""
+
+    def __init__(
+        self, rows: PagedReader, groups: tuple[int, ...], share: float, bytes_max: int, select: Selector | None = None
+    ) -> None:
+        """`share` is the fraction of all documents that the shards should have; `bytes_max` limits each result."""
+        self._rows = rows
+        self._groups = groups
+        self._share = share
+        self._bytes_max = bytes_max
+        self._select = select
+        self._complete: set[tuple[int, int]] = set()
+
+    def read(self, probe: ShardProbe) -> Matches:
+        """Return the result of a probe."""
+        if isinstance(probe, ScanProbe):
+            return self._scan(probe)
+        for index, spans in probe.ranges:
+            if (probe.collection, index) not in self._complete:
+                if not is_complete(self._rows, self._groups, probe.collection, index):
+                    return UNUSABLE
+                self._complete.add((probe.collection, index))
+            if probe.part_max is None and len(spans) * len(self._groups) > _SEEKS_MAX:
+                return TOO_LONG
+        if probe.order is not None:
+            return self._first(probe, probe.order)
+        return self._count(probe) if probe.is_count else self._all(probe)
+
+    def _quota(self, total: int) -> int:
+        """Return how many of `total` randomly placed documents these shards almost never exceed."""
+        return min(total, _with_margin(total * self._share))
+
+    def _room(self, probe: IndexProbe) -> int:
+        return min(self._bytes_max, _BYTES_MAX) if probe.part_max is None else self._bytes_max
+
+    def _size(self, collection: int) -> int:
+        return IndexReader(self._rows, self._groups).document_count(collection)
+
+    def _scan(self, probe: ScanProbe) -> Matches:
+        marks = self._rows.multi_get([keys.dropped(group, probe.collection) for group in self._groups])
+        if any(mark is not None for mark in marks):
+            return UNUSABLE
+        size = self._size(probe.collection)
+        if probe.is_count:
+            return Matches(count=size)
+        if size > self._quota(_SCANNED_MAX):
+            return TOO_LONG
+        pairs, room = list[Pair](), min(self._bytes_max, _BYTES_MAX)
+        for group in self._groups:
+            for page in self._rows.scan(*keys.entity_range(group, probe.collection)):
+                pairs += page
+                if (room := room - sum([len(stored) for _, stored in page])) < 0:
+                    return TOO_LONG
+        return Matches(Status.OK, len(pairs), [key for key, _ in pairs], [stored for _, stored in pairs])
+
+    def _entry_pages(self, probe: IndexProbe) -> Iterator[list[bytes]]:
+        return self._rows.scan_ranges(
+            [
+                (prefix + start, prefix + end)
+                for index, spans in probe.ranges
+                for prefix in shard_keys(self._groups, probe.collection, index)[1]
+                for start, end in spans
+            ]
+        )
+
+    def _count(self, probe: IndexProbe) -> Matches:
+        count = 0
+        for page in self._entry_pages(probe):
+            count += len(page)
+            if count > _ENTRIES_MAX and probe.part_max is None:
+                return TOO_LONG
+        return Matches(count=count)
+
+    def _all(self, probe: IndexProbe) -> Matches:
+        stops_after = None if probe.selection is None else probe.selection.stops_after
+        entries, entries_max = (
+            list[bytes](),
+            min(DOCUMENTS_MAX, self._quota(_MATCHES_MAX)) if stops_after is None else _ENTRIES_MAX,
+        )
+        if probe.part_max is not None:
+            selective = _with_margin(probe.part_max * self._size(probe.collection))
+            entries_max = min(max(selective, MATCHES_ALWAYS_ALLOWED), self._quota(_LONG_MATCHES_MAX))
+        for page in self._entry_pages(probe):
+            entries += page
+            if len(entries) > entries_max:
+                return TOO_LONG
+        if not entries:
+            return NO_MATCHES
+        wanted = document_keys(entries)
+        if probe.part_max is not None and not probe.is_covered:  # the coordinator may yet prefer a scan, or stop early
+            return Matches(Status.OK, len(entries), wanted, [b""] * len(wanted))
+        sources = {document_key(entry): entry for entry in entries} if probe.is_covered else {}
+        found = _Documents(self._rows, self._room(probe), probe.selection, self._select)
+        size = len(wanted) if stops_after is None else max(stops_after, 1)
+        while batch := wanted[found.read : found.read + size]:
+            if probe.part_max is None and found.read + len(batch) > DOCUMENTS_MAX:
+                return TOO_LONG
+            if not found.add(batch, batch, [sources[key] for key in batch] if sources else None):
+                return Matches(Status.OK, len(entries), wanted, [b""] * len(wanted))
+            if stops_after is not None and found.selected >= stops_after:
+                break
+            size = max(size, STEP)
+        return found.matches(len(entries), None)
+
+    def _first(self, probe: IndexProbe, order: ScanOrder) -> Matches:
+        ((index, (span,)),) = probe.ranges
+        if (wanted := self._quota(order.wanted)) < order.wanted:
+            order = order._replace(wanted=wanted)
+        entries = merged_entries(self._rows, shard_keys(self._groups, probe.collection, index)[1], span, order)
+        found = _Documents(self._rows, self._room(probe), probe.selection, self._select)
+        for batch in batches_with_ties(entries, order):
+            if batch is None or (probe.part_max is None and found.read + len(batch) > DOCUMENTS_MAX):
+                return TOO_LONG
+            if not found.add(batch, list(map(document_key, batch))):
+                return TOO_LONG
+            if len(found.keys) >= wanted:
+                return found.matches(0, tie_of(batch[-1], order))
+        return found.matches(0, None)
+
+
+def _with_margin(mean: float) -> int:
+    return math.ceil(mean + _DEVIATIONS * math.sqrt(mean)) + 2
+
+
+class _Documents:
+    """The documents of one result, which are read and filtered in batches."""
+
+    def __init__(self, rows: PagedReader, room: int, selection: Selection | None, select: Selector | None) -> None:
+        self._rows = rows
+        self._room = room
+        self._selection = selection
+        self._select = select
+        self.keys: list[bytes] = []
+        self._values: list[bytes] = []
+        self.read = 0
+        self.selected = 0
+        """How many are known to pass the selection."""
+
+    def add(self, labels: list[bytes], wanted: list[bytes], covering: list[bytes] | None = None) -> bool:
+        """Read the documents at some keys, or the entries that cover them; return False if they are too large."""
+        if covering is not None:
+            excerpts = self._rows.multi_get(covering)
+            wanted = [entry if excerpt else key for key, entry, excerpt in zip(wanted, covering, excerpts, strict=True)]
+        stored, self._room = values_within(self._rows, wanted, self._room)
+        if self._room <= 0:
+            return False
+        self.read += len(wanted)
+        labels, values = list(compress(labels, stored)), list(filter(None, stored))
+        if self._selection is not None and self._select is not None:
+            passing = self._select(self._selection, list(zip([key[_UUID] for key in labels], values, strict=True)))
+            if passing is None:
+                self._select = None  # it may have used up its time
+            else:
+                labels, values = list(compress(labels, passing)), list(compress(values, passing))
+                self.selected += len(labels)
+        self.keys += labels
+        self._values += values
+        return True
+
+    def matches(self, count: int, horizon: bytes | None) -> Matches:
+        return Matches(Status.OK, count, self.keys, self._values, horizon, self.read - len(self.keys))
