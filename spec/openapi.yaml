@@ -6728,7 +6728,8 @@ components:
       required: [file_name, size]
       properties:
         file_name: {type: string, minLength: 1, maxLength: 255, description: The file's name.}
-        size: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: Its size in bytes. An empty file is rejected.}
+        size: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: Its size in bytes. An empty file is rejected unless that is allowed.}
+        allow_empty: {type: boolean, description: 'Whether a file without rows, such as the export of an empty collection, is valid.'}
     ImportPart:
       type: object
       description: A part of a file.

@@ -9,9 +9,9 @@ from themis import ThemisClient
 from themis._generated.models import FileImport
 
 
-def sent(db: ThemisClient, content: bytes, name: str = "file.csv") -> str:
+def sent(db: ThemisClient, content: bytes, name: str = "file.csv", *, allow_empty: bool | None = None) -> str:
     """Return the id of an import that has all of its file, which was sent from its end."""
-    made = db.create_import(name, len(content))
+    made = db.create_import(name, len(content), allow_empty=allow_empty)
     for part in reversed(range(made.parts)):
         data = content[part * made.part_bytes : (part + 1) * made.part_bytes]
         db.send_import_part(made.import_id, part, b64encode(data).decode())

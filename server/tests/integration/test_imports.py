@@ -207,3 +207,14 @@ def test_imports_are_limited_in_time_and_age(fleet: Fleet) -> None:
         wait_for(lambda: not (node.data / "spool" / file).exists(), "the file to be removed", every_s=0.1)
         with pytest.raises(NotFound):
             db.get_import(file)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("form", WRITERS)
+def test_the_export_of_an_empty_collection_is_imported_on_request(form: str, db: ThemisClient) -> None:
+    WRITERS[form](iter(()), out := io.BytesIO(), WriteOptions())
+    file = sent(db, out.getvalue(), f"nothing.{form}", allow_empty=True)
+
+    done = ended(db, db.start_import(file, f"nothing_{form}"))
+
+    assert (done.state, done.error, list(db.collection(f"nothing_{form}"))) == ("done", None, [])

@@ -646,8 +646,14 @@ export interface CreateImportOptions extends CallOptions {
   /** The file's name. */
   readonly fileName: string;
 
-  /** Its size in bytes. An empty file is rejected. */
+  /** Its size in bytes. An empty file is rejected unless that is allowed. */
   readonly size: number;
+
+  /**
+   * Whether a file without rows, such as the export of an empty collection, is
+   * valid.
+   */
+  readonly allowEmpty?: boolean;
 }
 
 /** Options of `getImport`. */
@@ -1952,7 +1958,7 @@ export abstract class OperationMethods {
    */
   async createImport(options: CreateImportOptions): Promise<FileImport> {
     return ask(this.#core, "createImport", isFileImport, options, {
-      body: { file_name: options.fileName, size: options.size },
+      body: { file_name: options.fileName, size: options.size, allow_empty: options.allowEmpty },
     });
   }
 

@@ -1535,8 +1535,14 @@ export interface ImportToCreate {
   /** The file's name. */
   readonly file_name: string;
 
-  /** Its size in bytes. An empty file is rejected. */
+  /** Its size in bytes. An empty file is rejected unless that is allowed. */
   readonly size: number;
+
+  /**
+   * Whether a file without rows, such as the export of an empty collection, is
+   * valid.
+   */
+  readonly allow_empty?: boolean;
 }
 
 /** A part of a file. */

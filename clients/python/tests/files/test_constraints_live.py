@@ -12,6 +12,7 @@ from clients.python.tests.files.test_round_trip_live import FORMATS, Themis, db,
 from themis import ForeignKeyDefinition, PutManyError, ThemisClient
 from themis.files import deferred_rows, reader
 from themis.files.batch_writer import BatchWriter
+from themis.files.definition import set_foreign_keys
 from themis.files.errors import FileError
 
 __all__ = ["db", "pytestmark", "themis"]
@@ -133,3 +134,33 @@ def test_a_resumed_import_stores_its_deferred_rows(step: str, themis: Themis, db
         load(themis, rows, status=1)
     assert "resuming" in themis("import", "t.jsonl", "-c", "t")
     assert by_key(db.collection("t")) == by_key(rows)
+
+
+def test_deferred_foreign_keys_admit_collections_that_need_each_other(themis: Themis, db: ThemisClient) -> None:
+    for name in "tu":
+        db.create_collection(name, "document")
+    for name, other in ("tu", "ut"):
+        db.set_schema(name, {"required": ["of"]}, foreign_keys=[ForeignKeyDefinition(fields=["of"], references=other)])
+        Path(f"{name}.jsonl").write_text('{"_key": "a", "of": "a"}')
+    assert "--defer-foreign-keys" in themis("import", "t.jsonl", "-c", "t", status=1)
+    themis("import", "t.jsonl", "-c", "t", "--defer-foreign-keys")
+    themis("import", "u.jsonl", "-c", "u")
+    assert [db.get("document", name, "a") for name in "tu"] == [{"of": "a"}] * 2
+    assert load(themis, [{"_key": "b", "of": "nobody"}, {"_key": "c"}], status=1) == [1, 2]
+
+
+def test_deferred_foreign_keys_admit_any_cycle_and_outlast_a_failure(themis: Themis, db: ThemisClient) -> None:
+    create(db, "t", "next", schema={"required": ["next"], "properties": {"next": {"type": "string"}}})
+    db.create_index("t", ["next"], unique=True, name="one_each")
+
+    def remove_only(client: ThemisClient, name: str, keys: Any) -> None:
+        if keys:
+            raise FileError("the connection is lost")
+        set_foreign_keys(client, name, keys)
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("themis.files.deferred_keys.set_foreign_keys", remove_only)
+        load(themis, ring("a", 30), "--defer-foreign-keys", status=1)
+    assert load(themis, ring("a", 30), "--defer-foreign-keys") == []
+    assert by_key(db.collection("t")) == by_key(ring("a", 30))
+    assert load(themis, [{"_key": "b", "next": "nobody"}], status=1) == [1]

@@ -1361,14 +1361,19 @@ class CollectionExport(msgspec.Struct, kw_only=True, frozen=True):
         return f"CollectionExport(path=..., url=..., file_name={self.file_name!r}, expires_at={self.expires_at!r}, notes={self.notes!r})"
 
 
-class ImportToCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+class ImportToCreate(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
     """A file to import."""
 
     file_name: Annotated[str, msgspec.Meta(min_length=1, max_length=255)]
     """The file's name."""
 
     size: Annotated[int, msgspec.Meta(ge=0, le=9007199254740991)]
-    """Its size in bytes. An empty file is rejected."""
+    """Its size in bytes. An empty file is rejected unless that is allowed."""
+
+    allow_empty: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether a file without rows, such as the export of an empty collection, is valid."""
 
 
 class ImportPart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):

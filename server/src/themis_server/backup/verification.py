@@ -21,6 +21,7 @@ from themis_server.backup.history import by_chain
 from themis_server.backup.manifest import BackupId, CollectionContents, Manifest
 from themis_server.backup.plan import Expectation, Plan, check_definitions, check_release
 from themis_server.backup.repository import Repository, file_path
+from themis_server.gateway.bulk_loader import check_rows
 
 _Keys: TypeAlias = NDArray[np.bytes_]
 _Collections: TypeAlias = dict[str, _Keys | BackupError]
@@ -136,7 +137,8 @@ class _Replay:
                 continue
             try:
                 chunk = decode_chunk(data)
-            except BackupError as error:
+                check_rows(chunk.entities, chunk.points)
+            except (BackupError, ValueError) as error:
                 keys = self._fail(DamagedBackupError(f"{self._location}/{file_path(self._manifest.id, file)}: {error}"))
                 continue
             count += len(chunk.entities)

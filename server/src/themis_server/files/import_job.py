@@ -38,7 +38,7 @@ class ImportJob:
     """The state of one import. Event loop only; methods raise `ThemisServerError`."""
 
     def __init__(
-        self, import_id: str, file_name: str, size: int, resources: ImportResources, creator: Principal
+        self, import_id: str, request: models.ImportToCreate, resources: ImportResources, creator: Principal
     ) -> None:
         self.id = import_id
         self.creator = creator
@@ -46,12 +46,13 @@ class ImportJob:
         """The namespaces for which it may have been uploaded; empty if for any."""
         self.namespace: NamespaceId | None = None
         """The namespace of its latest load."""
-        self._file_name = file_name
+        self._file_name = request.file_name
+        self._allows_empty = request.allow_empty is True
         self._resources = resources
         self._folder = resources.spool.path / import_id
         self._rejects = self._folder / "rejects"
-        self.upload = Upload(self._folder / "file", size, resources.part_bytes, resources.spool.keys)
-        self.status = ImportStatus("receiving")
+        self.upload = Upload(self._folder / "file", request.size, resources.part_bytes, resources.spool.keys)
+        self.status = ImportStatus("receiving" if request.size else "received")
         self._task: Read | None = None
         self._work: asyncio.Task[None] | None = None
         self._lock = asyncio.Lock()
@@ -94,9 +95,17 @@ class ImportJob:
         self, options: models.ImportSettings, namespace: NamespaceId, collection: str | None, principal: Principal
     ) -> None:
         """Start loading the file into a collection or, without one, previewing it."""
-        task = Read(str(self.upload.path), self._file_name, str(self._rejects), options, namespace.name, collection)
+        task = Read(
+            str(self.upload.path),
+            self._file_name,
+            str(self._rejects),
+            options,
+            namespace.name,
+            collection,
+            self._allows_empty,
+        )
         async with self._locked():
-            self.upload.check_complete()
+            await self.upload.finish()
             is_same = task == self._task and (collection is None or namespace == self.namespace)
             if is_same and self.status.state not in ("failed", "cancelled"):
                 return  # a retry: the response may have been lost

@@ -109,8 +109,9 @@ class Imports:
 
         return {COMMAND_METHOD: handle}
 
-    async def create(self, file_name: str, size: int, principal: Principal) -> models.FileImport:
+    async def create(self, request: models.ImportToCreate, principal: Principal) -> models.FileImport:
         """Create an import on this node."""
+        size = request.size
         size_max, count_max = self._settings.import_bytes_max, self._settings.imports_max
         if size > size_max:
             detail = f"the file is too large: {size:,} bytes (limit {size_max:,}, files.import_bytes_max)"
@@ -129,7 +130,7 @@ class Imports:
         if self._closing:
             raise shutting_down()
         import_id = f"{self._node_id}-{secrets.token_hex(_TOKEN_BYTES)}"
-        made = ImportJob(import_id, file_name, size, self._resources, principal)
+        made = ImportJob(import_id, request, self._resources, principal)
         if not self._access.allows(principal, "writer", ALL):
             writable = map(self._access.namespace_id, self._access.records.rights(principal).namespaces["writer"])
             made.origins = [namespace for namespace in writable if namespace.created_ms]

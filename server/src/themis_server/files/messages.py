@@ -28,6 +28,7 @@ class Read(msgspec.Struct, frozen=True, tag=True):
     options: models.ImportSettings
     namespace: str = "default"
     collection: str | None = None
+    allows_empty: bool = False
 
 
 class ListRows(msgspec.Struct, frozen=True, tag=True):

@@ -37,8 +37,10 @@ class Upload:
         """The approximate number of bytes still to arrive."""
         return max(self.size - len(self.received) * self.part_bytes, 0)
 
-    def check_complete(self) -> None:
-        """Raise import_conflict if parts are missing."""
+    async def finish(self) -> None:
+        """Make the file readable; raises import_conflict if parts are missing."""
+        if not self.size and not self.path.exists():
+            await asyncio.to_thread(self._write, 0, b"")
         if not self.is_complete:
             first = next(part for part in range(self.parts) if part not in self.received)
             detail = f"{self.parts - len(self.received)} of {self.parts} parts are missing, part {first} first"

@@ -121,8 +121,7 @@ class BulkLoader:
         for count, (uuid, name, document) in enumerate(entities, 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
-            if type(orjson.loads(document)) is not dict or len(name.encode()) > NAME_BYTES_MAX:
-                raise ValueError(f"{uuid_from_bytes(uuid)} has no JSON object, or too long a name")
+            _check_entity(uuid, name, document)
             write = Write(WriteOp.PUT, collection, uuid, document, None, False, name)
             partition.room(partition.owner(uuid), len(document) + len(name) + _WRITE_BYTES).writes.append(write)
         if points:
@@ -180,27 +179,45 @@ class BulkLoader:
                     raise error
 
 
-def _add_points(partition: _Partition, points: Sequence[tuple[int, bytes, bytes]]) -> None:
+def check_rows(entities: Sequence[tuple[bytes, str, bytes]], points: Sequence[tuple[int, bytes, bytes]]) -> None:
+    """Raise the `ValueError` that loading would for rows that cannot be decoded."""
+    for entity in entities:
+        _check_entity(*entity)
+    for row in points:
+        _decode_points(*row)
+
+
+def _check_entity(uuid: bytes, name: str, document: bytes) -> None:
+    if type(orjson.loads(document)) is not dict or len(name.encode()) > NAME_BYTES_MAX:
+        raise ValueError(f"{uuid_from_bytes(uuid)} has no JSON object, or too long a name")
+
+
+def _decode_points(bucket: int, series: bytes, stored: bytes) -> Points | None:
+    """Return the points of a block; a row of several series is only checked. Raises `ValueError`."""
+    if not rows.bucket_of(TIME_MIN) <= bucket <= rows.bucket_of(TIME_MAX):
+        raise ValueError(f"points cannot be in bucket {bucket}")
     try:
-        for bucket, series, stored in points:
-            if not rows.bucket_of(TIME_MIN) <= bucket <= rows.bucket_of(TIME_MAX):
-                raise ValueError(f"points cannot be in bucket {bucket}")
-            if series == rows.MULTI_SERIES:
-                _add_row(partition, bucket, stored)
-                continue
-            block = decode_block(stored)
-            if any([len(column.values) != len(block.times) for column in block.fields.values()]):
-                raise ValueError("a column's length differs from the number of timestamps")
-            for piece, size_bytes in _pieces(block, partition.bytes_max):
-                partition.room(partition.owner(series), size_bytes, for_block=True).blocks.add(
-                    series, raw_points(piece)
-                )
+        if series == rows.MULTI_SERIES:
+            rows.check(stored)
+            return None
+        block = decode_block(stored)
     except (rows.CorruptPoints, msgspec.MsgspecError, IndexError) as error:
         raise ValueError(str(error)) from None
+    if any([len(column.values) != len(block.times) for column in block.fields.values()]):
+        raise ValueError("a column's length differs from the number of timestamps")
+    return block
+
+
+def _add_points(partition: _Partition, points: Sequence[tuple[int, bytes, bytes]]) -> None:
+    for bucket, series, stored in points:
+        if (block := _decode_points(bucket, series, stored)) is None:
+            _add_row(partition, bucket, stored)
+            continue
+        for piece, size_bytes in _pieces(block, partition.bytes_max):
+            partition.room(partition.owner(series), size_bytes, for_block=True).blocks.add(series, raw_points(piece))
 
 
 def _add_row(partition: _Partition, bucket: int, row: bytes) -> None:
-    rows.check(row)
     owned: dict[str, set[bytes]] = {}
     for series in rows.series_of(row):
         owned.setdefault(partition.owner(series), set()).add(series)

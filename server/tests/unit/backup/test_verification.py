@@ -9,6 +9,7 @@ import pytest
 from server.tests.unit.backup.transfer import back_up, frames_of, restore, store
 from server.tests.unit.inprocess import InProcess
 from server.tests.unit.inprocess_cluster import put
+from themis_server.backup.chunks import decode_chunk, encode_chunk
 from themis_server.backup.errors import BackupError
 from themis_server.backup.manifest import File
 from themis_server.backup.repository import open_repository
@@ -17,7 +18,7 @@ from themis_server.backup.verification import verify_backups
 from themis_server.errors import ThemisServerError
 
 
-@pytest.mark.parametrize("flaw", ["release", "count", "identity", "chunk", "definitions"])
+@pytest.mark.parametrize("flaw", ["release", "count", "identity", "chunk", "document", "block", "row", "definitions"])
 async def test_verify_fails_where_the_restore_fails(flaw: str, tmp_path: Path) -> None:
     repository = open_repository(str(tmp_path))
     async with InProcess() as node:
@@ -37,6 +38,15 @@ async def test_verify_fails_where_the_restore_fails(flaw: str, tmp_path: Path) -
         case "chunk":
             users.chunks = [File.of(1, b"other")]
             files[1] = Content(users.chunks[0], b"other")
+        case "document" | "block" | "row":
+            chunk = decode_chunk(files[1].data)
+            uuid = chunk.entities[0][0]
+            if flaw == "document":
+                chunk.entities[0] = uuid, "", b"[]"
+            else:
+                chunk.points = [(0, uuid if flaw == "block" else bytes(16), b"other")]
+            users.chunks = [File.of(1, data := encode_chunk(chunk))]
+            files[1] = Content(users.chunks[0], data)
         case "definitions":
             manifest.definitions = File.of(0, b"other")
             files[0] = Content(manifest.definitions, b"other")

@@ -1539,21 +1539,28 @@ class AsyncOperationMethods(AsyncMethods):
             )
         )
 
-    async def create_import(self, file_name: str, size: int, *, timeout: float | None = None) -> FileImport:
+    async def create_import(
+        self, file_name: str, size: int, *, allow_empty: bool | None = None, timeout: float | None = None
+    ) -> FileImport:
         """Create a file import.
 
         The response gives the size and number of the parts to upload.
 
         Args:
             file_name: The file's name.
-            size: Its size in bytes. An empty file is rejected.
+            size: Its size in bytes. An empty file is rejected unless that is allowed.
+            allow_empty: Whether a file without rows, such as the export of an empty collection, is valid.
 
         Raises:
             Conflict: The node cannot accept this file.
         """
         return await self._run(
             call_operation(
-                self._core, "createImport", FileImport, timeout, body=ImportToCreate(file_name=file_name, size=size)
+                self._core,
+                "createImport",
+                FileImport,
+                timeout,
+                body=ImportToCreate(file_name=file_name, size=size, allow_empty=allow_empty),
             )
         )
 

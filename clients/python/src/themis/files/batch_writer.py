@@ -86,6 +86,7 @@ class BatchWriter:
         self, client: ThemisClient, model: Model, collection: str, duplicates: DuplicatePolicy, constraints: Constraints
     ) -> None:
         self.constraints = constraints
+        self.has_met_orphans = False
         self._client, self._collection = client, collection
         self._model: Model = model
         self._duplicates: DuplicatePolicy = duplicates
@@ -230,6 +231,7 @@ class BatchWriter:
                 conflicts.append(indexes[failure.index])
             elif isinstance(failure.error, _ROW_ERRORS):
                 is_orphan = isinstance(failure.error, ForeignKeyViolation)
+                self.has_met_orphans |= is_orphan
                 rejected.append(Rejection(indexes[failure.index], _reason(failure.error), is_orphan))
             else:
                 raise failure.error

@@ -11,7 +11,7 @@ from typing import Any, Final
 
 import msgspec
 
-__all__ = ["Checkpoint"]
+__all__ = ["Checkpoint", "state_path", "write_state"]
 
 _FLUSH_INTERVAL_S: Final = 1.0
 
@@ -23,6 +23,20 @@ class _State(msgspec.Struct):
     deferred: list[int] = []
 
 
+def state_path(identity: Any) -> Path:
+    """Return the file for what an import must remember under an identity."""
+    folder = Path(os.environ.get("XDG_STATE_HOME") or Path.home() / ".local" / "state") / "themis" / "imports"
+    return folder / sha1(msgspec.json.encode(identity), usedforsecurity=False).hexdigest()
+
+
+def write_state(path: Path, state: object) -> None:
+    """Replace such a file atomically. Raises OSError."""
+    part = path.with_suffix(".part")
+    path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    part.write_bytes(msgspec.json.encode(state))
+    part.replace(path)
+
+
 class Checkpoint:
     """The last row of a file up to which every row is stored, except the deferred ones.
 
@@ -31,8 +45,7 @@ class Checkpoint:
     """
 
     def __init__(self, identity: Any) -> None:
-        folder = Path(os.environ.get("XDG_STATE_HOME") or Path.home() / ".local" / "state") / "themis" / "imports"
-        self._path = folder / sha1(msgspec.json.encode(identity), usedforsecurity=False).hexdigest()
+        self._path = state_path(identity)
         self._is_usable, self._has_created = True, False
         self._written = time.monotonic()
         self._state: _State | None = None
@@ -79,11 +92,8 @@ class Checkpoint:
             return
         self._written = time.monotonic()
         self._state.deferred = self._deferred()
-        part = self._path.with_suffix(".part")
         try:
-            self._path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-            part.write_bytes(msgspec.json.encode(self._state))
-            part.replace(self._path)
+            write_state(self._path, self._state)
         except OSError:
             self._is_usable = False
 

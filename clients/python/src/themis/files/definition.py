@@ -18,9 +18,11 @@ __all__ = [
     "SAMPLE_ROWS",
     "SUFFIX",
     "CollectionDefinition",
+    "SavedForeignKey",
     "fetch_schema",
     "infer_model",
     "read_sidecar",
+    "set_foreign_keys",
     "sidecar_path",
 ]
 
@@ -33,7 +35,9 @@ _BUILD_TIMEOUT_S: Final = 86_400
 _DEFAULT_OPTIONS: Final = {"description": "", "cache_max_age_s": 0, "change_feed": True}
 
 
-class _ForeignKey(msgspec.Struct, frozen=True, omit_defaults=True):
+class SavedForeignKey(msgspec.Struct, frozen=True, omit_defaults=True):
+    """A foreign key, as files store it."""
+
     name: str
     fields: list[str]
     references: str | None = None
@@ -46,7 +50,7 @@ class _Schema(msgspec.Struct, frozen=True, omit_defaults=True):
     primary_key: list[str] = []
     checks: dict[str, Any] = {}
     generated: dict[str, Any] = {}
-    foreign_keys: list[_ForeignKey] | None = None
+    foreign_keys: list[SavedForeignKey] | None = None
 
 
 class _Index(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -115,7 +119,7 @@ class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
                 ) from None
 
 
-def _set_schema(client: ThemisClient, name: str, table: _Schema, keys: Sequence[_ForeignKey]) -> None:
+def _set_schema(client: ThemisClient, name: str, table: _Schema, keys: Sequence[SavedForeignKey]) -> None:
     definitions = [
         ForeignKeyDefinition(
             fields=key.fields, references=key.references or name, on_delete=key.on_delete, name=key.name
@@ -130,6 +134,11 @@ def _set_schema(client: ThemisClient, name: str, table: _Schema, keys: Sequence[
         generated=table.generated or None,
         foreign_keys=definitions or None,
     )
+
+
+def set_foreign_keys(client: ThemisClient, name: str, keys: Sequence[SavedForeignKey]) -> None:
+    """Replace the foreign keys of a collection, and keep the rest of its schema."""
+    _set_schema(client, name, fetch_schema(client, name) or _Schema({}), keys)
 
 
 def fetch_schema(client: ThemisClient, name: str) -> _Schema | None:

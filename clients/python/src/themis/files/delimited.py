@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from themis.files.cells import EMPTY_STRING
 from themis.files.encoding import Encoding, read_lines
-from themis.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError
+from themis.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError, NoRowsError
 from themis.files.import_options import ImportOptions
 from themis.files.source import InputFile
 
@@ -52,7 +52,7 @@ class DelimitedSheet:
         sample = list(islice(read_lines(source, encoding), _SAMPLE_LINES))
         self._has_hint = bool(sample) and _HINT.fullmatch(sample[0]) is not None
         if not any(line.strip() for line in sample):
-            raise FileError(f"{source.name} is empty")
+            raise NoRowsError(f"{source.name} is empty")
         self._dialect = _detect_dialect(sample, options, resolve)
         self._distinguishes_empty_strings = self._dialect.escape is None and _has_unquoted_header(
             sample, self._dialect.separator

@@ -14,12 +14,17 @@ __all__ = [
     "Choice",
     "FileError",
     "MalformedRowsError",
+    "NoRowsError",
     "import_optional",
 ]
 
 
 class FileError(Exception):
     """A file cannot be read or written. The message gives the cause and the remedy."""
+
+
+class NoRowsError(FileError):
+    """A file has no rows, which is a mistake unless it is the export of an empty collection."""
 
 
 class MalformedRowsError(FileError):

@@ -7,7 +7,7 @@ from typing import Final
 
 from themis.files.delimited import DelimitedSheet, parse_separator
 from themis.files.encoding import detect_encoding, read_text_chunks
-from themis.files.errors import AmbiguityResolver, FileError
+from themis.files.errors import AmbiguityResolver, FileError, NoRowsError
 from themis.files.import_options import ImportOptions, find_column
 from themis.files.json_values import JsonReader
 from themis.files.parquet import ParquetReader
@@ -39,7 +39,7 @@ def open_reader(source: InputFile, options: ImportOptions, resolve: AmbiguityRes
     if isinstance(rows, JsonReader | ParquetReader):
         _check_options(rows, source.name, options)
     if rows.count == 0 and not isinstance(rows, TableReader):
-        raise FileError(f"{source.name} has no rows")
+        raise NoRowsError(f"{source.name} has no rows")
     return rows
 
 

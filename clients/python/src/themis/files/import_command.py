@@ -8,7 +8,7 @@ import os
 import sys
 import time
 from collections.abc import Callable, Generator, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
 from typing import Any, Final, NamedTuple, cast
 
@@ -19,6 +19,7 @@ from themis.files.arangodump import DumpReader, read_dump_collections
 from themis.files.batch_writer import DUPLICATE_POLICIES, BatchWriter
 from themis.files.checkpoint import Checkpoint
 from themis.files.dates import ORDERS
+from themis.files.deferred_keys import without_foreign_keys
 from themis.files.definition import SUFFIX, CollectionDefinition, read_sidecar
 from themis.files.destination import KeyColumns, prepare_destination
 from themis.files.errors import AmbiguityResolver, AmbiguousInputError, Choice, FileError
@@ -83,6 +84,11 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         "--table",
         action="store_true",
         help="create a table: a collection whose schema allows only these columns and types",
+    )
+    parser.add_argument(
+        "--defer-foreign-keys",
+        action="store_true",
+        help="remove the collection's foreign keys during the import, as for collections that refer to each other",
     )
     parser.add_argument("--rejects", metavar="FILE", type=Path, help="write rejected rows and the reasons to FILE")
     parser.add_argument("--dry-run", action="store_true", help="show the inferred columns without importing")
@@ -286,16 +292,18 @@ def _load(options: argparse.Namespace, job: _Job, *, has_rejects: bool) -> Impor
         done, _ = checkpoint.read()
         if done:
             print(f"{source.name}: resuming an interrupted import after row {done:,}", file=sys.stderr)
+        writer = BatchWriter(client, destination.model, collection.name, options.on_duplicate, destination.constraints)
         progress = report.Progress(source.name, source.fraction_read)
         with (
             _reject_sink(options.rejects, source.name, append=has_rejects or done > 0) as reject,
             _resume_hint(progress),
+            without_foreign_keys(client, collection) if options.defer_foreign_keys else nullcontext(),
         ):
             counts = load(
                 destination.chunks(rows),
                 key_columns.key_extractor(rows, source, destination),
                 key_columns.edge_builder(),
-                BatchWriter(client, destination.model, collection.name, options.on_duplicate, destination.constraints),
+                writer,
                 checkpoint,
                 reject,
                 lambda current: progress(current.total()),
@@ -307,6 +315,10 @@ def _load(options: argparse.Namespace, job: _Job, *, has_rejects: bool) -> Impor
     for note in rows.notes[notes_shown:]:  # notes added while loading
         print(escape_controls(f"{source.name}, {note}"), file=sys.stderr)
     print(report.format_summary(source.name, counts, time.monotonic() - started))
+    if options.defer_foreign_keys:
+        print("The foreign keys are validated in the background: see the state of the schema.", file=sys.stderr)
+    elif counts.rejected and writer.has_met_orphans:
+        print("If rows refer to others that cannot be imported first, use --defer-foreign-keys.", file=sys.stderr)
     return counts
 
 

@@ -14,7 +14,7 @@ from typing import Any, Final, NamedTuple
 
 from themis.files import extended_json
 from themis.files.encoding import Encoding, read_text_chunks
-from themis.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError
+from themis.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError, NoRowsError
 from themis.files.import_options import ImportOptions
 from themis.files.reader import CHUNK_ROWS, KEY, RejectedRow, RowChunk, is_list, is_object
 from themis.files.records import preview_columns
@@ -97,7 +97,7 @@ class JsonReader:
             self._path = _path(resolve(AmbiguousInputError(ambiguity)).value)
             sample = self._sample()
         if not sample and not is_dump:
-            raise FileError(f"{source.name} has no records")
+            raise NoRowsError(f"{source.name} has no records")
         self.columns = preview_columns(record for record in sample if is_object(record))
 
     def chunks(self) -> Iterator[RowChunk]:

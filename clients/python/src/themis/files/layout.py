@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from themis.files.cells import classify_cell
-from themis.files.errors import Ambiguity, AmbiguousInputError, Choice, FileError
+from themis.files.errors import Ambiguity, AmbiguousInputError, Choice, FileError, NoRowsError
 from themis.files.import_options import ImportOptions
 from themis.files.numbers import UNITS
 
@@ -47,7 +47,7 @@ def detect_layout(sample: Sequence[list[str]], name: str, options: ImportOptions
     rows = [[cell.strip() for cell in row] for row in sample]
     filled = [0 if _is_comment(row) else sum(map(bool, row)) for row in rows]
     if not any(filled):
-        raise FileError(f"{name} is empty")
+        raise NoRowsError(f"{name} is empty")
     if options.header == 0:
         first = next(at for at, count in enumerate(filled) if count)
         return Layout(first + 1, [f"column_{index + 1}" for index in range(max(map(len, rows)))])

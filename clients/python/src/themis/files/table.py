@@ -10,7 +10,14 @@ from itertools import islice, pairwise, zip_longest
 from typing import Any, Final, Protocol, TypeVar
 
 from themis.files.columns import Column, ColumnProfile, InvalidCell, detect_conventions, infer_column
-from themis.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError, MalformedRowsError
+from themis.files.errors import (
+    Ambiguity,
+    AmbiguityResolver,
+    AmbiguousInputError,
+    Choice,
+    MalformedRowsError,
+    NoRowsError,
+)
 from themis.files.import_options import ImportOptions, find_column
 from themis.files.layout import Layout, detect_last_row, detect_layout, is_total
 from themis.files.reader import ColumnPreview, RejectedRow, RowChunk, batched
@@ -158,7 +165,7 @@ class TableReader:
         self._check_split_rows()
         self._check_header(profiles)
         if not self.count:
-            raise FileError(f"{self._name} has a header ({', '.join(filter(None, self._header))}) but no rows")
+            raise NoRowsError(f"{self._name} has a header ({', '.join(filter(None, self._header))}) but no rows")
         return _deduplicate_names([profile for profile in profiles if not profile.is_empty or profile.name], self.notes)
 
     def _profile_rows(

@@ -18,7 +18,7 @@ from xml.etree.ElementTree import ParseError
 
 import msgspec
 
-from themis.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError
+from themis.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError, NoRowsError
 from themis.files.formulas import escape_formula
 from themis.files.import_options import ImportOptions
 from themis.files.numbers import format_unambiguously
@@ -108,7 +108,7 @@ def _select_sheet(package: Package, name: str, requested: str | None, resolve: A
         tables = [title for title, (rows, width) in sizes.items() if rows > 1 and width > 1]
         tables = tables or [title for title, (rows, _) in sizes.items() if rows]
     if not tables:
-        raise FileError(f"{name} is empty")
+        raise NoRowsError(f"{name} is empty")
     if len(tables) == 1:
         return sheets[tables[0]]
     ambiguity = Ambiguity(

@@ -99,11 +99,12 @@ class BatchHandlers:
                 ErrorCode.INVALID_BODY, "the body must have exactly one of urns and items", pointer=""
             )
         if not isinstance(urns, msgspec.UnsetType):
+            self._check_count(urns)
             writes = [WriteItem(urn) for urn in urns]
         else:
             assert not isinstance(items, msgspec.UnsetType)
+            self._check_count(items)
             writes = [WriteItem(item.urn, b"", _expected_versions(item.if_match)) for item in items]
-        self._check_count(writes)
         call.use_urns([item.urn for item in writes], deletes=True)
         return await self._write(call, WriteOp.DELETE, writes, key)
 

@@ -49,11 +49,13 @@ class ImportHandlers:
     async def create(self, call: Call) -> Response:
         """Create an import."""
         request = await self._body(call, _to_create)
-        if not request.size:
-            raise ThemisServerError(ErrorCode.INVALID_BODY, f"{request.file_name} is empty", pointer="/size")
-        return Response(
-            201, msgspec.json.encode(await self._imports.create(request.file_name, request.size, call.principal))
-        )
+        if not request.size and request.allow_empty is not True:
+            raise ThemisServerError(
+                ErrorCode.INVALID_BODY,
+                f"{request.file_name} is empty; set allow_empty if that is right",
+                pointer="/size",
+            )
+        return Response(201, msgspec.json.encode(await self._imports.create(request, call.principal)))
 
     async def get(self, call: Call) -> Response:
         """Return an import's status, optionally long-polling."""

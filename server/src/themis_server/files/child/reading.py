@@ -10,9 +10,10 @@ from typing import Final, NoReturn
 from themis import ApiError, ThemisClient, ThemisError
 from themis.files.batch_writer import BatchWriter
 from themis.files.destination import KeyColumns, prepare_destination
-from themis.files.errors import AmbiguousInputError, FileError, MalformedRowsError
+from themis.files.errors import AmbiguousInputError, FileError, MalformedRowsError, NoRowsError
 from themis.files.formats import open_reader
 from themis.files.loading import ImportCounts, build_batch, load
+from themis.files.records import TypedTableReader
 from themis.files.source import DECOMPRESSION_ERRORS, InputFile
 from themis_server._generated import models
 from themis_server.files.child import convert
@@ -74,7 +75,13 @@ class _FileLoader:
         options = self._options = task.options
         self._rejects = rejects
         self._source = source
-        self._rows = open_reader(self._source, convert.to_reader_options(options), _raise_ambiguity)
+        self._allows_empty = task.allows_empty
+        try:
+            self._rows = open_reader(self._source, convert.to_reader_options(options), _raise_ambiguity)
+        except NoRowsError:
+            if not task.allows_empty:
+                raise
+            self._rows = TypedTableReader("a file without rows", lambda: iter(()), ())
         edge = [end for end in (options.edge_from, options.edge_to) if isinstance(end, str)]
         self._naming = KeyColumns.resolve(self._rows, or_default(options.key, []), edge)
 
@@ -124,7 +131,7 @@ class _FileLoader:
             self._source.temporary_file,
         )
         progress = self._progress(counts, 1.0)
-        if counts.stored_nothing():
+        if counts.stored_nothing() and (counts.rejected or not self._allows_empty):
             return ImportStatus("failed", progress=progress, error="Nothing was stored: all rows were rejected.")
         return ImportStatus("done", progress=progress)
 

@@ -84,11 +84,37 @@ abstract class AsyncFileCalls extends AsyncLoginCalls {
    * Creates a file import.
    *
    * @param fileName the file's name
-   * @param size its size in bytes. An empty file is rejected
+   * @param size its size in bytes. An empty file is rejected unless that is allowed
    * @return a file import
    */
   public CompletableFuture<FileImport> createImport(String fileName, long size) {
     return createImport(fileName, size, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates a file import.
+   *
+   * @param fileName the file's name
+   * @param size its size in bytes. An empty file is rejected unless that is allowed
+   * @param options the options of this call
+   * @return a file import
+   */
+  public CompletableFuture<FileImport> createImport(
+      String fileName, long size, CallOptions options) {
+    return createImport(fileName, size, CreateImportOptions.DEFAULT, options);
+  }
+
+  /**
+   * Creates a file import.
+   *
+   * @param fileName the file's name
+   * @param size its size in bytes. An empty file is rejected unless that is allowed
+   * @param more what may be given beside that
+   * @return a file import
+   */
+  public CompletableFuture<FileImport> createImport(
+      String fileName, long size, CreateImportOptions more) {
+    return createImport(fileName, size, more, CallOptions.DEFAULT);
   }
 
   /**
@@ -99,15 +125,17 @@ abstract class AsyncFileCalls extends AsyncLoginCalls {
    * <p>Fails with {@link ErrorCode#IMPORT_LIMIT}, or what any call fails with.
    *
    * @param fileName the file's name
-   * @param size its size in bytes. An empty file is rejected
+   * @param size its size in bytes. An empty file is rejected unless that is allowed
+   * @param more what may be given beside that
    * @param options the options of this call
    * @return a file import
    */
   public CompletableFuture<FileImport> createImport(
-      String fileName, long size, CallOptions options) {
+      String fileName, long size, CreateImportOptions more, CallOptions options) {
     var ask = new RequestBuilder(Operation.CREATE_IMPORT, options);
     ask.member("file_name", fileName, null);
     ask.member("size", size, null);
+    ask.member("allow_empty", more.allowEmpty(), null);
     return run(() -> ask.answer(core(), FileImport.class));
   }
 

@@ -2,23 +2,43 @@
 
 package dev.themisdb.client.generated;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file to import.
  *
  * @param fileName the file's name
- * @param size its size in bytes. An empty file is rejected
+ * @param size its size in bytes. An empty file is rejected unless that is allowed
+ * @param allowEmpty whether a file without rows, such as the export of an empty collection, is
+ *     valid; null if absent
  */
-public record ImportToCreate(@JsonProperty("file_name") String fileName, long size) {
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record ImportToCreate(
+    @JsonProperty("file_name") String fileName,
+    long size,
+    @JsonProperty("allow_empty") @Nullable Boolean allowEmpty) {
   /**
    * Checks what must be there, and copies the lists.
    *
    * @param fileName the file's name
-   * @param size its size in bytes. An empty file is rejected
+   * @param size its size in bytes. An empty file is rejected unless that is allowed
+   * @param allowEmpty whether a file without rows, such as the export of an empty collection, is
+   *     valid; null if absent
    */
   public ImportToCreate {
     Objects.requireNonNull(fileName, "file_name");
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param fileName the file's name
+   * @param size its size in bytes. An empty file is rejected unless that is allowed
+   */
+  public ImportToCreate(String fileName, long size) {
+    this(fileName, size, null);
   }
 }
