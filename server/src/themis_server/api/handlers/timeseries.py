@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import Any, Final
 
 import msgspec
@@ -22,10 +23,15 @@ from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.writer import PointWriter, SamplesInput, SeriesInput
 from themis_server.timeseries.json_input import InvalidValues, parse_points, parse_samples, with_infinities
 from themis_server.timeseries.json_output import as_json
+from themis_server.timeseries.tags import TAGS_MAX
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, parse_query_time
+from themis_server.worker.offload import OffloadLimitError, offload
 
 _POINTS_MAX: Final = 100_000
 _INLINE_POINTS_MAX: Final = 20_000
+_INLINE_BYTES_MAX: Final = 1 << 20
+_INLINE_MEMBERS_MAX: Final = 300_000
+"""A body with more arrays, objects and members is checked in a helper process before the event loop decodes it."""
 _FIELDS_MAX: Final = 1000
 _SLICE: Final = 500
 """Yield to the event loop after this many series."""
@@ -73,7 +79,7 @@ class TimeSeriesHandlers:
         call.use(body.namespace)
         samples = parse_samples(bytes(body.series), body.unit, _SLICE_OF_SAMPLES)
         try:
-            found = await self._read_all(raw) if samples is None else SamplesInput(*samples)
+            found = await self._read_all(call, raw) if samples is None else SamplesInput(*samples)
             appended, sources = await self._appending.append_input(
                 self._context(principal=call.principal), body.namespace, body.collection, found
             )
@@ -83,15 +89,16 @@ class TimeSeriesHandlers:
         return Response(200, b'{"points":%d}' % appended, multi_shard_headers(sources, read=False))
 
     @staticmethod
-    async def _read_all(raw: bytes) -> Sequence[SeriesInput]:
-        body = decode_body(_append_series, raw, strict=False)
-        series = body.series
-        check_count(series, "/series", _POINTS_MAX)
-        points = sum([len(item.time) for item in series])
-        if points > _POINTS_MAX:
-            raise too_many_items(points, _POINTS_MAX)
+    async def _read_all(call: Call, raw: bytes) -> Sequence[SeriesInput]:
+        if len(raw) > _INLINE_BYTES_MAX and sum(map(raw.count, b"[{:")) > _INLINE_MEMBERS_MAX:
+            try:
+                with call.reserve_body(raw):
+                    await offload(f"user {call.principal.user}", partial(_check_limits, raw))
+            except OffloadLimitError as error:
+                raise _invalid_body(f"parsing the body takes more than {error}; send fewer series", "/series") from None
+        body = _decode_series(raw)
         found: list[SeriesInput] = []
-        for number, item in enumerate(series):
+        for number, item in enumerate(body.series):
             if number % _SLICE == _SLICE - 1:
                 await asyncio.sleep(0)
             if len(item.values) > _FIELDS_MAX or len(item.time) > _INLINE_POINTS_MAX:
@@ -149,6 +156,22 @@ class TimeSeriesHandlers:
             return parse_query_time(value, unit, self._clock.unix_ms())
         except InvalidTime as error:
             raise _invalid_body(str(error), f"/{name}") from None
+
+
+def _decode_series(raw: bytes) -> AppendBody[list[SeriesBody[msgspec.Raw]]]:
+    body = decode_body(_append_series, raw, strict=False)
+    check_count(body.series, "/series", _POINTS_MAX)
+    if (points := sum([len(item.time) for item in body.series])) > _POINTS_MAX:
+        raise too_many_items(points, _POINTS_MAX)
+    return body
+
+
+def _check_limits(raw: bytes) -> None:
+    """Raise the error of a body that has too many series, points, values or tags."""
+    body = _decode_series(raw)
+    for number, item in enumerate(body.series):
+        if len(tags := _parse_series(item, number, body.unit).tags) > TAGS_MAX:
+            raise _invalid_body(f"a series has at most {TAGS_MAX} tags, not {len(tags)}", f"/series/{number}/tags")
 
 
 def _parse_series(item: SeriesBody[msgspec.Raw], number: int, unit: Unit) -> SeriesInput:
