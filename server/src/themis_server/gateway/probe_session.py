@@ -5,10 +5,10 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Sequence
 from itertools import chain, compress
-from typing import Final
 
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.routed_reads import RoutedReader
+from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.scatter.probes import (
     DEFERRED,
     UNUSABLE,
@@ -20,29 +20,28 @@ from themis_server.query.scatter.probes import (
     Status,
 )
 
-_ROUTED_MAX: Final = 256
-"""Each takes requests of its own, and a node accepts only so many at once."""
-
 
 async def run_probes(
     reads: ReadSession, router: RoutedReader, probes: Sequence[Probe], bytes_max: int
 ) -> list[Matches]:
     """Return the result of each probe; raises `ThemisServerError`."""
     by_key = [probe for probe in probes if isinstance(probe, KeyProbe)]
-    routed = [probe for probe in probes if isinstance(probe, RoutedProbe)][:_ROUTED_MAX]
+    by_route: dict[tuple[int, IndexRoute], list[RoutedProbe]] = {}
+    for routed in [probe for probe in probes if isinstance(probe, RoutedProbe)]:
+        by_route.setdefault((routed.collection.id, routed.lookup.route), []).append(routed)
     others = [probe for probe in probes if isinstance(probe, ShardProbe)]
     shards = {one: tuple(reads.shard_map.shards_of([one])) for one in {probe.collection for probe in others}}
     by_shards: dict[tuple[str, ...], list[ShardProbe]] = {}
     for probe in others:
         by_shards.setdefault(shards[probe.collection], []).append(probe)
     calls: list[Awaitable[list[Matches]]] = [_fetch(reads, probe) for probe in by_key]
-    calls += [_look_up(reads, router, probe) for probe in routed]
+    calls += [_look_up(reads, router, some) for some in by_route.values()]
     calls += [reads.scatter(some, shard_ids, bytes_max) for shard_ids, some in by_shards.items()]
     if len(calls) == 1:
         return await calls[0]
-    sent: list[Probe] = [*by_key, *routed, *chain.from_iterable(by_shards.values())]
+    sent: list[Probe] = [*by_key, *chain.from_iterable(by_route.values()), *chain.from_iterable(by_shards.values())]
     results = dict(zip(sent, chain.from_iterable(await asyncio.gather(*calls)), strict=True))
-    return [results.get(probe, DEFERRED) for probe in probes]
+    return [results[probe] for probe in probes]
 
 
 async def _fetch(reads: ReadSession, probe: KeyProbe) -> list[Matches]:
@@ -50,6 +49,7 @@ async def _fetch(reads: ReadSession, probe: KeyProbe) -> list[Matches]:
     return [Matches(Status.OK, len(values), list(compress(probe.uuids, values)), list(filter(None, values)))]
 
 
-async def _look_up(reads: ReadSession, router: RoutedReader, probe: RoutedProbe) -> list[Matches]:
-    found = await router.lookup(reads, probe.collection, probe.lookup)
-    return [UNUSABLE if found is None else Matches(routed=found)]
+async def _look_up(reads: ReadSession, router: RoutedReader, probes: Sequence[RoutedProbe]) -> list[Matches]:
+    served = await router.lookup_all(reads, probes[0].collection, [probe.lookup for probe in probes])
+    results = {lookup: UNUSABLE if found is None else Matches(routed=found) for lookup, found in served.items()}
+    return [results.get(probe.lookup, DEFERRED) for probe in probes]

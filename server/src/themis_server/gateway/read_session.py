@@ -440,20 +440,20 @@ class ReadSession:
 
     async def fetch(self, collection: Collection, uuids: bytes) -> list[bytes | None]:
         """Return entities in the requested order, fewer if they are too large; raises `ThemisServerError`."""
-        values, dropped = await self._read(collection, uuids)
+        values, dropped = await self.read(collection.id, uuids)
         if dropped and (replacement := await self.replacement(collection)) is not None:
-            values, _ = await self._read(replacement, uuids)
+            values, _ = await self.read(replacement.id, uuids)
         return values
 
-    async def _read(self, collection: Collection, uuids: bytes) -> tuple[list[bytes | None], bool]:
-        """Return entities, and whether the collection was dropped."""
+    async def read(self, collection: int, uuids: bytes) -> tuple[list[bytes | None], bool]:
+        """Like `fetch` for any collection id, also a hidden one; return whether it was dropped, too."""
         owner = self._shards.routing.shard_map_for(self._requested).owner
-        prefix = collection.id.to_bytes(4)
+        prefix = collection.to_bytes(4)
         wanted: dict[str, list[bytes]] = {}
         order: list[str] = []
         for at in range(0, len(uuids), UUID_BYTES):
             uuid = uuids[at : at + UUID_BYTES]
-            shard = owner(placement_key(collection.id, uuid))
+            shard = owner(placement_key(collection, uuid))
             wanted.setdefault(shard, []).append(prefix + uuid)
             order.append(shard)
         places = {shard: b"".join(keys) for shard, keys in wanted.items()}
@@ -472,7 +472,7 @@ class ReadSession:
                     raise error
                 break
             values.append(value)  # type: ignore[arg-type]
-        return values, any(collection.id in result.dropped for result in fetched.values())
+        return values, any(collection in result.dropped for result in fetched.values())
 
     async def replacement(self, collection: Collection) -> Collection | None:
         """Return the collection that has the name of one that a shard says was dropped; None if it is that one yet.

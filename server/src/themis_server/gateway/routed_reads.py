@@ -1,25 +1,23 @@
 """Serves routed lookups (`indexes.secondary.routes`). A result of None sends the query to the local indexes.
 
-Claims and copies are always read strongly: a session's version of a document's shard says nothing about theirs. Where a
-lookup also reads documents, it does so a moment later, and starts again if they have changed in between.
+Claims and copies are always read strongly: a session's version of a document's shard says nothing about theirs.
 """
 
 from __future__ import annotations
 
 import asyncio
-from typing import Final
+from collections.abc import Mapping, Sequence
 
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.claim_reads import ClaimReader
+from themis_server.gateway.copy_reads import CopyReader
 from themis_server.gateway.read_session import ReadSession
-from themis_server.gateway.shards import Entity, Shards
+from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
-from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches, holder_of, value_digests
+from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
 from themis_server.metadata.catalog import Catalog
 from themis_server.query.store import Collection
 from themis_server.shard.replica import BARRIER_WAIT_S
-from themis_server.storage.placement import placement_key
-
-_CLAIM_ATTEMPTS_MAX: Final = 100
 
 
 class RoutedReader:
@@ -44,46 +42,29 @@ class RoutedReader:
 
     async def lookup(self, reads: ReadSession, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
         """Return the matches of a lookup; raises `ThemisServerError`."""
-        if not (hidden := self.hidden_id(reads, collection.id, lookup.route)) or not lookup.route.is_unique:
-            return None
-        read = self._by_claim
+        return (await self.lookup_all(reads, collection, [lookup]))[lookup]
+
+    async def lookup_all(
+        self, reads: ReadSession, collection: Collection, lookups: Sequence[RoutedLookup]
+    ) -> Mapping[RoutedLookup, RoutedMatches | None]:
+        """Serve lookups of one route together; fewer, if their documents are too large."""
+        if not (hidden := self.hidden_id(reads, collection.id, lookups[0].route)):
+            return dict.fromkeys(lookups)
         if reads.is_strong:
-            return await read(reads, collection, hidden, lookup)
+            return await self._read(reads, collection, hidden, lookups)
         try:
             async with asyncio.timeout(BARRIER_WAIT_S):
-                found = await read(reads.latest(), collection, hidden, lookup)
+                found = await self._read(reads.latest(), collection, hidden, lookups)
         except (TimeoutError, ThemisServerError):  # its own level needs no leader
             reads.may_ask_leaders = False
-            return None
+            return dict.fromkeys(lookups)
         reads.advance(reads.provenance)
         return found
 
-    async def _by_claim(
-        self, reads: ReadSession, collection: Collection, claims: int, lookup: RoutedLookup
-    ) -> RoutedMatches | None:
-        (key,), route = lookup.keys, lookup.route
-        current, refuted = reads, None
-        for _ in range(_CLAIM_ATTEMPTS_MAX):
-            claim = await self._get(current, claims, key)
-            if (holder := holder_of(claim.stored)) is None:
-                return None if claim.dropped else RoutedMatches([], claims=claims)
-            if claim.stored == refuted:  # it is no longer maintained
-                return None
-            stored = (await self._get(current, collection.id, holder.uuid)).stored
-            if current is not reads:
-                reads.advance(reads.provenance)
-                refuted = claim.stored
-            if stored is not None and key in value_digests(route, collection.namespace)(stored):
-                return RoutedMatches([(holder.uuid, stored)], claims=claims)
-            current = reads.latest()
-        detail = (
-            f"a value of the unique index {route.index.name} of {collection.name} moved to another document during "
-            f"each of {_CLAIM_ATTEMPTS_MAX} attempts to read it; retry"
-        )
-        raise ThemisServerError(ErrorCode.LOCK_TIMEOUT, detail, retry_after_s=0)
-
-    async def _get(self, reads: ReadSession, collection: int, uuid: bytes) -> Entity:
-        shard_id = self._shards.routing.topology.shard_map.owner(placement_key(collection, uuid))
-        entity = await self._shards.read_one(shard_id, collection.to_bytes(4) + uuid, reads.consistency(shard_id))
-        reads.observe(entity.served)
-        return entity
+    async def _read(
+        self, reads: ReadSession, collection: Collection, hidden: int, lookups: Sequence[RoutedLookup]
+    ) -> Mapping[RoutedLookup, RoutedMatches | None]:
+        if not lookups[0].route.is_unique:
+            return await CopyReader(reads, collection, hidden).many(lookups)
+        claims = ClaimReader(self._shards, reads, collection, hidden)
+        return {lookups[0]: await claims.one(lookups[0])} if len(lookups) == 1 else await claims.many(lookups)

@@ -1,11 +1,19 @@
 """Lookups in unique and global indexes on five nodes: their rows, and how many shards they read."""
 
+import asyncio
+import random
 from itertools import cycle
 
+import pytest
+
 from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
-from server.tests.unit.gateway.test_global_indexes import build, declare
+from server.tests.unit.gateway.test_global_indexes import build, check, declare
 from server.tests.unit.gateway.test_unique import DELETE, PUT, batch, commit, write
-from themis_server.gateway.routed_reads import RoutedReader
+from server.tests.unit.inprocess import SHARDS, prefix, uuid
+from server.tests.unit.moving import moving
+from themis_server._generated.names import uuid_of_name
+from themis_server.gateway import session
+from themis_server.gateway.claim_reads import ClaimReader
 from themis_server.shard.read_guard import Consistency, Level
 
 BY_EMAIL = "FOR u IN users FILTER u.email == @v RETURN u.n"
@@ -62,6 +70,9 @@ async def test_equality_and_upsert_on_a_unique_index_read_at_most_two_shards(tmp
             ("UPSERT {email: 'A'} INSERT {} UPDATE {seen: 1} IN users RETURN OLD.n", [2]),
         ]:
             await client.expect(text, {}, rows, 2)
+        join = "FOR v IN @all FOR u IN users FILTER u.email == v RETURN u.n"
+        joined = await nodes[4].run(join, {"all": [*emails, "none"]}, prefer_inline=True)
+        assert (joined["results"], routing_of(joined)[3] <= 2) == (list(range(1, 11)), True)
         upsert = "FOR i IN 1..3 UPSERT {email: @v} INSERT {email: @v, n: 1} UPDATE {n: OLD.n + 1} IN users RETURN NEW.n"
         remove = "FOR u IN users FILTER u.email == @v REMOVE u IN users RETURN OLD.n"
         for is_inline in (True, False):
@@ -78,7 +89,7 @@ async def test_equality_and_upsert_on_a_unique_index_read_at_most_two_shards(tmp
 
 async def test_a_unique_value_is_found_although_it_moves_after_each_read_of_its_claim(tmp_path, monkeypatch):
     async with five_nodes(tmp_path) as (cluster, nodes):
-        node, client, get, moves = nodes[0].node, Client(nodes), RoutedReader._get, []
+        node, client, get, moves = nodes[0].node, Client(nodes), ClaimReader._get, []
         index = await declare(node, "email", unique=True, is_global=False)
         await write(node, 1, n=1, email="a")
         await build(*cluster.nodes.values())
@@ -90,9 +101,121 @@ async def test_a_unique_value_is_found_although_it_moves_after_each_read_of_its_
                 await commit(node, (DELETE if n % 2 else PUT, n - 1, {"email": n}), (PUT, n, {"n": n, "email": "a"}))
             return found
 
-        monkeypatch.setattr(RoutedReader, "_get", overtaken)
+        monkeypatch.setattr(ClaimReader, "_get", overtaken)
         for is_inline, last in [(True, 5), (False, 9)]:
             moves += range(last - 3, last + 1)
             before = moves[0] - 1
             (holder,), _ = await client.run(BY_EMAIL, {"v": "a"}, is_inline=is_inline)
             assert before <= holder <= last - len(moves)  # it had the value at some moment of the query
+
+
+@pytest.mark.parametrize("kept", [(), pytest.param(("n",), marks=pytest.mark.slow)])
+async def test_a_covered_lookup_in_a_global_index_reads_one_shard(tmp_path, kept):
+    async with five_nodes(tmp_path) as (cluster, nodes):
+        node, client, rng = nodes[0].node, Client(nodes), random.Random(1)
+        owners = ["a", 1, True, [1], None]
+        tickets = [{"n": n, "owner": owners[n % 5], "at": rng.randrange(25), "x": n % 7} for n in range(1, 201)]
+        await batch(node, [(one["n"], one) for one in tickets])
+        await declare(node, "x", "at", name="local", is_global=False)
+        await declare(node, "owner", "at", stored=kept)
+        await build(*cluster.nodes.values())
+        mine, uncovered = "FOR t IN users FILTER t.owner == @o", SHARDS if kept else 1
+
+        for owner, first in [("a", 4), (1.0, 0), (True, 1), ([1, None], 2), (None, 3), ("nobody", 200)]:
+            newest = sorted(tickets[first::5], key=lambda one: (-one["at"], one["n"]))[:10]
+            text, rows = f"{mine} SORT t.at DESC, t.n LIMIT 10 RETURN t._key", [uuid(one["n"]) for one in newest]
+            await client.expect(text, {"o": owner}, rows, SHARDS if owner is None else 1)
+        for rest, shards in [
+            ("SORT t.at DESC LIMIT 10 RETURN t", uncovered),
+            ("&& t.x == 3 SORT t.at LIMIT 1, 3 RETURN [t.n, t._rev]", uncovered),
+            ("&& t.at >= 5 && t.at < 20 RETURN t.n", 1),
+            ("&& t.at IN [1, 2, 3, 4] RETURN t.n", 1),
+            ("&& t.at < 20 COLLECT WITH COUNT INTO n RETURN n", 1),
+        ]:
+            rows, every = await client.run(f"{mine} {rest}", {"o": "a"}, rules=("-route-by-index",))
+            assert (bool(rows), every) == (True, SHARDS)
+            await client.expect(f"{mine} {rest}", {"o": "a"}, rows, shards)
+        nested = "FOR o IN ['a', 1] RETURN LENGTH(FOR t IN users FILTER t.owner == o SORT t.at LIMIT 3 RETURN t.n)"
+        await client.expect(nested, {}, [3, 3], 2)
+
+        moved, _ = await client.run(f"{mine} UPDATE t WITH {{owner: 'b'}} IN users RETURN NEW", {"o": "a"})
+        await client.expect(f"{mine} RETURN t", {"o": "b"}, moved, uncovered)
+        await nodes[4].run(f"{mine} RETURN t", {"o": "b"})
+        seen = session.parse(nodes[4].session)
+        assert all(seen[node.router.shard_of(one["_key"])] >= int(one["_rev"]) for one in moved)
+        await client.expect(f"{mine} RETURN t", {"o": "a"}, [], 1)
+        await node.catalog.ensure(prefix("log"), 0)
+        (rev,), _ = await client.run("INSERT {} IN log LET r = NEW._rev INSERT {owner: r, n: r} IN users RETURN r")
+        await client.expect(f"{mine} RETURN t.n", {"o": rev}, [rev], 1)
+        assert await check(node) == 161
+
+
+async def test_the_edges_of_a_vertex_are_in_one_shard_however_they_spell_it(tmp_path):
+    async with five_nodes(tmp_path) as (cluster, nodes):
+        node, client = nodes[0].node, Client(nodes)
+        await node.catalog.ensure(prefix("knows", model="graph"), 0)
+        await client.run("FOR n IN 0..9 INSERT {_key: CONCAT('u', n), n} IN users")
+        for end in ("_from", "_to"):
+            await declare(node, end, collection="knows", name=end)
+        await build(*cluster.nodes.values())
+        spellings = ["users/u0", f"users/{uuid_of_name('u0')}", prefix().text + uuid_of_name("u0")]
+        edges = [
+            {"_from": spellings[n % 3] if n < 7 else f"users/u{n - 6}", "_to": f"users/u{n}", "n": n}
+            for n in range(1, 10)
+        ]
+        await client.run("FOR e IN @edges INSERT e IN knows", {"edges": edges})
+
+        for text, rows, shards in [
+            ("FOR e IN knows FILTER e._from == 'users/u0' SORT e.n RETURN e.n", [1, 2, 3, 4, 5, 6], 1),
+            ("FOR e IN knows FILTER e._to == 'users/u8' RETURN e._from", ["users/u2"], 1),
+            ("FOR v, e IN OUTBOUND 'users/u0' knows SORT e.n RETURN e.n", [1, 2, 3, 4, 5, 6], 2),
+            ("FOR v IN INBOUND 'users/u8' knows RETURN v.n", [2], 3),
+            ("FOR v IN 2 OUTBOUND 'users/u0' knows SORT v.n RETURN v.n", [7, 8, 9], SHARDS),
+        ]:
+            await client.expect(text, {}, rows, shards)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kept", [(), ("n",)])
+async def test_lookups_agree_with_a_model_under_concurrent_writers_and_moves(tmp_path, kept):
+    """Each writer owns ten tickets, and passes a unique token among them. Readers on other nodes see all ten."""
+    async with five_nodes(tmp_path) as (cluster, nodes), moving(*cluster.nodes.values()) as moves:
+        await declare(nodes[0].node, "owner", "at", stored=kept)
+        await declare(nodes[0].node, "token", name="token", unique=True, sparse=True, is_global=False)
+        await build(*cluster.nodes.values())
+        model = {n: {"n": n, "owner": n // 10, "at": n, "token": None if n % 10 else n // 10} for n in range(10, 40)}
+        await batch(nodes[0].node, model.items())
+        newest = "FOR t IN users FILTER t.owner == @o SORT t.at DESC LIMIT 10 RETURN UNSET(t, '_key', '_id', '_rev')"
+        by_token = "FOR t IN users FILTER t.token == @o RETURN t.n"
+
+        async def writer(owner):
+            rng, client, holder, own = (
+                random.Random(owner),
+                Client(nodes),
+                owner * 10,
+                range(owner * 10, owner * 10 + 10),
+            )
+            for _ in range(25):
+                last, holder = holder, rng.choice([n for n in own if n != holder])
+                model[last] |= {"token": None, "at": rng.random()}
+                model[holder] |= {"token": owner, "at": rng.random()}
+                await commit(rng.choice(nodes).node, (PUT, last, model[last]), (PUT, holder, model[holder]))
+                expected = sorted([model[n] for n in own], key=lambda one: -one["at"])
+                assert (await client.run(newest, {"o": owner}))[0] == expected
+                assert (await client.run(by_token, {"o": owner}))[0] == [holder]
+
+        async def reader(is_inline):
+            client, owners = Client(nodes), cycle([1, 2, 3])
+            while not writing.done():
+                params = {"o": next(owners)}
+                assert len((await client.run(by_token, params, is_inline=is_inline))[0]) == 1
+                rows, _ = await client.run(newest, params, is_inline=is_inline)
+                assert sorted([one["n"] % 10 for one in rows]) == list(range(10))
+
+        async def mover():
+            for source, target in [(1, 2), (2, 3), (3, 4), (4, 1)]:
+                await moves.move(source, target, every=2)
+
+        writing = asyncio.gather(*map(writer, [1, 2, 3]), mover())
+        await asyncio.gather(writing, reader(True), reader(False))
+        assert await check(nodes[0].node) == 30

@@ -17,6 +17,7 @@ import orjson
 import pytest
 
 from server.tests.unit.gateway.test_catalog_sync import hold_back
+from server.tests.unit.gateway.test_global_indexes import build, declare, look_up
 from server.tests.unit.inprocess import SHARDS, colocate, prefix, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
@@ -57,7 +58,7 @@ GROUPS = tuple(range(1, SHARDS + 1))
 RECORD = "journal"
 FLIP = 9
 DECLINED = "declined"
-"""The result of a local-only path that leaves the read to another path."""
+"""The result of a local-only or routed path that leaves the read to another path."""
 
 
 def generation(stored):
@@ -164,6 +165,15 @@ async def query_snapshot(node):
     return total if await session.end_scan(collection, GROUPS, found_any=total > 0) is None else DECLINED
 
 
+async def unique_lookup(node):
+    found = await look_up(node, 1)
+    return DECLINED if found is None else generation(found.pairs[0][1] if found.pairs else None)
+
+
+async def global_lookup(node):
+    return await unique_lookup(node)
+
+
 async def put(node, n):
     await node.entities.write(BACKGROUND, WriteOp.PUT, USERS, uuid(1), b'{"n":%d}' % n, None, f"key {n}")
 
@@ -173,7 +183,7 @@ async def patch(node, n):
 
 
 async def batch_put(node, n, numbers=(1,)):
-    items = [WriteItem(urn(number), b'{"n":%d}' % n) for number in numbers]
+    items = [WriteItem(urn(number), b'{"n":%d,"number":%d}' % (n, number)) for number in numbers]
     results, _, _ = await node.batches.write(BACKGROUND, WriteOp.PUT, items, None)
     for result in results:
         if result.error is not None:
@@ -221,7 +231,7 @@ async def populate(node, n):
     await append(node, n)
 
 
-LOCAL_READS = [get_local, query_fetch_local, query_read_local, query_snapshot]
+LOCAL_READS = [get_local, query_fetch_local, query_read_local, query_snapshot, unique_lookup, global_lookup]
 READS = [
     get,
     batch_get,
@@ -237,8 +247,8 @@ READS = [
     *LOCAL_READS,
 ]
 WRITES = [(put, get), (patch, get), (batch_put, get), (query_write, get), (transaction, get), (append, points)]
-UNNAMED_WRITES = [(bulk_load, get), (swap_record, read_record)]
-"""These resolve no name, so they do not follow a collection that is created again."""
+UNNAMED_WRITES = [(bulk_load, get), (swap_record, read_record), (batch_put, global_lookup)]
+"""These resolve no name or need an index, so they do not follow a collection that is created again."""
 
 every_read = pytest.mark.parametrize("read", READS)
 every_write = pytest.mark.parametrize(("write", "read"), WRITES)
@@ -257,6 +267,9 @@ _ON_FIVE = [
 async def cluster(request, monkeypatch):
     """Generation 1, with leases; node-1 leads every shard."""
     nodes, rule = request.param
+    read = request.getfixturevalue("read") if "read" in request.fixturenames else None
+    if read in (unique_lookup, global_lookup) and rule != "hashed":
+        pytest.skip("only the indexes of hashed collections are routed")
     take = IdAllocator.take
 
     async def take_prefix_placed(*arguments):
@@ -271,6 +284,12 @@ async def cluster(request, monkeypatch):
         for group in GROUPS:
             await started.move(group, started.nodes["node-1"])
         await populate(started.nodes["node-1"], 1)
+        if read in (unique_lookup, global_lookup):
+            await declare(
+                started.nodes["node-1"], "number", unique=read is unique_lookup, is_global=read is global_lookup
+            )
+            await build(*started.nodes.values())
+            assert await read(started.nodes["node-1"]) == 1
         yield started
 
 
@@ -397,7 +416,9 @@ async def test_a_read_sees_an_acknowledged_transaction_whose_intents_are_not_res
     home = next(number for number in range(41, 99) if cluster.group_of(number) != group)
     monkeypatch.setattr(Driver, "release", lambda *_: asyncio.sleep(0))  # the coordinator dies after it has answered
     service, handle = other.gateway.transaction_service, await other.gateway.resolve(USERS, Action.WRITE)
-    items = [Item(handle, EntityWrite(WriteOp.PUT, uuid_to_bytes(uuid(n)), b'{"n":9}')) for n in range(1, 10)]
+    items = [
+        Item(handle, EntityWrite(WriteOp.PUT, uuid_to_bytes(uuid(n)), b'{"n":9,"number":%d}' % n)) for n in range(1, 10)
+    ]
     options = Options(identity=Identity(KEY, KEY, uuid_to_bytes(uuid(home))))
     await service.run(BACKGROUND, items, options, Provenance(other.me.node_id))
     assert node.replicas.by_group[group].view.intents

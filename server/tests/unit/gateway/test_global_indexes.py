@@ -5,7 +5,9 @@ import random
 
 import orjson
 import pytest
+from msgspec.structs import replace
 
+from server.tests.unit.gateway.references import CASCADE, SET_NULL, Shop, foreign_key
 from server.tests.unit.gateway.test_catalog_sync import hold_back
 from server.tests.unit.gateway.test_unique import (
     DELETE,
@@ -25,16 +27,23 @@ from server.tests.unit.maintenance.test_constraint_recovery import lose, marked,
 from themis_server.errors import ErrorCode
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.read_session import ReadSession, query_collection
 from themis_server.gateway.resolve import Action
 from themis_server.gateway.transactions.global_indexes import builder
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
 from themis_server.gateway.transactions.index_builds import CURSOR_UUID
 from themis_server.indexes.secondary.copies import WHOLE_BYTES_MAX, original_of
+from themis_server.indexes.secondary.entries import equality_spans
+from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
+from themis_server.observability import definitions, metrics
+from themis_server.query.execution.routed_scan import routed
+from themis_server.shard import probe_reader
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes
+from themis_server.shard.ttl import TtlSweeper
 from themis_server.storage import values
 
 projections = pytest.mark.parametrize("kept", [(), ("title",)])
@@ -83,7 +92,7 @@ async def check(node, collection=None, index=None):
             async for page in snapshot.entities(collection.id, shard):
                 documents.update(page)
             async for page in snapshot.entities(index.copies, shard):
-                copies += [original_of(one) for key, one in page if key != CURSOR_UUID]
+                copies += [original_of(one)[:2] for key, one in page if key != CURSOR_UUID]
         report = await verify_copies(snapshot, collection, index)
     expected = []
     for key, one in sorted(documents.items()):
@@ -194,7 +203,7 @@ async def test_copies_do_not_count_against_the_size_of_a_transaction():
             await declare(node, "owner", name=f"g{number or ''}")
         await refused(declare(node, "owner", name="more"), ErrorCode.INDEX_LIMIT)
         await build(node)
-        count = node.gateway.transaction_service.limits.atomic_bytes_max // 60_100
+        count, node.gateway = 5, node.new_gateway(atomic_bytes_max=301_000)
 
         await commit(node, *[(PUT, n, {"owner": 1, "pad": "x" * 60_000}) for n in range(1, count + 1)])
 
@@ -242,3 +251,92 @@ async def test_copies_are_not_used_after_a_recovery_until_they_are_rebuilt():
         await recovery.run_once()
 
         assert (await check(node), stored(node, old.copies), recovery.report.is_checking) == (16, {}, False)
+
+
+@pytest.mark.parametrize("action", [CASCADE, SET_NULL])
+async def test_an_expiry_and_its_cascades_remove_copies(action):
+    async with InProcess() as node:
+        await Shop(node).define("users", foreign_key("owner", "users", action))
+        expiry = IndexRecord(0, "at", "ttl", ("at",), True, 0)
+        await indexes.create(node.catalog, users(node), expiry, lambda _: NO_EXTRAS)
+        await declare(node, "owner")
+        await build(node)
+        await batch(node, [(1, {}), (2, {"owner": uuid(1), "at": 5}), (3, {"owner": uuid(2)}), (4, {"owner": uuid(1)})])
+        assert await check(node) == 3
+
+        await node.shards.await_intents()
+        writer = ExpiryWriter(node.gateway, node.clock, metrics.Counter(definitions.TTL_REFUSED))
+        await TtlSweeper(node.replicas, node.catalog, writer.delete).run_once(10_000)
+
+        assert await check(node) == 1
+
+
+async def look_up(node, value, **options):
+    """Return the matches of a value by the last route of the collection; None if local indexes must serve that."""
+    collection = query_collection(await node.collection(prefix().text))
+    route = collection.routes[-1]
+    lookup = replace(routed(route, [[value]], equality_spans(route.index, value), "documents"), **options)
+    return await node.gateway.routed.lookup(node.gateway.read_session(BACKGROUND.consistency), collection, lookup)
+
+
+async def test_a_lookup_returns_whole_documents_past_the_limits_of_copies_and_of_short_reads(monkeypatch):
+    monkeypatch.setattr(probe_reader, "DOCUMENTS_MAX", 5)
+    async with InProcess(document_bytes_max=1 << 20) as node:
+        await declare(node, "owner")
+        await build(node)
+        for n in range(1, 7):
+            await write(node, n, owner=1, pad="x" * (WHOLE_BYTES_MAX * (n % 2)))
+        await node.shards.await_intents()
+
+        assert (await look_up(node, 1, matches_max=6)).pairs == list(stored(node, users(node).id).items())
+        assert await look_up(node, 1, matches_max=5) is None
+
+
+async def test_a_lookup_starts_again_if_a_document_has_left_its_partial_copy(monkeypatch):
+    async with InProcess() as node:
+        await declare(node, "owner", stored=("title",))
+        await build(node)
+        await write(node, 1, owner=1)
+        fetch = ReadSession.read
+
+        async def overtaken(*arguments):
+            monkeypatch.undo()
+            await commit(node, (PUT, 1, {"owner": 2}), (PUT, 2, {"owner": 1, "n": 2}))
+            await node.shards.await_intents()
+            return await fetch(*arguments)
+
+        monkeypatch.setattr(ReadSession, "read", overtaken)
+
+        assert [decoded(one)[2] for _, one in (await look_up(node, 1)).pairs] == [{"owner": 1, "n": 2}]
+
+
+@pytest.mark.parametrize("is_global", [True, False])
+async def test_a_node_that_has_not_heard_of_a_dropped_index_does_not_trust_it(is_global):
+    async with InProcessCluster() as cluster:
+        node, stale, _ = nodes = list(cluster.nodes.values())
+        await declare(node, "owner", unique=not is_global, is_global=is_global)
+        await build(*nodes)
+        await write(node, 1, owner=1)
+        assert len((await look_up(stale, 1)).pairs) == 1
+        hold_back(stale)
+
+        await node.changes.remove_dropped(await indexes.drop(node.catalog, users(node), "g", NO_EXTRAS))
+
+        assert await look_up(stale, 1) is None
+
+
+async def test_a_colocated_collection_keeps_the_scope_without_copies():
+    async with InProcess() as node:
+        await node.catalog.ensure(prefix(namespace="hashed"), 0)
+        node.gateway.placement.default = "colocated"
+        await write(node, 1, owner=1)
+        index = await declare(node, "owner", unique=True)
+        await build(node)
+        assert (index.is_global, index.copies, users(node).routes) == (True, 0, ())
+
+        await indexes.recreate(
+            node.catalog, node.catalog.collection("hashed", "users"), node.catalog.indexes[users(node).id].record
+        )
+        await build(node)
+
+        assert len(node.catalog.collection("hashed", "users").routes) == 2

@@ -188,6 +188,10 @@ class Transaction:
         """Begin the next attempt of the same transaction."""
         return Transaction(self._environment, self.context, self._anchor, self.coordinator.priority, lease_ms)
 
+    def group_of(self, write: Write) -> int:
+        """Return the Raft group that owns a written entity."""
+        return self._environment.group_of(write.placement)
+
     # Reading and locking
 
     async def read(self, entity_keys: Sequence[bytes]) -> list[bytes | None]:
@@ -352,7 +356,7 @@ class Transaction:
         coordinator.lease_ms += int(count * _LEASE_MS_PER_ENTITY) + size // _LEASE_BYTES_PER_MS
         derives_last = size > size_max or any([one.complete for one in self.derived])
         if derives_last and not has_receipt and not coordinator.has_participants:
-            coordinator.home = self._environment.group_of(self.derived[-1].write.placement)  # saves a round
+            coordinator.home = self.group_of(self.derived[-1].write)  # saves a round
         outcomes: dict[bytes, Outcome] = {}
         writes: Iterable[Write] = self.writes.values()
         if (placeholders := self.placeholders) is not None:

@@ -62,7 +62,7 @@ class IndexRoute(msgspec.Struct, frozen=True, array_like=True, cache_hash=True):
         return {"_key", "_id", *self.index.attributes}.issuperset(names)
 
 
-class RoutedLookup(msgspec.Struct, frozen=True, array_like=True):
+class RoutedLookup(msgspec.Struct, frozen=True, array_like=True, cache_hash=True):
     """A read of some spans of an index, each with the `routing_key` of its values."""
 
     route: IndexRoute

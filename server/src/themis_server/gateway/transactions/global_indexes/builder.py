@@ -114,8 +114,11 @@ class GlobalIndexBuilder:
         existing = await transaction.read([prefix + copy.uuid for copy, _ in rows])
         for (copy, stored), found in zip(rows, existing, strict=True):
             if found is None:
-                transaction.stage(conditional_write(WriteOp.CHECK, collection.id.to_bytes(4) + copy.source, stored))
-                write = put_copy(index, copy, values.name_of(stored), values.version_of(stored))
+                check = conditional_write(WriteOp.CHECK, collection.id.to_bytes(4) + copy.source, stored)
+                transaction.stage(check)
+                write = put_copy(
+                    index, copy, values.name_of(stored), transaction.group_of(check), values.version_of(stored)
+                )
                 transaction.derived.append(DerivedWrite(write))
         transaction.stage(conditional_write(WriteOp.PUT, prefix + CURSOR_UUID, stored_cursor, cursor))
         return cursor.is_finished

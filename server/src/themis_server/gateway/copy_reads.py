@@ -1,0 +1,128 @@
+"""Reads the copies of a global index, with one probe in the shard of each value.
+
+Where a partial copy does not suffice, its document is read a moment later. If its indexed values have changed by then,
+the lookup starts again: leaving it out would give a wrong top-k.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from typing import Final
+
+from msgspec.structs import replace
+
+from themis_server.gateway.read_session import ReadSession
+from themis_server.indexes.secondary.copies import original_of
+from themis_server.indexes.secondary.entries import Span
+from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches, value_digests
+from themis_server.metadata.topology import shard_id as shard_name
+from themis_server.query.scatter.probes import IndexProbe, Matches, Status
+from themis_server.query.store import Collection
+from themis_server.storage.placement import placement_key
+
+_ATTEMPTS_MAX: Final = 3
+_SHORT_BYTES_MAX: Final = 1 << 20
+_BYTES_MAX: Final = 8 << 20
+_LONG_LOOKUPS_MAX: Final = 4
+_YIELD_EVERY: Final = 500
+
+_Results = dict[RoutedLookup, RoutedMatches | None]
+
+
+class CopyReader:
+    """Strong reads of one global index for one query."""
+
+    def __init__(self, reads: ReadSession, collection: Collection, copies: int, attempt: int = 1) -> None:
+        self._reads = reads
+        self._collection = collection
+        self._copies = copies
+        self._attempt = attempt
+        self._partial: set[bytes] = set()
+        """The documents whose copies were found to be partial."""
+
+    async def one(self, lookup: RoutedLookup) -> RoutedMatches | None:
+        """Return the matches of a lookup; None if there are too many, or the copies are not where they were."""
+        return (await self.many([lookup]))[lookup]
+
+    async def many(self, lookups: Sequence[RoutedLookup]) -> _Results:
+        """Like `one`, with one request to each shard; without some lookups after the first, if they do not fit."""
+        wanted = {lookup: self._probes(lookup) for lookup in lookups}
+        by_shard: dict[str, list[IndexProbe]] = {}
+        for probes in wanted.values():
+            for shard_id, probe in probes:
+                by_shard.setdefault(shard_id, []).append(probe)
+        calls = [self._reads.scatter(some, (shard_id,), _SHORT_BYTES_MAX) for shard_id, some in by_shard.items()]
+        responses = [await calls[0]] if len(calls) == 1 else await asyncio.gather(*calls)
+        answers = {shard_id: iter(found) for shard_id, found in zip(by_shard, responses, strict=True)}
+        results: _Results = {}
+        long_lookups = 0
+        for lookup, probes in wanted.items():
+            parts = [next(answers[shard_id]) for shard_id, _ in probes]
+            if any([part.status is Status.DEFERRED for part in parts]):
+                continue
+            if len(parts) == 1 and (parts[0].status is Status.TOO_LONG or not all(parts[0].values)):
+                if (long_lookups := long_lookups + 1) > _LONG_LOOKUPS_MAX:
+                    continue
+                parts = [await self._read_long(lookup, *probes[0])]
+            results[lookup] = await self._matches(lookup, parts)
+        if self._partial:
+            await self._add_documents(results)
+        return results
+
+    def _probes(self, lookup: RoutedLookup) -> list[tuple[str, IndexProbe]]:
+        by_shard: dict[str, list[Span]] = {}
+        for key, span in zip(lookup.keys, lookup.spans, strict=True):
+            by_shard.setdefault(self._reads.shard_map.owner(placement_key(self._copies, key)), []).append(span)
+        index, is_count = lookup.route.index.number, lookup.needs == "count"
+        return [
+            (shard_id, IndexProbe(self._copies, ((index, tuple(spans)),), lookup.order, is_count=is_count))
+            for shard_id, spans in by_shard.items()
+        ]
+
+    async def _read_long(self, lookup: RoutedLookup, shard_id: str, probe: IndexProbe) -> Matches:
+        """Repeat a probe that is too long for the shard's event loop."""
+        if probe.order is None and not probe.is_count:
+            (counted,) = await self._reads.scatter([replace(probe, is_count=True)], (shard_id,), _SHORT_BYTES_MAX)
+            if counted.status or counted.count > lookup.matches_max:
+                return Matches(Status.TOO_LONG)
+        # Only a covered long probe returns its values.
+        (found,) = await self._reads.scatter([replace(probe, part_max=1.0, is_covered=True)], (shard_id,), _BYTES_MAX)
+        return found
+
+    async def _matches(self, lookup: RoutedLookup, parts: Sequence[Matches]) -> RoutedMatches | None:
+        if any([part.status or not all(part.values) for part in parts]):
+            return None
+        shard_map, session, rows = self._reads.shard_map, self._reads.provenance.session, []
+        for count, copy in enumerate([copy for part in parts for copy in part.values], 1):
+            if count % _YIELD_EVERY == 0:
+                await asyncio.sleep(0)
+            uuid, stored, group, version = original_of(copy)
+            rows.append((shard_map.groups[shard_map.owner(placement_key(self._collection.id, uuid))], uuid, stored))
+            if not version:
+                self._partial.add(uuid)
+            elif group in shard_map.ranges_since and version > session.get(shard_id := shard_name(group), 0):
+                session[shard_id] = version  # so that the client's next read of the document is not older
+        pairs = [(uuid, stored) for _, uuid, stored in sorted(rows)]
+        return RoutedMatches(pairs, parts[0].horizon is not None, parts[0].count if lookup.needs == "count" else 0)
+
+    async def _add_documents(self, results: _Results) -> None:
+        """Replace partial copies by their documents, in the lookups that need those."""
+        reads, collection = self._reads, self._collection
+        wanted = {lookup: found for lookup, found in results.items() if found and lookup.needs == "documents"}
+        uuids = list(dict.fromkeys([uuid for one in wanted.values() for uuid, _ in one.pairs if uuid in self._partial]))
+        fetched = dict(zip(uuids, (await reads.read(collection.id, b"".join(uuids)))[0], strict=False))
+        for lookup, found in wanted.items():
+            digests = value_digests(lookup.route, collection.namespace)
+            partial = [(uuid, copy) for uuid, copy in found.pairs if uuid in self._partial]
+            if not all([uuid in fetched for uuid, _ in partial]):
+                results[lookup] = None
+            elif all([(stored := fetched[uuid]) and digests(stored) == digests(copy) for uuid, copy in partial]):
+                results[lookup] = replace(found, pairs=[(uuid, fetched.get(uuid) or one) for uuid, one in found.pairs])
+            elif self._attempt == _ATTEMPTS_MAX:
+                results[lookup] = None
+            else:
+                results[lookup] = await CopyReader(reads.latest(), collection, self._copies, self._attempt + 1).one(
+                    lookup
+                )
+                reads.advance(reads.provenance)
