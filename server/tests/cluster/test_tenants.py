@@ -61,7 +61,8 @@ def fill(db):
 
 def definitions(db):
     indexes = [(one.name, one.type, one.unique, one.scope, one.state) for one in db.list_indexes("people")]
-    return list(db.list_collections()), indexes, list(db.list_saved_queries()), db.get_quota("acme").limits
+    collections = [(one.name, one.model, one.options, one.created_at) for one in db.list_collections()]
+    return collections, indexes, list(db.list_saved_queries()), db.get_quota("acme").limits
 
 
 def check_reads(db):
@@ -128,7 +129,7 @@ def check_whole(cluster, db, before):
     assert {
         person.pop("_key"): person for person in db.query("FOR p IN people RETURN UNSET(p, '_id', '_rev')")
     } == PEOPLE
-    assert definitions(db) == before
+    until(lambda: definitions(db) == before, "the same definitions, with all indexes ready", 60)
     with pytest.raises(ThemisError, match="unique"):
         db.put("document", "people", "twin", PEOPLE["p1"])
     with pytest.raises(ThemisError, match="nobody"):

@@ -349,7 +349,10 @@ class SearchIndex:
 
     def is_intact(self) -> bool:
         """Whether its log is complete, and it covers exactly the local shards of its collection as they are now."""
-        return not self.watch.is_lost and self._services.local.generations(self.key.collection) == self.shards
+        local, collection = self._services.local, self.key.collection
+        if (current := local.generations(collection)) != self.shards:
+            self.shards = local.carry_over(collection, self.shards)
+        return not self.watch.is_lost and current == self.shards
 
     async def close(self, *, keep_files: bool) -> None:
         """Stop maintaining it; then write a last checkpoint, or delete its files."""

@@ -47,6 +47,10 @@ class LocalShards(Protocol):
         """
         ...
 
+    def carry_over(self, collection: int, generations: Mapping[int, int]) -> Mapping[int, int]:
+        """Return earlier generations, renewed for the shards where only rows of other collections have moved."""
+        ...
+
     def snapshot_info(self, generations: Mapping[int, int]) -> SnapshotInfo:
         """Describe a snapshot of those shards that still have their generation."""
         ...

@@ -147,6 +147,17 @@ class LocalShards:
         owners = self._routing.topology.shard_map.shards_of([collection])
         return intact_shards([replicas[owner] for owner in owners if owner in replicas])
 
+    def carry_over(self, collection: int, generations: Mapping[int, int]) -> Mapping[int, int]:
+        """Return earlier generations, renewed for the shards where only rows of other collections have moved."""
+        renewed = dict(generations)
+        for group, number in generations.items():
+            moves, installs = divmod(number, 1 << _INSTALL_BITS)
+            if (replica := self._routing.replicas.by_group.get(group)) is not None:
+                owned = replica.view.ownership_ahead
+                if owned.is_unmoved(collection, moves + FIRST_EPOCH):
+                    renewed[group] = generation(installs, owned.epoch)
+        return renewed
+
     def snapshot_info(self, generations: Mapping[int, int]) -> SnapshotInfo:
         """Describe a snapshot of those shards that still have their generation."""
         self._state.flush_if_large()

@@ -461,9 +461,14 @@ class Replica:
 
     @property
     def reports(self) -> ValidationReports:
-        """The results of this node's validation scans. They start over when the shard's ranges change."""
-        if self._reports.epoch != self.ownership.epoch:
-            self._reports = ValidationReports(self.ownership.epoch, {}, {})
+        """The results of this node's validation scans. Those of a collection start over when rows of it move."""
+        old, owned = self._reports, self.ownership
+        if old.epoch != owned.epoch:
+            self._reports = ValidationReports(
+                owned.epoch,
+                {number: one for number, one in old.schemas.items() if owned.is_unmoved(number, old.epoch)},
+                {key: one for key, one in old.references.items() if owned.is_unmoved(one.collection, old.epoch)},
+            )
         return self._reports
 
     def reading_from(self, engine: BatchReader) -> Replica:

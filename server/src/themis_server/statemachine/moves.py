@@ -193,7 +193,8 @@ class MoveParticipant:
 
     def _release(self, command: ReleaseRanges, proposed: int, overlay: Overlay) -> None:
         owned, version = self._parts.owned, self._parts.entities.next_version(proposed)
-        owned.update(overlay, command.epoch, owned.current.ranges - self._ranges, has_foreign_rows=True)
+        moved = move_rows.load_tallies(overlay, self._shard)
+        owned.update(overlay, command.epoch, owned.current.ranges - self._ranges, moved, has_foreign_rows=True)
         self._hand_over(events.MoveEvent(False, command.target, 0, command.epoch), version, overlay)
         self._store(replace(self.record, phase=Phase.PURGING, cursor=b"", released_version=version), overlay)
 
@@ -279,7 +280,8 @@ class MoveParticipant:
     def _adopt(self, command: AdoptRanges, proposed: int, overlay: Overlay) -> None:
         owned, state = self._parts.owned, self._parts.state
         state.last_version = max(state.last_version, command.source_version)
-        owned.update(overlay, command.epoch, owned.current.ranges | self._ranges, has_foreign_rows=False)
+        moved = move_rows.load_tallies(overlay, self._shard)
+        owned.update(overlay, command.epoch, owned.current.ranges | self._ranges, moved, has_foreign_rows=False)
         event = events.MoveEvent(True, command.source, command.source_version, command.epoch)
         self._hand_over(event, self._parts.entities.next_version(proposed), overlay)
         self._store(replace(self.record, phase=Phase.IDLE), overlay)

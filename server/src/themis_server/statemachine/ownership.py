@@ -41,22 +41,28 @@ class OwnedRanges:
         self._move, self._phase, self._moving = move, phase, ranges
         self.trusted_from = math.inf if phase in (Phase.SEALED, Phase.IMPORTING) else self.current.record.epoch
 
-    def change(self, record: Ownership, overlay: Overlay) -> bool:
+    def change(self, record: Ownership, overlay: Overlay, moved: Iterable[int] | None = None) -> bool:
         """Replace the ranges. Return False unless the revision is the next one (a late or duplicate command)."""
         if record.revision != self.current.record.revision + 1:
             return False
-        self.current = ShardOwnership(record)
+        self.current = ShardOwnership(record) if moved is None else ShardOwnership(record, self.current, moved)
         self.set_move(self._move, self._phase, self._moving)
         overlay.put(self._key, ownership.encode(record))
         return True
 
     def update(
-        self, overlay: Overlay, epoch: int = 0, ranges: HashRanges | None = None, *, has_foreign_rows: bool
+        self,
+        overlay: Overlay,
+        epoch: int = 0,
+        ranges: HashRanges | None = None,
+        moved: Iterable[int] = (),
+        *,
+        has_foreign_rows: bool,
     ) -> None:
-        """Record whether there are foreign rows, and optionally new ranges as of an epoch."""
+        """Record whether there are foreign rows; at a cutover also its epoch, ranges and `moved` collections."""
         old = self.current.record
         pairs = old.ranges if ranges is None else ranges.pairs
-        self.change(Ownership(old.revision + 1, epoch or old.epoch, pairs, has_foreign_rows), overlay)
+        self.change(Ownership(old.revision + 1, epoch or old.epoch, pairs, has_foreign_rows), overlay, moved)
 
     def rejection(
         self, table_epoch: int, placed: Sequence[PlacementKey], *, always: bool = False

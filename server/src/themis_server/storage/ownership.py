@@ -43,15 +43,22 @@ _decode: Final = msgspec.msgpack.Decoder(Ownership).decode
 class ShardOwnership:
     """An `Ownership`, ready for lookups. Immutable, so any thread may read it."""
 
-    __slots__ = ("epoch", "has_foreign_rows", "is_assigned", "ranges", "record")
+    __slots__ = ("_known_since", "_moved_at", "epoch", "has_foreign_rows", "is_assigned", "ranges", "record")
 
-    def __init__(self, record: Ownership) -> None:
+    def __init__(self, record: Ownership, before: ShardOwnership | None = None, moved: Iterable[int] = ()) -> None:
+        """`moved` are the collections that have gained or lost rows since `before`; without that, any may have."""
         self.record = record
         self.is_assigned = record.revision > 0
         self.epoch = max(record.epoch, FIRST_EPOCH)
         self.ranges = HashRanges(record.ranges) if self.is_assigned else ~HashRanges()
         """Until ranges are first assigned, the shard accepts all keys."""
         self.has_foreign_rows = record.has_foreign_rows
+        self._known_since: int = self.epoch if before is None else before._known_since
+        self._moved_at: dict[int, int] = {} if before is None else before._moved_at | dict.fromkeys(moved, self.epoch)
+
+    def is_unmoved(self, collection: int, epoch: int) -> bool:
+        """Whether no move after an epoch has brought or taken rows of a collection. A restart forgets that."""
+        return self._moved_at.get(collection, self._known_since) <= epoch <= self.epoch
 
 
 UNASSIGNED: Final = ShardOwnership(Ownership())

@@ -111,6 +111,9 @@ class _Node:
     def generations(self, collection: int | None = None) -> Mapping[int, int]:
         return dict(self.shards)
 
+    def carry_over(self, collection: int, generations: Mapping[int, int]) -> Mapping[int, int]:
+        return generations
+
     def snapshot_info(self, generations: Mapping[int, int]) -> SnapshotInfo:
         raise AssertionError("only workers ask")
 

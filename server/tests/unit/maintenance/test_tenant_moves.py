@@ -9,6 +9,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.local_state import LocalShards, LocalState
 from themis_server.metadata.rebalance.tenants import slot_ranges
 from themis_server.statemachine import move_rows
 from themis_server.statemachine.command import WriteOp
@@ -41,3 +42,26 @@ async def test_a_small_tenant_moves_without_a_scan_of_either_shard(monkeypatch):
         await refused(tenant.put("people/twin", **PEOPLE["p1"]), ErrorCode.UNIQUE_VIOLATION)
         assert (await node.entities.read(BACKGROUND, *same_hash)).stored is not None
         assert len(list(node.state.scan(b"E", b"F"))) == 800 * len(others) + 40 + 1
+
+
+async def test_a_move_keeps_the_search_indexes_and_validation_results_of_the_collections_that_stay():
+    async with Node() as node:
+        hashed, placement = Tenant(node), node.gateway.placement
+        await hashed.fill()
+        await hashed.validate()
+        placement.default = "colocated"
+        await node.batches.write(BACKGROUND, WriteOp.PUT, [WriteItem(urn(1, namespace="guest"), b"{}")], None)
+        slot, local = placement.slots["guest"], LocalShards(LocalState(node.me.node_id, node.state), node.routing)
+        orders, guest = node.catalog.collection("app", "orders").id, node.catalog.collection("guest", "users").id
+        source, before = node.topology.groups[placement.shard_of(slot)], local.generations()
+
+        await node.move(source, source % SHARDS + 1, slot_ranges([slot]))
+        await node.move(source % SHARDS + 1, source, slot_ranges([slot]))
+
+        assert local.carry_over(orders, before) == local.generations() != before
+        assert local.carry_over(guest, before) == before
+        assert (await hashed.status("orders")).is_checked
+        for group in range(2, SHARDS + 1):
+            await node.move(group, 1)
+        assert local.carry_over(orders, before)[1] == before[1]
+        assert not (await hashed.status("orders")).is_checked
