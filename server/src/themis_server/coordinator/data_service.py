@@ -11,7 +11,6 @@ from typing import Any, Final
 import msgspec
 
 from themis_server.cache.entities import EntityCache
-from themis_server.coordinator import failures
 from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_node
 from themis_server.coordinator.locks import HeldLocks, LockManager
 from themis_server.coordinator.query_record import QueryRecord
@@ -22,7 +21,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.derived.registry import DerivedFileRegistry, WatchMarks
 from themis_server.derived.search_indexes import IndexMarks, SearchIndexes
-from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, not_ready
+from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, namespace_converted
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.graphs import find_graph
 from themis_server.gateway.local_state import LocalState
@@ -332,7 +331,7 @@ class QueryDataService:
 
     async def _shards_of(self, request: ShardsRequest) -> list[int]:
         if self._is_fragment:  # other fragments may still read the hashed collection, and would repeat or miss rows
-            raise not_ready(failures.CONVERTED)
+            raise namespace_converted(self._namespace)
         return self.reads.groups_of(request.collection)
 
     async def _page(self, request: ReadPage) -> Page:

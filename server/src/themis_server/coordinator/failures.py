@@ -39,7 +39,6 @@ _RUNTIME_ERRORS: Final = (
     Number.ASSERTION_FAILED,
 )
 """Errors that arise only during execution, which includes profiling a plan."""
-CONVERTED: Final = "the namespace was converted to colocated placement during the query; run it again"
 
 
 def from_outcome(outcome: Outcome, request: QueryRequest, query_id: str) -> ThemisServerError:

@@ -38,6 +38,7 @@ _RUN_LOCALLY_ON: Final = frozenset(
         ErrorCode.NO_LEADER,
         ErrorCode.SHUTTING_DOWN,
         ErrorCode.NOT_READY,
+        ErrorCode.NAMESPACE_CONVERTING,
         ErrorCode.OUTCOME_UNKNOWN,
         ErrorCode.TOO_MANY_REQUESTS,
     }

@@ -30,7 +30,7 @@ from themis_server.coordinator.running_query import QueryServices, RunningQuery
 from themis_server.coordinator.slow_log import SlowQueryLog
 from themis_server.coordinator.statements import InlineHistory, StatementCache
 from themis_server.coordinator.time_slice import TimeSlice
-from themis_server.errors import ErrorCode, ThemisServerError, not_ready, shutting_down
+from themis_server.errors import ErrorCode, ThemisServerError, namespace_converted, not_ready, shutting_down
 from themis_server.gateway import session
 from themis_server.gateway.features import Feature
 from themis_server.gateway.read_session import ReadSession
@@ -219,7 +219,7 @@ class QueryManager:
             return query, await query.first(spent_s)
         except ThemisServerError as error:
             is_damaged = error.code == ErrorCode.DATA_DAMAGED
-            is_converted = error.detail == failures.CONVERTED and not request.fragment_shards
+            is_converted = error.detail == namespace_converted(request.namespace).detail and not request.fragment_shards
             if not (is_damaged or is_converted) or query.data.wrote or self.is_closing:
                 raise
         again = self._start(request, secrets.token_hex(_TOKEN_BYTES), reads)

@@ -14,8 +14,9 @@ from themis_server.query.routing import PredictedRouting, Strategy, Target
 from themis_server.shard.read_guard import is_strong
 from themis_server.storage.placement import placement_key
 
-_POINT_SHARDS: Final = 2
-"""A lookup by a unique value reads the shard of the value, then that of the document."""
+_SINGLE_SHARD_MAX: Final = {AccessPattern.POINT: 2, AccessPattern.POINT_WRITE: 7}
+"""A lookup by a unique value reads the shard of the value, then that of the document. A write may also change the old
+and the new value of a few indexes."""
 
 
 class MeasuredRouting(NamedTuple):
@@ -38,9 +39,7 @@ def _measured(pattern: AccessPattern, is_local: bool, shards: int, nodes: int, r
 
 
 def _strategy(pattern: AccessPattern, shards: int) -> Strategy:
-    if shards <= 1 or pattern is AccessPattern.POINT_WRITE:
-        return "single_shard"
-    if pattern is AccessPattern.POINT and shards <= _POINT_SHARDS:
+    if shards <= _SINGLE_SHARD_MAX.get(pattern, 1):
         return "single_shard"
     return "cross_shard_join" if pattern is AccessPattern.JOIN else "scatter_gather"
 
@@ -57,10 +56,10 @@ def predict(
     for target in targets:
         if target.uuids is not None:
             known.update([shard_map.owner(placement_key(target.collection, uuid)) for uuid in target.uuids])
-        elif target.shards_max is None or (more := _constraint_shards(target, gateway.catalog_sync.catalog)) is None:
+        elif (count := _shard_count(target, reads, gateway)) is None:
             known.update(shard_map.shards_of([target.collection]))
         else:
-            unknown += target.shards_max + more
+            unknown += count
     shards = min(len(known) + unknown, len(shard_map.groups))
     places = [place for place in routing.placements(shard_map) if unknown or place.shard_id in known]
     nodes = {routing.me for place in places if routing.me in place.nodes}
@@ -70,6 +69,14 @@ def predict(
         leader = routing.leader(place) if reads_once and is_strong(reads.context.consistency) else None
         nodes.update(place.nodes if leader is None else [leader])
     return PredictedRouting(_strategy(pattern, shards), shards, min(len(nodes), shards) if reads_once else len(nodes))
+
+
+def _shard_count(target: Target, reads: ReadSession, gateway: Gateway) -> int | None:
+    """Return how many shards an access by unknown keys needs; None: any."""
+    if target.route is not None and not gateway.routed.hidden_id(reads, target.collection, target.route):
+        return None
+    more = _constraint_shards(target, gateway.catalog_sync.catalog)
+    return None if target.shards_max is None or more is None else target.shards_max + more
 
 
 def _constraint_shards(target: Target, catalog: Catalog) -> int | None:

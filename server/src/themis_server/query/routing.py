@@ -7,13 +7,14 @@ from typing import Any, Literal, Protocol, TypeAlias, runtime_checkable
 
 import msgspec
 
+from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.codegen.compiler import compile_plan
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.references import resolve_reference
 from themis_server.query.execution.scan import uuids_of
 from themis_server.query.planner.analysis import is_pure, used_variables
 from themis_server.query.planner.data_access import AccessPattern, DataAccess, data_accesses
-from themis_server.query.planner.steps import Block, Compute, Modify, Result, Scan
+from themis_server.query.planner.steps import Block, Compute, IndexRange, Modify, Result, Scan
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.query.tree import Array, Call, Node
@@ -32,6 +33,8 @@ class Target(msgspec.Struct, frozen=True, array_like=True):
     """Otherwise how many shards it needs; None: any."""
     write: str = ""
     """The kind of write, if it is one."""
+    route: IndexRoute | None = None
+    """What `shards_max` relies on."""
 
 
 class PredictedRouting(msgspec.Struct, frozen=True, array_like=True):
@@ -92,6 +95,9 @@ def _targets(access: DataAccess, constants: _Constants, run: Run) -> list[Target
     node, collection = access.node, 0 if access.collection is None else max(access.collection.id, 0)
     if isinstance(node, Scan) and node.key is not None and (values := constants.values(node.key)):
         return [Target(collection, uuids_of(_as_list(values[0])))]
+    if isinstance(node, Scan) and isinstance(within := node.index_range, IndexRange) and within.route is not None:
+        has_no_copies = not within.route.is_unique and constants.values(within.equal[0]) == [None]
+        return [Target(collection, None, None if has_no_copies else access.shards_max, route=within.route)]
     if isinstance(node, Call) and node.name == "DOCUMENT" and (values := constants.values(*node.arguments)):
         found = [
             resolve_reference(run, key) or (resolve_reference(run, f"{values[0]}/{key}") if values[1:] else None)

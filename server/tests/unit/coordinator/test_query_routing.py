@@ -10,6 +10,7 @@ from server.tests.unit.coordinator.database import Database
 from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
 from server.tests.unit.inprocess import uuid
 from themis_server.security.rights import NOBODY
+from themis_server.shard.read_guard import Consistency, Level
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -47,6 +48,7 @@ def key_in(cluster, group: int) -> str:
         ("RETURN [DOCUMENT(users, @a), DOCUMENT(users, @b)]", "cross_shard_join", 2),
         ("FOR u IN users FOR v IN users FILTER v._key == u.boss RETURN [@a, @b]", "cross_shard_join", 4),
         ("FOR v IN 1..2 ANY CONCAT('users/', @a) knows RETURN [v.n, @b]", "cross_shard_join", 4),
+        ("FOR a IN accounts FILTER a.mail IN ['m1', 'm2'] RETURN [@a, @b]", "scatter_gather", 4),
         ("UPDATE @a WITH {seen: @b} IN users", "single_shard", 1),
         ("FOR u IN users FILTER u._key == @a UPDATE u WITH {seen: @b} IN users", "single_shard", 1),
         ("FOR u IN users UPDATE u WITH {seen: [@a, @b]} IN users", "scatter_gather", 4),
@@ -109,6 +111,17 @@ async def test_the_shard_of_a_unique_value_counts_for_a_write(five):
     measured = {routing_of(await node.run(text, {"key": f"new{n}"}))[:2] for n in range(6)}
 
     assert max(measured) == (plan["routing"]["strategy"], plan["routing"]["shards"]) == ("single_shard", 2)
+
+
+@pytest.mark.parametrize(
+    ("level", "expected"), [(Level.STRONG, ("single_shard", 2)), (Level.SNAPSHOT, ("scatter_gather", 4))]
+)
+async def test_explain_knows_whether_a_unique_lookup_is_routed(five, level, expected):
+    node, text, consistency = five[1][4], "FOR a IN accounts FILTER a.mail == @m RETURN a", Consistency(level)
+    plan = await node.run(text, {"m": "m0"}, explain=True, consistency=consistency)
+    measured = {routing_of(await node.run(text, {"m": f"m{n}"}, consistency=consistency))[:2] for n in range(4)}
+
+    assert max(measured) == (plan["routing"]["strategy"], plan["routing"]["shards"]) == expected
 
 
 async def test_a_warning_that_looks_like_statistics_is_left_alone(five):
