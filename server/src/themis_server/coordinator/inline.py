@@ -175,6 +175,8 @@ class InlineExecutor:
                     "query.failed", trace="".join([*traceback.format_tb(error.__traceback__), repr(type(error))])
                 )
                 break
+            if attempt.store.speculative and not await reads.confirm(attempt.store.speculative):
+                continue
             history.record_success(attempt.execution_s)
             if (commit := attempt.evaluation.commit) is None:
                 return _rows(attempt, attempt.evaluation.json)

@@ -18,7 +18,7 @@ from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.derived.search_indexes import SearchIndexes
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.local_state import LocalView
-from themis_server.gateway.read_session import BarrierRequired, LocalRead, ReadSession
+from themis_server.gateway.read_session import BarrierRequired, LocalRead, ReadSession, SpeculativeRead
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.secondary.entries import EntrySpan, IndexRanges, ScanOrder, Span
@@ -131,6 +131,8 @@ class InlineStore:
         self._sources = sources
         self._request = request
         self._reads = reads
+        self.speculative: list[SpeculativeRead] = []
+        """The attempt counts only once `ReadSession.confirm` has accepted these."""
         self._prefetched = prefetched
         self._budget = budget
         self._reader: InlineReader | None = None
@@ -196,7 +198,11 @@ class InlineStore:
             raise NeedsFetch(collection, uuids)
         if self._view is None:
             self._single_reads += len(uuids)
-            found = self._reads.fetch_local(collection, uuids) if self._single_reads <= _SINGLE_READS_MAX else None
+            found = (
+                self._reads.fetch_local(collection, uuids, self.speculative)
+                if self._single_reads <= _SINGLE_READS_MAX
+                else None
+            )
             if found is not None:
                 return self._budget.values(found)
             self._open_view_to_fetch(collection, uuids)
@@ -319,7 +325,7 @@ class InlineStore:
         collection = msgspec.structs.replace(owner, id=number)
         if self._view is not None:
             return self._fetch_in_view(collection, uuids)
-        found = self._reads.fetch_local(collection, uuids)
+        found = self._reads.fetch_local(collection, uuids, self.speculative)
         return None if found is None else self._budget.values(found)
 
     # Search indexes

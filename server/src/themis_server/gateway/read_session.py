@@ -66,6 +66,10 @@ _collection: Final = lru_cache(1 << 14)(Collection)
 """Interned, so that comparing two collections is an identity check."""
 
 
+SpeculativeRead = tuple[int, Collection, bytes, bytes | None]
+"""The group, collection, uuid and stored form of an entity that was read before its barrier."""
+
+
 class BarrierRequired(Exception):
     """The local replicas can serve the read after a read barrier: see `await_local_barriers`."""
 
@@ -116,6 +120,7 @@ class ReadSession:
         self.session = dict(requested.session)
         """The versions that later reads must include."""
         self._synced: set[str] = set()
+        self._speculates = True
         self._awaited_intents: set[str] = set()
         """The shards in which it has waited for all write intents. Later ones belong to concurrent transactions."""
         self.provenance = Provenance(shards.routing.me)
@@ -178,14 +183,26 @@ class ReadSession:
             if served.version > self.session.get(served.shard_id, 0):
                 self.session[served.shard_id] = served.version
 
-    def fetch_local(self, collection: Collection, uuids: Sequence[bytes]) -> list[bytes | None] | None:
-        """Return entities, with None for missing ones, if local replicas can serve them without waiting; else None."""
+    def fetch_local(
+        self, collection: Collection, uuids: Sequence[bytes], speculative: list[SpeculativeRead] | None = None
+    ) -> list[bytes | None] | None:
+        """Return entities, with None for missing ones, if local replicas can serve them without waiting; else None.
+
+        With `speculative`, reads that lack only a barrier are made anyway and added to it, for `confirm`.
+        """
         routing, found = self._shards.routing, list[bytes | None]()
         for uuid in uuids:
             shard_id = self._router.owner(placement_key(collection.id, uuid))
             replica = routing.replicas.by_shard.get(shard_id)
             if replica is None:
                 return None
+            if speculative is not None and self._may_speculate(replica):
+                try:
+                    found.append(replica.get(collection.id, uuid))
+                except CorruptionError:
+                    return None
+                speculative.append((replica.group, collection, uuid, found[-1]))
+                continue
             level, max_lag_ms, version, *_ = self._local_need(shard_id)
             blocking = b"" if shard_id in self._awaited_intents else collection.id.to_bytes(4) + uuid
             since = routing.topology.shard_map.ranges_since[replica.group]
@@ -203,6 +220,16 @@ class ReadSession:
                 return None
             found.append(stored)
         return found
+
+    def _may_speculate(self, replica: Replica) -> bool:
+        needs_barrier = self._is_strong and not replica.has_lease and replica.shard_id not in self._synced
+        return needs_barrier and self._speculates and self.has_local_replicas
+
+    async def confirm(self, speculative: Sequence[SpeculativeRead]) -> bool:
+        """Pass one barrier for the shards of some speculative reads; return whether their results still hold."""
+        self._speculates = False
+        await self.sync_local_replicas(list({group for group, *_ in speculative}))
+        return all([self.fetch_local(collection, [uuid]) == [stored] for _, collection, uuid, stored in speculative])
 
     @property
     def has_local_replicas(self) -> bool:
