@@ -18,6 +18,7 @@ from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.catalog_records import VECTOR, IndexRecord
+from themis_server.metadata.indexes import indexes_of
 from themis_server.peer.identity import Identity
 
 STATUS: Final = "index.status"
@@ -34,15 +35,26 @@ def key_of(collection: int, index: IndexRecord) -> IndexKey:
     return IndexKey("words", collection, field_names([Field(field, index.analyzer) for field in index.fields]))
 
 
-def declared_in(catalog: Catalog) -> set[IndexKey]:
-    """Return the search indexes of all collections."""
-    return {
-        key_of(collection, index)
-        for collection, found in catalog.indexes.items()
-        if collection in catalog.by_id
-        for index in found.record.indexes
-        if index.is_search
-    }
+class DeclaredIndexes:
+    """The search indexes in the catalog. It follows the changes, because every search asks for them."""
+
+    def __init__(self, catalog: Catalog) -> None:
+        self._catalog = catalog
+        self._keys: set[IndexKey] = set()
+        self._changed = set(catalog.by_id)
+        catalog.subscribers.append(self._changed)
+
+    def current(self) -> set[IndexKey]:
+        """Return the search indexes of all collections."""
+        if self._changed:
+            self._keys = {key for key in self._keys if key.collection not in self._changed} | {
+                key_of(collection.id, index)
+                for collection in filter(None, map(self._catalog.by_id.get, self._changed))
+                for index in indexes_of(self._catalog, collection)
+                if index.is_search
+            }
+            self._changed.clear()
+        return self._keys
 
 
 class SearchIndexStatus:

@@ -10,6 +10,7 @@ import asyncio
 from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
+from itertools import takewhile
 
 from themis_server.errors import ErrorCode, ThemisServerError, data_damaged
 from themis_server.metadata.store import Compacted, Delete, LeaseLost, Listing, Put, Value, WatchEvent
@@ -127,7 +128,7 @@ class EmbeddedStore:
             published = self._published
             if seen < self._compacted_revision:
                 raise Compacted(f"changes up to revision {self._compacted_revision} have been compacted")
-            fresh = [event for event in self._events if event.revision > seen]
+            fresh = self._events_after(seen)
             for event in fresh:
                 if event.key.startswith(prefix):
                     yield event
@@ -135,6 +136,9 @@ class EmbeddedStore:
                 seen = fresh[-1].revision
             else:
                 await published.wait()
+
+    def _events_after(self, revision: int) -> Sequence[WatchEvent]:
+        return [*takewhile(lambda event: event.revision > revision, reversed(self._events))][::-1]
 
     async def grant_lease(self, ttl_s: float) -> int:
         """Grant a lease; returns as soon as the leader has applied it (see `keep_lease`)."""

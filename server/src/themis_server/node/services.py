@@ -53,7 +53,7 @@ from themis_server.coordinator.locks import LockManager
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryLimits
-from themis_server.coordinator.search_index_status import SearchIndexStatus, declared_in
+from themis_server.coordinator.search_index_status import DeclaredIndexes, SearchIndexStatus
 from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.coordinator.vector_search import VectorSearch
 from themis_server.derived.recovery import DerivedFileRecovery
@@ -451,7 +451,7 @@ def _build_query_data(
             "vectors": KindSettings(query.vectors_bytes_max),
             "words": KindSettings(query.words_bytes_max, analyzers.VERSION, combines_fields=True),
         },
-        partial(declared_in, components.catalog),
+        DeclaredIndexes(components.catalog).current,
     )
     return DataServices(
         gateway,
