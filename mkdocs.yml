@@ -170,6 +170,7 @@ nav:
       - Range moves: internals/moves.md
       - Conversion: internals/conversion.md
       - Query execution: internals/queries.md
+      - Scatter-gather: internals/scatter-gather.md
       - Replication: internals/replication.md
       - Cluster management: internals/cluster.md
       - Wire and disk compatibility: internals/versions.md

@@ -165,6 +165,7 @@ class QueryDataService:
         self.lease: Lease | None = None
         """Keeps the query's snapshot of all shards open, if it has one."""
         self._fragments: Fragments | None = None
+        self._search: Fragments | None = None
         if (
             runner is not None
             and not request.fragment_shards
@@ -257,8 +258,8 @@ class QueryDataService:
             self.lease.release()
         if self._held is not None:
             self._held.release()
-        if self._fragments is not None:
-            self._fragments.close()
+        for fragments in filter(None, (self._fragments, self._search)):
+            fragments.close()
         if self._building_columns:
             self._services.columns.abort_build(self._building_columns)
             self._building_columns = ""
@@ -338,9 +339,13 @@ class QueryDataService:
         page = await self.reads.scan_page(request.collection, request.shard, request.after, _PAGE_ITEMS, _PAGE_BYTES)
         return Page(*page)
 
-    async def _gather(self, _: Gather) -> FragmentRows | None:
+    async def _gather(self, request: Gather) -> FragmentRows | None:
         assert self._fragments is not None, "only a query with fragments is split"
-        return await self._fragments.next()
+        if request.task and not self._is_closed:
+            consistency = self.reads.consistency(*[place.shard_id for place in self.reads.placements()])
+            self._search = self._fragments.for_task(request.task, consistency)
+        fragments = self._fragments if request.task is None else self._search
+        return None if fragments is None else await fragments.next()
 
     async def _open_snapshot(self, _: OpenSnapshot) -> SnapshotInfo:
         """Return which shards the query may read from this node's files."""

@@ -22,9 +22,10 @@ from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.gateway.routing.trace import RoutingTrace, current_trace
 from themis_server.metadata.topology import shard_id as shard_name
+from themis_server.query.scatter.searches import TASK_TEXT
 from themis_server.query.store import FragmentRows, StepProfile
 from themis_server.security.rights import Principal
-from themis_server.shard.read_guard import SnapshotRef
+from themis_server.shard.read_guard import Consistency, SnapshotRef
 
 _BATCH_ROWS: Final = 20_000
 """Rows per fragment batch, within the byte limit of a batch."""
@@ -147,6 +148,11 @@ class Fragments:
         self._ready: asyncio.Queue[FragmentRows | Exception | None] = asyncio.Queue(len(shards_by_node))
         self._running: list[asyncio.Task[None]] = []
         self._unfinished = len(shards_by_node)
+
+    def for_task(self, task: bytes, consistency: Consistency) -> Fragments:
+        """Return fragments on the same nodes that run a search task."""
+        request = msgspec.structs.replace(self._request, text=TASK_TEXT, params=task, consistency=consistency)
+        return Fragments(self._node_id, request, self._shards_by_node, self._runner, self._provenance)
 
     async def next(self) -> FragmentRows | None:
         """Return rows of any fragment, or None after the last; raises the error of a failed fragment."""

@@ -9,6 +9,7 @@ budget, an error or a refused commit, a worker can start the query afresh. A com
 
 from __future__ import annotations
 
+import asyncio
 import traceback
 from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
@@ -240,13 +241,12 @@ class InlineExecutor:
             self._sources, request, reads, {}, ReadBudget(self._time_slice), prefers_barrier=False, looked_up={}
         )
         now_ms, seed = self._clock.unix_ms(), _RANDOM.getrandbits(_SEED_BITS)
-
-        def evaluate_on(store: ScatterStore) -> _Attempt:
-            if self._clock.monotonic_s() >= deadline_s:
-                raise NeedsWorker
-            return self._evaluate(request, base, now_ms, store, seed)
-
-        return await evaluate_in_rounds(evaluate_on, base, reads, self._sources.gateway.routed)
+        evaluate_on = partial(self._evaluate, request, base, now_ms, seed=seed)
+        try:
+            async with asyncio.timeout(deadline_s - self._clock.monotonic_s()):
+                return await evaluate_in_rounds(evaluate_on, base, reads, self._sources.gateway.routed)
+        except TimeoutError:
+            raise NeedsWorker from None  # which reports that the time is up
 
     def _evaluate(
         self, request: QueryRequest, store: InlineStore, now_ms: int, scatter: ScatterStore | None = None, seed: int = 0

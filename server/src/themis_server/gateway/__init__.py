@@ -13,6 +13,7 @@ again only if it is idempotent. Must not know: HTTP, query plans.
     former_keys                         idempotency keys from before a conversion
     entities, batch, scan, records      operations on single entities, batches, whole collections, CAS records
     read_session, local_state           the reads of one query; direct reads of this node's files
+    scatter, probe_session              index reads of all shards, with one request to each node
     shards, shard_calls                 operations on any shard, local or remote
     coalescing, job_results             reads that share a request; the results of forwarded jobs
     session, provenance                 session tokens; which replicas served a request

@@ -20,6 +20,7 @@ from themis_server.query.planning import Plan, Statement, plan_query
 from themis_server.query.routing import PredictedRouting, ShardedStore, targets_of
 from themis_server.query.run import Run, Stats
 from themis_server.query.scatter.probes import ProbingStore
+from themis_server.query.scatter.searches import TASK_TEXT, ClusterSearch, run_task
 from themis_server.query.scatter.short_reads import may_be_short, short_or_split
 from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
@@ -86,6 +87,9 @@ def execute_query(
 ) -> QueryExecution:
     """Plan a query and start it; raises `QueryError`."""
     run = _new_run(statement, store, now_ms, random, spill)
+    if statement.is_fragment and statement.text == TASK_TEXT:
+        assert isinstance(store, ProbingStore)
+        return QueryExecution(run_task(store, statement.params), run, run.stats, changes_data=False)
     journal = _open_journal(statement, run)
     if journal is not None and journal.record.result is not None:
         return QueryExecution(replay_result(journal, run), run, run.stats, changes_data=True)
@@ -164,7 +168,8 @@ def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, sp
     if statement.scatters:
         assert isinstance(store, ProbingStore)
         room = _PROBE_CACHE_BYTES if spill is None else spill.memory_bytes_max // _PROBE_CACHE_SHARE
-        store = ScatterStore(store, store.probe, min(room, _PROBE_CACHE_BYTES))
+        search = ClusterSearch(store) if store.fragment_count > 1 and not statement.is_snapshot else None
+        store = ScatterStore(store, store.probe, min(room, _PROBE_CACHE_BYTES), search=search)
     return Run(
         store,
         now_ms=now_ms,

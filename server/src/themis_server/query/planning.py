@@ -215,7 +215,7 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
     splits = (
         store.fragment_count > 1
         and not writes.collections
-        and not (store.has_all_data and not statement.scatters and is_ranked(block))
+        and not (store.has_all_data and is_ranked(block, can_stream=not statement.scatters))
     )
     splits = splits and all([slot_of(one.id) is None for one in builder.collections.read.values()])
     if RUN_AT_THE_DATA in enabled and (statement.is_fragment or splits):

@@ -290,6 +290,8 @@ class TermWeight(NamedTuple):
     analyzer: str
     term: str
     boost: float
+    totals: tuple[int, int, int] | None = None
+    """If other nodes have part of the collection: all its documents and tokens, and the documents with the term."""
 
 
 class VectorQuery(NamedTuple):

@@ -15,6 +15,7 @@ or rejects a peer's request itself and never forwards it. Reads and writes here 
     wire, host, errors     the shard RPC messages, interface and errors
     local, remote          that interface for this node, and for another over the peer port
     service, points        the RPC handlers; reads of time-series points
+    scatter                serves the index probes of queries; with `probe_reader`, `scatter_wire`
     feed_reads             reads of the change feed
 
 Background jobs, run by each shard's leader:

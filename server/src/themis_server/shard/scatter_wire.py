@@ -9,6 +9,7 @@ from msgspec import Meta
 
 from themis_server.query.scatter.probes import Matches, ShardProbe
 from themis_server.shard.leadership import LeaderClaim
+from themis_server.shard.read_guard import Role
 from themis_server.shard.wire import KEYS_MAX, PARTS_MAX
 
 _Group = Annotated[int, Meta(ge=1, le=0xFFFF)]
@@ -40,7 +41,7 @@ class ScatterResponse(msgspec.Struct, array_like=True, frozen=True):
     """A result for each probe, and the role, lag and version of each shard."""
 
     matches: list[Matches]
-    grants: list[tuple[str, int | None, int]]
+    grants: list[tuple[Role, int | None, int]]
     claims: dict[int, LeaderClaim]
     """By group. The results are valid only if the terms of all responses confirm these."""
     terms: dict[int, dict[int, int]]

@@ -431,6 +431,6 @@ class ShardResponse(msgspec.Struct, Generic[R], array_like=True, frozen=True):
 _encode = msgspec.msgpack.Encoder().encode
 
 
-def encode(message: ShardRequest[Any] | ShardResponse[Any]) -> bytes:
+def encode(message: object) -> bytes:
     """Encode a request or a response."""
     return _encode(message)

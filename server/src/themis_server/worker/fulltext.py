@@ -104,14 +104,14 @@ class MergedTextIndex:
         if not len(found):
             return
         scores = np.zeros(len(found))
-        for attribute, analyzer, term, boost in weights:
+        for attribute, analyzer, term, boost, totals in weights:
             field = Field(attribute, analyzer)
             rows, counts, lengths = self.postings(field, term)
             if not len(rows):
                 continue
-            totals = self.counts(field)
-            weight = boost * formula.weight(totals.document_count, len(rows))
-            average = totals.token_count / totals.document_count
+            local = self.counts(field)
+            documents, tokens, frequency = totals or (local.document_count, local.token_count, len(rows))
+            weight, average = boost * formula.weight(documents, frequency), tokens / documents
             added = formula.score(weight, counts.astype(np.float64), lengths.astype(np.float64), average)
             if rows is found:
                 scores += added

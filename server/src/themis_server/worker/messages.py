@@ -511,6 +511,8 @@ class Gather(msgspec.Struct, array_like=True, frozen=True, tag=30):
     """Get the next rows from the query's fragments: `FragmentRows | None`."""
 
     number: int
+    task: bytes | None = None
+    """Get those of a search task instead: start this one or, if empty, continue the last."""
 
 
 Outcome = (

@@ -95,6 +95,12 @@ class Snapshot:
         found = self.multi_get([prefixes[shard] + uuid for shard, uuid in zip(shards, uuids, strict=True)])
         return None if None in found and self.is_dropped(collection) else found
 
+    def owners(self, collection: int, uuids: Sequence[bytes]) -> list[int]:
+        """Return the shard number of each entity."""
+        placement = self._placement()
+        assert placement is not None, "a query keeps its shard map"
+        return placement.shards_of(collection, uuids)
+
     def is_dropped(self, collection: int) -> bool:
         """Whether a collection was dropped from one of the shards."""
         if collection not in self._dropped:

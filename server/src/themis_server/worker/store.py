@@ -175,6 +175,17 @@ class NodeStore:
         while (found := _gathering.decode(self._call(Gather(self._channel.next_number())))) is not None:
             yield found
 
+    def gather_task(self, task: bytes) -> Iterator[FragmentRows]:
+        """Run a search task on every data node, and yield its rows as they arrive."""
+        while (found := _gathering.decode(self._call(Gather(self._channel.next_number(), task)))) is not None:
+            yield found
+            task = b""
+
+    def owners(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[int]:
+        """Return the shard number of each entity that a search index has found."""
+        assert self._snapshot is not None
+        return self._snapshot.owners(collection.id, uuids)
+
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
         """Find a collection by name; the result is cached for the query."""
         key = (namespace or self.namespace, name)

@@ -13,7 +13,10 @@ import pytest_asyncio
 
 from server.tests.unit.coordinator.database import Database, ServedChannel, data_service
 from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
+from server.tests.unit.gateway.test_catalog_sync import hold_back
+from server.tests.unit.inprocess import refused
 from server.tests.unit.query.helpers import run_query
+from themis_server.errors import ErrorCode
 from themis_server.gateway import scatter, session
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
@@ -292,3 +295,26 @@ async def test_no_probe_is_sent_while_a_node_may_run_the_previous_release(five, 
     for _ in range(2):
         assert_same(await nodes[4].run(text), await on_one_node(cluster, text))
     assert {method for _, method in calls} == {"shard.found", "shard.read"}
+
+
+async def test_the_time_limit_ends_a_query_that_waits_for_a_silent_node(five, monkeypatch):
+    cluster, nodes, _ = five
+    await nodes[4].run(LAST_TEN)
+    monkeypatch.setattr(cluster, "silent", lambda node_id, _: node_id == "node-1")
+
+    await refused(nodes[4].run(LAST_TEN, runtime_s=0.05), ErrorCode.QUERY_LIMIT)
+
+
+async def test_an_index_read_follows_a_collection_that_was_replaced_unnoticed(five):
+    _, nodes, database = five
+    text = "RETURN (FOR d IN swapped FILTER d.n == 1 RETURN d._key)"
+    await add_index(database, "swapped", "n")
+    await database.build_indexes()
+    await database.put("swapped/old", n=1)
+    assert (await nodes[3].run(text))["results"] == [["old"]]
+    hold_back(nodes[3].node)
+
+    await database.node.changes.drop_collection("app", "swapped", NO_EXTRAS)
+    await database.put("swapped/new", n=1)
+
+    assert (await nodes[3].run(text))["results"] == [["new"]]

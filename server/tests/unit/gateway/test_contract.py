@@ -28,6 +28,7 @@ from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.feed.batch import ChangeFilter
 from themis_server.gateway.local_state import LocalState
+from themis_server.gateway.probe_session import run_probes
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.read_session import BarrierRequired, query_collection
 from themis_server.gateway.records import identity_of
@@ -44,8 +45,10 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.collection_ids import IdAllocator
 from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
+from themis_server.query.scatter.probes import ScanProbe
 from themis_server.query.store import Mutation
 from themis_server.shard.read_guard import STRONG
+from themis_server.shard.scatter import LocalReader
 from themis_server.statemachine.command import SetOwnership, WriteOp, encode_command
 from themis_server.storage import keys, values
 from themis_server.storage.ownership import Ownership
@@ -137,6 +140,18 @@ async def query_scan(node):
         total = sum(len(pairs) for pairs, _ in pages)
         collection = await session.end_scan(collection, GROUPS, found_any=total > 0)
     return total
+
+
+async def query_scatter(node):
+    session, collection = await session_of(node)
+    (found,) = await run_probes(session, node.gateway.routed, [ScanProbe(collection.id)], 1 << 20)
+    return await query_scan(node) if found.status else len(found.values)
+
+
+async def query_probe(node):
+    """Shard by shard, after the node has declined to read them together."""
+    node.host.scatter_server.reader = None
+    return await query_scatter(node)
 
 
 async def query_count(node):
@@ -242,6 +257,8 @@ READS = [
     points,
     query_fetch,
     query_scan,
+    query_scatter,
+    query_probe,
     query_count,
     change_feed,
     *LOCAL_READS,
@@ -283,6 +300,8 @@ async def cluster(request, monkeypatch):
             await colocate(started.nodes["node-1"], 1)
         for group in GROUPS:
             await started.move(group, started.nodes["node-1"])
+        for node in started.nodes.values():
+            node.host.scatter_server.reader = LocalReader(node.state.cursor, None)
         await populate(started.nodes["node-1"], 1)
         if read in (unique_lookup, global_lookup):
             await declare(
@@ -448,3 +467,22 @@ async def test_a_write_through_a_deposed_leader_is_acknowledged_only_if_it_was_c
         assert await read(other) == 3
     else:
         assert result.code == ErrorCode.OUTCOME_UNKNOWN
+
+
+async def test_a_scatter_needs_no_barrier_and_rejects_a_leader_that_no_majority_confirms():
+    async with InProcessCluster() as cluster:
+        stale, other, asking = cluster.nodes.values()
+        for group in GROUPS:
+            await cluster.move(group, stale)
+        await populate(asking, 1)
+        for node in cluster.nodes.values():
+            node.host.scatter_server.reader = LocalReader(node.state.cursor, None)
+        await cluster.until(lambda: all(stale.driver.views[group].claim for group in GROUPS))
+        stale.unproven = True
+        assert await query_scatter(asking) == 1
+
+        stale.held = True  # it still answers requests
+        await cluster.settled(stale.me.node_id)
+        await populate(other, 2)
+
+        assert await query_scatter(asking) == 2

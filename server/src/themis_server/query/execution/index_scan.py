@@ -29,6 +29,7 @@ from themis_server.query.execution.documents import FieldReader
 from themis_server.query.execution.numeric_strings import check_ordering, excluded_mismatch, mismatches
 from themis_server.query.execution.routed_scan import ordered_batches, routed
 from themis_server.query.execution.scan import Read, scan_pages
+from themis_server.query.execution.size_checks import NeedsWorker, check_value_size
 from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.run import Run
 from themis_server.query.scatter.probes import Selection
@@ -93,9 +94,11 @@ class IndexScanner:
         """Push a selection down with the next scan (see `scatter.pushdown`)."""
         store, collection, self._selection = self._run.store, self._collection, None
         if self._may_select and (not isinstance(store, TrackingStore) or store.shows_stored(collection)):
-            params = msgspec.json.encode(values)
-            self._may_select = len(text) + len(params) <= _SELECTION_BYTES_MAX
-            if self._may_select:
+            try:
+                params = msgspec.json.encode(check_value_size(values, _SELECTION_BYTES_MAX - len(text)))
+            except (NeedsWorker, UnicodeEncodeError):  # too large to send with every probe, or not valid JSON
+                self._may_select = False
+            else:
                 self._selection = Selection(text, params, collection.namespace, collection.name, stops_after)
         return self
 

@@ -24,6 +24,7 @@ from themis_server.query.execution.scan import scan_pages
 from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
+from themis_server.query.scatter.searches import ClusterStatistics
 from themis_server.query.store import Collection, TermStatistics
 from themis_server.query.values.casts import to_bool, to_number
 from themis_server.query.values.numbers import finite
@@ -182,7 +183,10 @@ def _score(run: Run, document: list[list[Any]], formula: RelevanceFormula) -> An
             continue
         counts = term_statistics(run, field.collection, field.path, field.analyzer)
         length = len(field.document_terms)
-        for word in field.query_terms if field.query_terms.__class__ is list else [field.query_terms]:
+        searched = field.query_terms if field.query_terms.__class__ is list else [field.query_terms]
+        if isinstance(counts, ClusterStatistics):
+            counts.load(searched)
+        for word in searched:
             if count := field.document_terms.count(word):
                 weight = to_number(field.boost) * formula.weight(counts.document_count, counts.document_frequency(word))
                 try:

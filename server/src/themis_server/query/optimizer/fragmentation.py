@@ -55,7 +55,7 @@ def split_plan(block: Block) -> Block:
           RETURN [c, n]                               about 2 rows
 
     Does not apply unless the plan starts with a scan of all shards. The fragment ends before a subquery or
-    impure step. `planning` also skips it on a single node, for writes, and for ranked searches if all data is local.
+    impure step. `planning` also skips it on a single node, for writes, and for ranked searches.
     """  # noqa: E501
     steps = block.steps
     if not (isinstance(steps[0], Scan) and steps[0].key is None and not steps[0].build_keys):
@@ -79,12 +79,14 @@ def split_plan(block: Block) -> Block:
     return _split_rows(block, pushed, steps[at:], allocator)
 
 
-def is_ranked(block: Block) -> bool:
+def is_ranked(block: Block, *, can_stream: bool) -> bool:
     """Whether a plan needs one order over all nodes: by relevance, with their term statistics, or by an index."""
     first = block.steps[0]
     if not isinstance(first, Scan):
         return False
-    return first.order is not None or (first.fulltext is not None and first.fulltext.formula is not None)
+    return (can_stream and first.order is not None) or (
+        first.fulltext is not None and first.fulltext.formula is not None
+    )
 
 
 def fragment_of(block: Block) -> Block:

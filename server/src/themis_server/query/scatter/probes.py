@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from enum import IntEnum
 from itertools import chain
 from typing import Final, Protocol, TypeAlias, runtime_checkable
@@ -11,7 +11,7 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
-from themis_server.query.store import Collection, WritingStore
+from themis_server.query.store import Collection, FragmentRows, WritingStore
 
 
 class Selection(msgspec.Struct, frozen=True, array_like=True):
@@ -127,4 +127,12 @@ class ProbingStore(WritingStore, Protocol):
 
     def probe(self, probes: Sequence[Probe], bytes_max: int) -> Sequence[Matches]:
         """Run probes in one round, whose documents take about `bytes_max` bytes at most."""
+        ...
+
+    def gather_task(self, task: bytes) -> Iterator[FragmentRows]:
+        """Run a task of `searches` on every data node, and yield its rows as they arrive."""
+        ...
+
+    def owners(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[int]:
+        """Return the shard number of each entity."""
         ...

@@ -31,6 +31,7 @@ from themis_server.query.scatter.probes import (
     Selection,
     Status,
 )
+from themis_server.query.scatter.searches import ClusterSearch
 from themis_server.query.store import Collection, TransactionLimits, WritingStore
 from themis_server.storage.pages import STEP, Pair, bytes_of, page_capacity, paged
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -95,6 +96,7 @@ class ScatterStore:
         send: Callable[[Sequence[Probe], int], Sequence[Matches]] | None,
         cache_bytes: int,
         fetch_local: Callable[[Collection, Sequence[bytes]], Sequence[bytes | None] | None] = lambda *_: None,
+        search: ClusterSearch | None = None,
     ) -> None:
         """Create the store.
 
@@ -103,6 +105,7 @@ class ScatterStore:
             send: runs probes. Without it the store is always speculative, and the caller loads `take_misses`.
             cache_bytes: the memory for results.
             fetch_local: reads documents if that takes no waiting.
+            search: reads the search indexes of all nodes, in place of `base`.
         """
         self._base = base
         self._send = send
@@ -129,8 +132,9 @@ class ScatterStore:
         """Counts the reads that were not speculative."""
         self.namespace, self.fragment_count = base.namespace, base.fragment_count
         self.gather, self.collections, self.graph, self.points = base.gather, base.collections, base.graph, base.points
-        self.vector_search, self.fulltext_search = base.vector_search, base.fulltext_search
-        self.term_statistics, self.apply_schema = base.term_statistics, base.apply_schema
+        searcher = search or base
+        self.vector_search, self.fulltext_search = searcher.vector_search, searcher.fulltext_search
+        self.term_statistics, self.apply_schema = searcher.term_statistics, base.apply_schema
         self.constraints, self.requirements, self.children = base.constraints, base.requirements, base.children
         self.extend_time_limit, self.swap_record, self.unlock = base.extend_time_limit, base.swap_record, base.unlock
         anew = self.cache.invalidating
