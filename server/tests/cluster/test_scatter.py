@@ -39,8 +39,10 @@ def clusters(tmp_path_factory):
         Cluster.formed(tmp_path_factory.mktemp("five"), nodes=5, shards=5) as five,
     ):
         for cluster in (one, five):
-            for text in _LOAD:
-                _query(cluster, text)
+            _query(cluster, _LOAD[0])
+            edges = {"name": "links", "model": "graph"}
+            cluster.ask(cluster.nodes[0], "POST", "/namespaces/default/collections", json=edges).raise_for_status()
+            _query(cluster, _LOAD[1])
             for collection, field in [("notes", "n"), ("links", "n"), ("links", "_from")]:
                 _index(cluster, collection, field)
         yield one, five
@@ -58,6 +60,7 @@ def clusters(tmp_path_factory):
         "FOR v IN OUTBOUND 'notes/n0' links LIMIT 90 RETURN v.n",
         "FOR e IN links SORT e.n DESC LIMIT 1100, 3 RETURN e.n",
         "RETURN (FOR e IN links FILTER e._from == 'notes/n1' OR e.n >= 11800 RETURN e.n)",
+        "FOR d IN notes SORT d.n DESC RETURN d._key",
         "RETURN LENGTH(FOR e IN links FILTER e.n > 5 RETURN 1)",
         "FOR d IN notes FILTER d.n < 500 FOR e IN links FILTER e.n == d.n * 2 RETURN e._key",
     ],

@@ -341,6 +341,8 @@ class QueryDataService:
 
     async def _gather(self, request: Gather) -> FragmentRows | None:
         assert self._fragments is not None, "only a query with fragments is split"
+        if request.source is not None:
+            return await self._fragments.next_of(request.source)
         if request.task and not self._is_closed:
             consistency = self.reads.consistency(*[place.shard_id for place in self.reads.placements()])
             self._search = self._fragments.for_task(request.task, consistency)

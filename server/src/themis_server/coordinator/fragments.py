@@ -148,20 +148,35 @@ class Fragments:
         self._ready: asyncio.Queue[FragmentRows | Exception | None] = asyncio.Queue(len(shards_by_node))
         self._running: list[asyncio.Task[None]] = []
         self._unfinished = len(shards_by_node)
+        self._batch_rows = _BATCH_ROWS
+        self._separate: list[Fragments] = []
 
     def for_task(self, task: bytes, consistency: Consistency) -> Fragments:
         """Return fragments on the same nodes that run a search task."""
         request = msgspec.structs.replace(self._request, text=TASK_TEXT, params=task, consistency=consistency)
         return Fragments(self._node_id, request, self._shards_by_node, self._runner, self._provenance)
 
-    async def next(self) -> FragmentRows | None:
-        """Return rows of any fragment, or None after the last; raises the error of a failed fragment."""
+    def _start(self) -> None:
         if not self._running:
             trace = current_trace() or RoutingTrace(self._provenance)
             self._running = [
                 asyncio.create_task(self._run(node_id, shards, trace, trace.completed), name=f"query-part-{node_id}")
                 for node_id, shards in self._shards_by_node.items()
             ]
+
+    async def next_of(self, source: int) -> FragmentRows | None:
+        """Like `next` for one fragment, for a merge. Each then has its own queue, so that none can run far ahead."""
+        if not self._separate:
+            for node_id, shards in self._shards_by_node.items():
+                one = Fragments(self._node_id, self._request, {node_id: shards}, self._runner, self._provenance)
+                one._batch_rows = max(_BATCH_ROWS // len(self._shards_by_node), 1)
+                one._start()
+                self._separate.append(one)
+        return await self._separate[source].next()
+
+    async def next(self) -> FragmentRows | None:
+        """Return rows of any fragment, or None after the last; raises the error of a failed fragment."""
+        self._start()
         while self._unfinished:
             found = await self._ready.get()
             if isinstance(found, Exception):
@@ -173,6 +188,8 @@ class Fragments:
 
     def close(self) -> None:
         """Cancel the fragments that still run, and fail a call of `next` that waits for them."""
+        for one in self._separate:
+            one.close()
         for task in self._running:
             task.cancel()
         while not self._ready.empty():
@@ -185,7 +202,7 @@ class Fragments:
         cursor: str | None = None
         try:
             first = await self._begin(
-                node_id, msgspec.structs.replace(self._request, fragment_shards=shards, rows_max=_BATCH_ROWS)
+                node_id, msgspec.structs.replace(self._request, fragment_shards=shards, rows_max=self._batch_rows)
             )
             for shard_id, version in first.session.items():
                 self._provenance.add(ServedBy(node_id, shard_id, "leader", 0, version))

@@ -184,6 +184,8 @@ class _Explainer:
         match step:
             case Scan():
                 return self._estimate_scan(step, rows)
+            case Gather(order=order) if order is not None:
+                return self._gathered_rows, "sorted merge of the fragment above, which runs on the data nodes"
             case Gather():
                 return self._gathered_rows, "rows of the fragment above, which runs on the data nodes"
             case Unnest(source=source):

@@ -347,8 +347,8 @@ class Store(Protocol):
     has_all_data: bool
     """Whether all index reads reach every shard: in local replicas, or by probes."""
 
-    def gather(self) -> Iterator[FragmentRows]:
-        """Run the current statement's fragment on every data node, and yield rows as they arrive."""
+    def gather(self, source: int | None = None) -> Iterator[FragmentRows]:
+        """Run the current statement's fragment on every data node, and yield rows as they arrive; or one node's."""
         ...
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:

@@ -513,6 +513,8 @@ class Gather(msgspec.Struct, array_like=True, frozen=True, tag=30):
     number: int
     task: bytes | None = None
     """Get those of a search task instead: start this one or, if empty, continue the last."""
+    source: int | None = None
+    """Get only those of the fragment with this number."""
 
 
 Outcome = (

@@ -170,9 +170,9 @@ class NodeStore:
         self._has_snapshot = False
         self._collections: dict[tuple[str, str], Collection | None] = {}
 
-    def gather(self) -> Iterator[FragmentRows]:
+    def gather(self, source: int | None = None) -> Iterator[FragmentRows]:
         """Yield the rows of the query's fragments as they arrive."""
-        while (found := _gathering.decode(self._call(Gather(self._channel.next_number())))) is not None:
+        while (found := _gathering.decode(self._call(Gather(self._channel.next_number(), None, source)))) is not None:
             yield found
 
     def gather_task(self, task: bytes) -> Iterator[FragmentRows]:

@@ -260,6 +260,17 @@ async def test_a_replica_read_asks_few_nodes_and_sees_its_session(five, level):
     assert (await nodes[4].run(text))["results"] == []
 
 
+@pytest.mark.parametrize("order", ["t.v", "t.v DESC", "t.owner, t.at"])
+async def test_a_sort_by_an_index_merges_the_sorted_fragments(five, order, monkeypatch):
+    cluster, nodes, _ = five
+    monkeypatch.setattr("themis_server.coordinator.fragments._BATCH_ROWS", 400)
+    text = f"FOR t IN tickets SORT {order} RETURN [{order.removesuffix(' DESC')}]"
+
+    result = await nodes[4].run(text, rows_max=TICKETS + 1)
+
+    assert result["results"] == (await on_one_node(cluster, text)).rows
+
+
 async def test_a_snapshot_is_read_by_index(five):
     cluster, nodes, _ = five
     text = f"{TEAM} {THEIRS} OR t.n == p.seen RETURN t.n"

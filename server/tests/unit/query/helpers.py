@@ -47,10 +47,10 @@ class ClusterStore(MemoryStore):
         self.statement = Statement("")
         self.spill: SpillSpace | None = None
 
-    def gather(self) -> Iterator[FragmentRows]:
+    def gather(self, source: int | None = None) -> Iterator[FragmentRows]:
         """Run the fragment on each node in turn. Rows are encoded as JSON, as over a network."""
         statement = msgspec.structs.replace(self.statement, is_fragment=True)
-        for node in range(self.fragment_count):
+        for node in range(self.fragment_count) if source is None else [source]:
             store = MemoryStore(self.namespace)
             store.models, store.indexes, store.graphs = self.models, self.indexes, self.graphs
             for name, stored in self.stored.items():

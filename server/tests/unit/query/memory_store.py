@@ -117,7 +117,7 @@ class MemoryStore:
         known = self.indexes.get(name, ())
         self.indexes[name] = (*known, Index(len(known) + 1, fields, sparse, "_".join(fields), is_geo))
 
-    def gather(self) -> Iterator[FragmentRows]:
+    def gather(self, source: int | None = None) -> Iterator[FragmentRows]:
         """Unsupported: there is only one node."""
         raise AssertionError("nobody splits a query for one place")
 

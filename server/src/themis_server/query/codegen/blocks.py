@@ -446,7 +446,10 @@ class BlockWriter:
 
     def _gather(self, step: Gather) -> None:
         decode = self.write.constant(row_decoder(step.kinds))
-        self.loop_over([self.local(variable) for variable in step.variables], f"gather_rows(run, {decode}, profiler)")
+        rows = f"gather_rows(run, {decode}, profiler)"
+        if step.order is not None:
+            rows = f"merge_rows(run, {decode}, profiler, {step.order.fields}, descends={step.order.descending})"
+        self.loop_over([self.local(variable) for variable in step.variables], rows)
 
     def _predicate(self, binding: DocumentBinding, variable: int, name: str, condition: Node) -> str:
         """Generate a predicate function that takes the value of a single attribute."""

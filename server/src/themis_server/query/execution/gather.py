@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import heapq
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain
 from typing import Any
@@ -11,6 +12,7 @@ import msgspec
 from themis_server.query.errors import Number
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.run import Run
+from themis_server.query.values.order import sort_key
 
 Rows = Callable[[bytes], Iterable[tuple[Any, ...]]]
 
@@ -29,8 +31,18 @@ def gather_rows(run: Run, decode: Rows, profiler: Profiler | None) -> Iterable[t
     return chain.from_iterable(_batches(run, decode, profiler))
 
 
-def _batches(run: Run, decode: Rows, profiler: Profiler | None) -> Iterator[Iterable[tuple[Any, ...]]]:
-    for batch in run.store.gather():
+def merge_rows(
+    run: Run, decode: Rows, profiler: Profiler | None, keys: int, *, descends: bool
+) -> Iterable[tuple[Any, ...]]:
+    """Merge fragments that are sorted by their last `keys` values."""
+    sources = [chain.from_iterable(_batches(run, decode, profiler, one)) for one in range(run.store.fragment_count)]
+    return heapq.merge(*sources, key=lambda row: list(map(sort_key, row[-keys:])), reverse=descends)
+
+
+def _batches(
+    run: Run, decode: Rows, profiler: Profiler | None, source: int | None = None
+) -> Iterator[Iterable[tuple[Any, ...]]]:
+    for batch in run.store.gather(source):
         if profiler is not None:
             profiler.fragments[batch.source] = batch.steps
         run.stats.documents_scanned += batch.documents_scanned

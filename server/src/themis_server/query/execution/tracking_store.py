@@ -388,7 +388,7 @@ class TrackingStore:
 
     # Delegated to the store
 
-    def gather(self) -> Iterator[FragmentRows]:
+    def gather(self, source: int | None = None) -> Iterator[FragmentRows]:
         """Unsupported: reads on other nodes could not be tracked."""
         raise AssertionError("a write query is never split")
 

@@ -20,8 +20,10 @@ from themis_server.query.planner.steps import (
     Filter,
     Gather,
     Group,
+    IndexOrder,
     IndexRange,
     Limit,
+    OrderKey,
     Result,
     Scan,
     Sort,
@@ -62,8 +64,11 @@ def split_plan(block: Block) -> Block:
         return block
     if isinstance(steps[0].index_range, IndexRange) and steps[0].index_range.route is not None:
         return block
-    # The hash tables of later joins are not available in the fragment, and its order would be lost.
-    steps = (msgspec.structs.replace(steps[0], semi_joins=(), order=None), *steps[1:])
+    # The hash tables of later joins are not available in the fragment.
+    steps = (msgspec.structs.replace(steps[0], semi_joins=()), *steps[1:])
+    match steps:
+        case (Scan(order=IndexOrder() as order), Sort(keys), *_):
+            return _split_rows(block, steps[:2], steps[2:], _VariableAllocator(block), order, keys)
     at = 1
     while isinstance(steps[at], Filter | Compute) and _is_local(steps[at]):
         at += 1
@@ -138,8 +143,15 @@ def _split_aggregation(
     return msgspec.structs.replace(block, steps=(gather, merged, *rest))
 
 
-def _split_rows(block: Block, pushed: tuple[Step, ...], rest: tuple[Step, ...], allocator: _VariableAllocator) -> Block:
-    """Split so that the fragment sends only the values that later steps use."""
+def _split_rows(
+    block: Block,
+    pushed: tuple[Step, ...],
+    rest: tuple[Step, ...],
+    allocator: _VariableAllocator,
+    order: IndexOrder | None = None,
+    keys: tuple[OrderKey, ...] = (),
+) -> Block:
+    """Split so that the fragment sends only the values that later steps use, and the `keys` of a merge."""
     projections = projections_of([use for step in rest for use in variable_uses(step, is_output=True)])
     defined = {variable for step in pushed for variable in defined_variables(step)}
     names = {node.id: node for step in pushed for node in nodes(step) if isinstance(node, Variable)}
@@ -159,6 +171,10 @@ def _split_rows(block: Block, pushed: tuple[Step, ...], rest: tuple[Step, ...], 
             attributes[number, name] = allocator.variable(f"{variable.name}.{name}")
             variables.append(attributes[number, name])
             kinds.append("value")
+    for key in keys:
+        columns.append(key.value)
+        variables.append(allocator.variable("key"))
+        kinds.append("value")
 
     def substitute(node: Node) -> Node:
         if isinstance(node, Attribute) and isinstance(node.of, Variable) and (node.of.id, node.name) in attributes:
@@ -166,7 +182,7 @@ def _split_rows(block: Block, pushed: tuple[Step, ...], rest: tuple[Step, ...], 
         return map_children(node, substitute)
 
     fragment = Block(steps=(*pushed, Result(value=Array(items=tuple(columns)))))
-    gather = Gather(variables=tuple(variables), kinds=tuple(kinds), fragment=fragment)
+    gather = Gather(variables=tuple(variables), kinds=tuple(kinds), fragment=fragment, order=order)
     return msgspec.structs.replace(block, steps=(gather, *[map_children(step, substitute) for step in rest]))
 
 

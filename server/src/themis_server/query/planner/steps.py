@@ -375,6 +375,8 @@ class Gather(Step, frozen=True):
     variables: tuple[Variable, ...]
     kinds: tuple[OneOf["value", "text"], ...]
     fragment: Block
+    order: IndexOrder | None = None
+    """If set, the fragments are sorted by the last `fields` values of their rows, and are merged."""
 
 
 class Block(Node, frozen=True):

@@ -10,7 +10,7 @@ import msgspec
 
 from themis_server.query.atomic_executor import encode_rows
 from themis_server.query.optimizer import RUN_AT_THE_DATA
-from themis_server.query.planner.steps import Block, Gather, IndexOrder, Limit, Scan, Sort
+from themis_server.query.planner.steps import Block, Gather, IndexOrder, Limit, Scan
 from themis_server.query.planning import Statement, plan_query
 from themis_server.query.run import Run
 from themis_server.query.scatter.store import LongReadError
@@ -24,8 +24,8 @@ def may_be_short(block: Block) -> bool:
     match block.steps:
         case (Gather(fragment=Block((Scan(index_range=Node()), *_))), *_):
             return True
-        case (Gather(fragment=Block((Scan() as scan, _))), Sort(limit=None), *rest):
-            return bool(scan.collection.indexes) and any(isinstance(step, Limit) for step in rest)
+        case (Gather(order=IndexOrder()), *rest):
+            return any(isinstance(step, Limit) for step in rest)
     return False
 
 
