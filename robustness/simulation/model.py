@@ -47,6 +47,7 @@ from themis_server.statemachine.move_commands import (
 from themis_server.statemachine.version import EPOCH_UNIX_MS
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.ownership import Ownership
+from themis_server.storage.placement import PlacementKey
 
 _Key = tuple[int, bytes]
 
@@ -149,7 +150,7 @@ class ShardModel:
     def had(self, key: bytes, index: int) -> bool:
         """Whether the shard owned a key after entry `index`; it owns all until it is told its ranges."""
         before = next((ranges for at, _, ranges in self.handovers if at > index), None)
-        return key in before if before is not None else self.has(key) or not self.ownership.revision
+        return PlacementKey(key) in before if before is not None else self.has(key) or not self.ownership.revision
 
     def lacks(self, command: Mutate) -> bool:
         """Whether the shard knows that a key of a command is another's."""
@@ -158,7 +159,7 @@ class ShardModel:
     def may_refuse(self, command: Mutate, result: Result) -> bool:
         """Whether a result is a justified refusal, without effect. Which one applies depends on the move's phase."""
         if isinstance(result, Fenced):
-            return any(write.uuid in self.moving for write in command.writes)
+            return any(PlacementKey(write.uuid) in self.moving for write in command.writes)
         return result == WrongShard(self.ownership.epoch) and self.lacks(command)
 
     def follow_move(self, index: int, proposed: int, command: MoveCommand) -> None:
@@ -171,7 +172,9 @@ class ShardModel:
             case ImportRows():
                 self.last_version = max(self.last_version, command.source_version)
             case ReleaseRanges():
-                leaving = {key: self.entities.pop(key) for key in list(self.entities) if key[1] in self.moving}
+                leaving = {
+                    key: self.entities.pop(key) for key in list(self.entities) if PlacementKey(key[1]) in self.moving
+                }
                 self.shared.released[command.move] = leaving
                 for key in leaving:
                     self._changed(index, key, 0, None)

@@ -24,6 +24,7 @@ from themis_server.statemachine.move_commands import MoveCommand, Phase
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import Reader
 from themis_server.storage.hash_ranges import HashRanges
+from themis_server.storage.placement import PlacementKey
 
 if TYPE_CHECKING:
     from robustness.simulation.bank import Bank
@@ -207,5 +208,5 @@ def _leftovers(state: Reader, group: int, ranges: HashRanges, bank: Bank) -> Ite
     placed = {account.uuid: account.key for account in bank.accounts}
     for collection in (COLLECTION, *bank.collections):
         for key, _ in state.scan(*keys.entity_range(group, collection)):
-            if placed.get(key[-16:], key[-16:]) not in ranges:
+            if PlacementKey(placed.get(key[-16:], key[-16:])) not in ranges:
                 yield f"the foreign row k{key[-1]}"

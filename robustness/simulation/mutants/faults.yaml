@@ -486,7 +486,7 @@
   about: A shard writes whatever a gateway sends it, however old the token table is by which it was placed.
   changes:
     - function: themis_server.statemachine.ownership:OwnedRanges.rejection
-      old: "table_epoch < current.record.epoch and"
+      old: "(always or table_epoch < current.record.epoch) and"
       new: "False and"
   caught_by: [commands do what they say]
   needs: [moves]

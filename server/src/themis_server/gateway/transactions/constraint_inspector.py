@@ -25,6 +25,7 @@ from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Re
 from themis_server.metadata.schemas import OnDelete
 from themis_server.query.constraints import Child, Claim, Constraints, Document, ParentReference, Requirements
 from themis_server.storage import values
+from themis_server.storage.placement import entity_placement
 
 _SLICE: Final = 100
 """Documents between yields to the event loop."""
@@ -164,7 +165,7 @@ class ConstraintInspector:
         """Read as a transaction does. It takes no locks, so there is nothing to release."""
 
         async def attempt(table_epoch: int) -> list[bytes | None]:
-            return await self._service.begin(BACKGROUND, entity_keys[0][4:]).read(entity_keys)
+            return await self._service.begin(BACKGROUND, entity_placement(entity_keys[0])).read(entity_keys)
 
         try:
             return await self._retrier.follow_moves(attempt) if entity_keys else []
