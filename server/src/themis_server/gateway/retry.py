@@ -62,7 +62,7 @@ class Retrier:
             attempts += 1
             if rejection is None or self._is_exhausted(handle, attempts):
                 return result, rejection
-            recovered = await self.recover(rejection, table_epoch, [] if handle is None else [handle])
+            recovered = await self.recover(rejection, table_epoch, _listed(handle))
             if recovered is None:
                 return result, rejection
             if handle is not None:
@@ -104,3 +104,7 @@ class Retrier:
         elif isinstance(revision := rejection.fields.get("revision"), int):
             await self._resolver.await_revision(revision)
         return [await self._resolver.refresh(handle) for handle in handles]
+
+
+def _listed(handle: CollectionHandle | None) -> list[CollectionHandle]:
+    return [] if handle is None else [handle]

@@ -42,7 +42,7 @@ class Tenant(Shop):
         gateway = node.gateway
         self.records = ConversionRecords(node.catalog, node.store, gateway.placement, node.clock)
         self.informed = list(self._nodes)
-        versions = MinVersion(node.shards, self._change)
+        self.versions = versions = MinVersion(node.shards, self._change)
         self.converter = Converter(
             gateway, node.changes, self.records, versions, _NoDrain(), _no_search_indexes, node.clock
         )

@@ -3,17 +3,23 @@
 from __future__ import annotations
 
 import asyncio
+from copy import deepcopy
 from functools import partial
 from itertools import count
 
 import pytest
 
+from server.tests.unit.backup.test_moves import Node
+from server.tests.unit.backup.transfer import back_up, restore
 from server.tests.unit.conversion.converting import ORDERS, PEOPLE, POINTS, Tenant
 from server.tests.unit.gateway.references import address
-from server.tests.unit.inprocess import SHARDS, InProcess, refused
+from server.tests.unit.inprocess import SHARDS, InProcess, refused, urn
 from themis_server.backup.definitions import describe
+from themis_server.backup.repository import open_repository
 from themis_server.conversion import copier
+from themis_server.conversion.runner import ConversionRunner
 from themis_server.errors import ErrorCode
+from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.feed.batch import ChangeFilter
@@ -175,3 +181,37 @@ async def test_a_snapshot_from_before_the_copy_does_not_read_it_as_empty(tenant)
         await refused(
             gateway.entities.read(gateway.context(snapshot.consistency), *address("people/p1")[:2]), CONVERTING
         )
+
+
+async def test_a_copy_that_lacks_entities_fails_the_conversion_and_writes_go_on(tenant, monkeypatch):
+    node, load = tenant.node, BulkLoader.load
+
+    async def lossy(loader, handle, key, deleted, entities, points):
+        await load(loader, handle, key, deleted, entities[handle.collection.name == "orders" :], points)
+
+    monkeypatch.setattr(BulkLoader, "load", lossy)
+    await tenant.records.start("app", "colocated")
+    await ConversionRunner(node.gateway, tenant.converter, tenant.records, tenant.versions, lambda: True)._drive("app")
+
+    assert tenant.state == "failed"
+    assert "orders has 9 entities, but its copy 7" in node.catalog.namespace("app").record.conversion.error
+    await check_whole(tenant, "hashed")
+
+
+async def test_increments_across_a_conversion_and_moves_restore_their_moments(tmp_path):
+    repository = open_repository(str(tmp_path))
+    async with Node() as node:
+        tenant = Tenant(node)
+        await node.batches.write(BACKGROUND, WriteOp.PUT, [WriteItem(urn(1, namespace="other"), b"{}")], None)
+        await node.change(60)
+        moments = [(await back_up(node, repository), deepcopy(node.model))]
+        for source, state in enumerate(("indexing", "publishing", "done", "done"), 1):
+            await tenant.convert("colocated", until=state)
+            await node.move(source, source % SHARDS + 1)
+            await node.change(20 * (state == "done"))
+            moments.append((await back_up(node, repository, moments[-1][0]), deepcopy(node.model)))
+    for manifest, expected in moments[1:]:
+        assert manifest.parent
+        async with Node() as target:
+            await restore(target, repository, manifest)
+            await target.check(expected)

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
+from itertools import product
+
 import pytest
 
-from server.tests.unit.conversion.converting import Tenant
+from server.tests.unit.conversion.converting import ORDERS, PEOPLE, Tenant
+from server.tests.unit.coordinator.query_cluster import five_nodes
 from server.tests.unit.gateway import test_contract as contract
 from server.tests.unit.gateway.test_catalog_sync import hold_back
 from server.tests.unit.inprocess import refused, uuid
@@ -88,3 +92,43 @@ async def test_a_lagging_replica_of_an_original_serves_no_later_session(cluster,
     else:
         outcome = contract.generation(found.stored)
     assert outcome == (9 if knows_topology else ErrorCode.NAMESPACE_CONVERTING)
+
+
+QUERIES = {
+    "RETURN LENGTH(people)": [len(PEOPLE)],
+    "FOR p IN people SORT p._key RETURN p._key": sorted(PEOPLE),
+    "FOR p IN people FILTER p.email >= '0' COLLECT WITH COUNT INTO n RETURN n": [len(PEOPLE)],
+    "FOR p IN people SORT p.email LIMIT 20 RETURN p.email": sorted(person["email"] for person in PEOPLE.values()),
+    "FOR n IN 0..11 FOR p IN people FILTER p.email == CONCAT(n, '@example.com') RETURN p._key": list(PEOPLE),
+    "FOR n IN 0..11 RETURN DOCUMENT('people', CONCAT('p', n))._key": list(PEOPLE),
+    "FOR o IN orders FILTER o.person IN ['p0', 'p1', 'p2'] SORT o._key RETURN o._key": list(ORDERS),
+}
+
+
+@pytest.mark.slow
+async def test_a_query_on_a_stale_node_returns_no_part_of_an_original_that_is_being_dropped(tmp_path):
+    async with five_nodes(tmp_path) as (cluster, nodes):
+        *others, stale = cluster.nodes.values()
+        tenant = Tenant(others[0], *others)
+        tenant.informed.append(stale)
+        await tenant.fill()
+        for (text, expected), mode in product(QUERIES.items(), ("colocated", "hashed")):
+            await stale.catalog.confirm_all()
+            assert (await nodes[-1].run(text))["results"] == expected
+            hold_back(stale)
+            await tenant.convert(mode, until="publishing")
+            await tenant.converter.step("app")
+            obsolete, shard_map = (
+                tenant.node.catalog.namespace("app").record.conversion.obsolete,
+                stale.topology.shard_map,
+            )
+            group = shard_map.groups[shard_map.shards_of(obsolete)[-1]]
+            for number in obsolete:
+                await cluster.leader(group).replicas.by_group[group].propose(encode_command(DropCollection(number)))
+
+            (result,) = await asyncio.gather(nodes[-1].run(text), return_exceptions=True)
+
+            if getattr(result, "code", None) == ErrorCode.NAMESPACE_CONVERTING:
+                result = await nodes[-1].run(text)
+            assert result["results"] == expected, (text, mode)
+            await tenant.run()

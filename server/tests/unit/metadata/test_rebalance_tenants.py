@@ -55,6 +55,7 @@ def test_adding_and_removing_shards_balances_tenants_and_hashed_data(seed, hashe
     shards.apply(plan)
     assert is_even(list(map(sum, shards.tenants())))
     assert is_even(shards.shares())
+    assert is_even(list(map(len, shards.tenants())), 0.5)
     assert sum(map(layout.amount_of, plan)) == pytest.approx((sum(shards.sizes.values()) + hashed_bytes) / 3, rel=0.1)
     assert shards.layout().balance() == []
 

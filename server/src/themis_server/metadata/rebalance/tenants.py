@@ -101,7 +101,7 @@ class Layout:
                 break
             margin, weight = GOAL * level, sum(map(self._weights.__getitem__, taken))
             held[source] = [slot for slot in held[source] if slot not in taken]
-            held[target] = sorted([*held[target], *taken], key=self._weights.__getitem__, reverse=True)
+            held[target] += sorted(taken)
             loads[source] -= weight
             loads[target] += weight
         origins = {slot: group for group, slots in self._slots.items() for slot in slots}
@@ -118,7 +118,7 @@ class Layout:
     def _choose(self, slots: Sequence[int], excess: float, room: float) -> set[int]:
         """Return the tenants that fit into a transfer, or else the one that narrows the gap most, if any."""
         taken, left, gap = set(), min(excess, room), excess + room
-        for slot in slots:
+        for slot in sorted(slots):  # not by weight, or a new shard would get all the large tenants
             if self._weights[slot] <= left:
                 taken.add(slot)
                 left -= self._weights[slot]
