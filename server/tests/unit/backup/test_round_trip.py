@@ -329,4 +329,11 @@ def test_every_record_and_field_of_the_catalog_has_been_considered() -> None:
     assert dict(_structs(msgspec.inspect.type_info(Definitions))) == _COVERED
     sources = "".join([path.read_text() for path in Path(themis_server.__file__).parent.rglob("*.py")])
     restored = {"namespaces", "collections", "indexes", "schemas", "graphs", "queries", "access", "retained"}
-    assert set(re.findall(r"/catalog/(\w+)", sources)) == restored | {"dropping", "next_id"}
+    assert set(re.findall(r"/catalog/(\w+)", sources)) == restored | {
+        "dropping",
+        "staged",
+        "changed",
+        "next_id",
+        "slots",
+        "skipped_serials",
+    }
