@@ -19,7 +19,7 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from themis_server.clock import Clock
-from themis_server.coordinator.inline_reader import ReadBudget
+from themis_server.coordinator.inline_reader import CachedCursor, ReadBudget
 from themis_server.coordinator.inline_scatter import ProbeError, evaluate_in_rounds, select_inline
 from themis_server.coordinator.inline_store import (
     ROUTED_LOOKUPS_MAX,
@@ -112,7 +112,9 @@ class InlineExecutor:
         limits = sources.limits
         self._bytes_max = min(RESULT_BYTES_MAX, limits.batch_bytes_max, limits.row_bytes_max)
         select = partial(select_inline, time_slice) if limits.inline_s else None
-        sources.gateway.routing.local_host.scatter_server.reader = LocalReader(sources.cache.cursor, select)
+        sources.gateway.routing.local_host.scatter_server.reader = LocalReader(
+            partial(CachedCursor, sources.cache), select
+        )
 
     def register(self, request: QueryRequest, rows: Rows | None) -> None:
         """Record that a worker has run a query; `rows` is None unless they fitted one batch."""

@@ -50,15 +50,15 @@ class ReadBudget:
         return keys
 
 
-class InlineReader:
-    """A `PagedReader` of the node's state as of its creation, whatever the Raft thread writes meanwhile."""
+class CachedCursor:
+    """A `storage.engine.Cursor` whose point reads come from the entity cache while no write has begun since."""
 
-    def __init__(self, cache: EntityCache, budget: ReadBudget) -> None:
+    def __init__(self, cache: EntityCache) -> None:
         self._cache = cache
-        self._budget = budget
         self._stamp = cache.write_stamp()
-        self._cursor = cache.cursor()
-        self.release = self._cursor.release
+        self._cursor = cursor = cache.cursor()
+        self.scan, self.scan_values, self.release = cursor.scan, cursor.scan_values, cursor.release
+        self.scan_keys, self.scan_ranges = cursor.scan_keys, cursor.scan_ranges
 
     @property
     def is_current(self) -> bool:
@@ -68,7 +68,25 @@ class InlineReader:
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
         """Return the values at `keys`, in that order; None where there is none."""
         values = self._cache.multi_get(keys) if self.is_current else []
-        return self._budget.values(values if self.is_current else self._cursor.multi_get(keys))
+        return values if self.is_current else self._cursor.multi_get(keys)
+
+
+class InlineReader:
+    """A `PagedReader` of the node's state as of its creation, whatever the Raft thread writes meanwhile."""
+
+    def __init__(self, cache: EntityCache, budget: ReadBudget) -> None:
+        self._budget = budget
+        self._cursor = CachedCursor(cache)
+        self.release = self._cursor.release
+
+    @property
+    def is_current(self) -> bool:
+        """See `CachedCursor.is_current`."""
+        return self._cursor.is_current
+
+    def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
+        """Return the values at `keys`, in that order; None where there is none."""
+        return self._budget.values(self._cursor.multi_get(keys))
 
     def scan(self, start: bytes, end: bytes) -> Iterator[list[Pair]]:
         """Yield the pairs of a range in pages."""

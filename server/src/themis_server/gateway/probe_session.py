@@ -12,13 +12,17 @@ from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.scatter.probes import (
     DEFERRED,
     UNUSABLE,
+    IndexProbe,
     KeyProbe,
     Matches,
     Probe,
     RoutedProbe,
-    ShardProbe,
+    ScanProbe,
     Status,
+    ValueProbe,
 )
+from themis_server.shard.probe_reader import DOCUMENTS_MAX
+from themis_server.storage.placement import placement_key
 
 
 async def run_probes(
@@ -29,12 +33,12 @@ async def run_probes(
     by_route: dict[tuple[int, IndexRoute], list[RoutedProbe]] = {}
     for routed in [probe for probe in probes if isinstance(probe, RoutedProbe)]:
         by_route.setdefault((routed.collection.id, routed.lookup.route), []).append(routed)
-    others = [probe for probe in probes if isinstance(probe, ShardProbe)]
+    others = [probe for probe in probes if isinstance(probe, IndexProbe | ScanProbe)]
     shards = {one: tuple(reads.shard_map.shards_of([one])) for one in {probe.collection for probe in others}}
-    by_shards: dict[tuple[str, ...], list[ShardProbe]] = {}
+    by_shards: dict[tuple[str, ...], list[IndexProbe | ScanProbe]] = {}
     for probe in others:
         by_shards.setdefault(shards[probe.collection], []).append(probe)
-    calls: list[Awaitable[list[Matches]]] = [_fetch(reads, probe) for probe in by_key]
+    calls: list[Awaitable[list[Matches]]] = [_fetch(reads, probe, bytes_max) for probe in by_key]
     calls += [_look_up(reads, router, some) for some in by_route.values()]
     calls += [reads.scatter(some, shard_ids, bytes_max) for shard_ids, some in by_shards.items()]
     if len(calls) == 1:
@@ -44,7 +48,14 @@ async def run_probes(
     return [results[probe] for probe in probes]
 
 
-async def _fetch(reads: ReadSession, probe: KeyProbe) -> list[Matches]:
+async def _fetch(reads: ReadSession, probe: KeyProbe, bytes_max: int) -> list[Matches]:
+    """After a strong scatter, ask few nodes. Ordinary replica reads would start periodic barriers on each."""
+    shard_map, collection = reads.shard_map, probe.collection.id
+    if len(probe.uuids) <= DOCUMENTS_MAX and reads.has_synced_all:
+        entities = [(shard_map.groups[shard_map.owner(placement_key(collection, uuid))], uuid) for uuid in probe.uuids]
+        found = await reads.scatter([ValueProbe(collection, tuple(entities))], tuple(shard_map.groups), bytes_max)
+        if not found[0].status:
+            return found
     values = await reads.fetch(probe.collection, b"".join(probe.uuids))
     return [Matches(Status.OK, len(values), list(compress(probe.uuids, values)), list(filter(None, values)))]
 

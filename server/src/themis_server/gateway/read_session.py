@@ -401,6 +401,11 @@ class ReadSession:
         is_local = self._requested.snapshot is None and self.has_local_replicas
         return not is_local and is_enabled(Feature.PROBES, self._shards.routing.topology.current)
 
+    @property
+    def has_synced_all(self) -> bool:
+        """Whether it is strong, and has passed the read barrier of every shard."""
+        return self._synced.issuperset(self.shard_map.groups)
+
     async def scatter(self, probes: Sequence[ShardProbe], shard_ids: tuple[str, ...], bytes_max: int) -> list[Matches]:
         """Run probes in some shards, with one request to each node; raises `ThemisServerError`."""
         consistency = self.consistency(*shard_ids)

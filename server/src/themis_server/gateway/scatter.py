@@ -24,7 +24,7 @@ from themis_server.gateway.routing.trace import RoutingTrace
 from themis_server.gateway.shards import Shards
 from themis_server.lru import LruCache
 from themis_server.metadata.shard_map import ShardMap
-from themis_server.query.scatter.probes import UNUSABLE, IndexProbe, Matches, ShardProbe, merge_matches
+from themis_server.query.scatter.probes import UNUSABLE, IndexProbe, Matches, ShardProbe, ValueProbe, merge_matches
 from themis_server.shard.leadership import is_confirmed
 from themis_server.shard.read_guard import ROLES, Consistency, Level, is_strong
 from themis_server.shard.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
@@ -61,6 +61,10 @@ class _Target(NamedTuple):
     share: float
     confirms_claims: bool
 
+    def within(self, groups: set[int]) -> _Target:
+        places = [place for place in self.places if place.group in groups]
+        return _Target(self.node_id, places, [place.shard_id for place in places], self.share, False)
+
 
 class _Route(NamedTuple):
     targets: list[_Target]
@@ -85,7 +89,7 @@ class Scatter:
         if is_long or read.consistency.level == Level.SNAPSHOT or read.shard_map is not routing.topology.shard_map:
             left = [routing.placement_in(read.shard_map, shard_id) for shard_id in read.shard_ids]
         else:
-            parts, left = await self._by_node(read, encoded, bytes_max)
+            parts, left = await self._by_node(read, encoded, bytes_max, _owners(probes))
         if left:
             try:
                 parts += await self._by_shard(read, left, probes, encoded, bytes_max)
@@ -113,9 +117,9 @@ class Scatter:
         return [result.matches for result, _ in results]
 
     async def _by_node(
-        self, read: ScatterRead, encoded: bytes, bytes_max: int
+        self, read: ScatterRead, encoded: bytes, bytes_max: int, only: set[int] | None
     ) -> tuple[list[list[Matches]], list[Placement]]:
-        """Ask each node once. Return their results, and the shards that remain to be read."""
+        """Ask each node once, for all its shards or `only` some. Return the results, and the shards that remain."""
         consistency, trace, began_s = read.consistency, read.trace, self._now_s()
         level = Level.STRONG if is_strong(consistency) else consistency.level
         key = read.shard_ids, level == Level.STRONG
@@ -124,6 +128,8 @@ class Scatter:
             route = _Route(self._targets(read, level), self._routing.topology.epoch, began_s + _ROUTE_S)
             self._routes.put(key, route)
         targets, before = route.targets, trace.completed
+        if only is not None:
+            targets = [some for target in targets if (some := target.within(only)).places]
         rounds = [trace.send(one.node_id, one.shard_ids, before) for one in targets if one.node_id is not None]
         calls = [self._call(read, target, level, encoded, bytes_max) for target in targets]
         responses = [await calls[0]] if len(calls) == 1 else await asyncio.gather(*calls)
@@ -225,6 +231,14 @@ class Scatter:
             widths = {one: sum([last - first + 1 for first, last in ranges(one)]) for one in read.shard_ids}
             self._widths = read.shard_map, widths
         return {shard_id: width / _HASHES for shard_id, width in self._widths[1].items()}
+
+
+def _owners(probes: Sequence[ShardProbe]) -> set[int] | None:
+    """Return the groups that have the keys of a read by key; None for other probes."""
+    match probes:
+        case [ValueProbe(entities=entities)]:
+            return {group for group, _ in entities}
+    return None
 
 
 def _is_within(response: ScatterResponse | None, lag_max_ms: int) -> bool:

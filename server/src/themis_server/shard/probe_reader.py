@@ -26,6 +26,7 @@ from themis_server.query.scatter.probes import (
     Selection,
     ShardProbe,
     Status,
+    ValueProbe,
 )
 from themis_server.storage import keys
 from themis_server.storage.pages import STEP, PagedReader, Pair, values_within
@@ -67,6 +68,8 @@ class ProbeReader:
         """Return the result of a probe."""
         if isinstance(probe, ScanProbe):
             return self._scan(probe)
+        if isinstance(probe, ValueProbe):
+            return self._values(probe)
         for index, spans in probe.ranges:
             if (probe.collection, index) not in self._complete:
                 if not is_complete(self._rows, self._groups, probe.collection, index):
@@ -88,9 +91,23 @@ class ProbeReader:
     def _size(self, collection: int) -> int:
         return IndexReader(self._rows, self._groups).document_count(collection)
 
+    def _is_dropped(self, collection: int) -> bool:
+        marks = self._rows.multi_get([keys.dropped(group, collection) for group in self._groups])
+        return any(mark is not None for mark in marks)
+
+    def _values(self, probe: ValueProbe) -> Matches:
+        wanted = [
+            keys.entity_prefix(one, probe.collection) + uuid for one, uuid in probe.entities if one in self._groups
+        ]
+        found = _Documents(self._rows, min(self._bytes_max, _BYTES_MAX), None, None)
+        if len(wanted) > DOCUMENTS_MAX or not found.add([key[_UUID] for key in wanted], wanted):
+            return TOO_LONG
+        if len(found.keys) < len(wanted) and self._is_dropped(probe.collection):
+            return UNUSABLE
+        return found.matches(len(wanted), None)
+
     def _scan(self, probe: ScanProbe) -> Matches:
-        marks = self._rows.multi_get([keys.dropped(group, probe.collection) for group in self._groups])
-        if any(mark is not None for mark in marks):
+        if self._is_dropped(probe.collection):
             return UNUSABLE
         size = self._size(probe.collection)
         if probe.is_count:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections import Counter
+from functools import partial
 from itertools import count
 from random import Random
 
@@ -44,10 +45,18 @@ async def add_index(database, name, *fields, kind="persistent", **options):
     await indexes.create(database.node.catalog, await database.collection(name), record, lambda _: NO_EXTRAS)
 
 
+async def _after_a_turn(handler, *request):
+    """As over a network, no answer comes before the other requests of its round have left."""
+    await asyncio.sleep(0)
+    return await handler(*request)
+
+
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def five(tmp_path_factory):
     pick = Random(1).randrange
     async with five_nodes(tmp_path_factory.mktemp("scatter")) as (cluster, nodes):
+        for node in cluster.nodes.values():
+            node.handlers["shard.scatter"] = partial(_after_a_turn, node.handlers["shard.scatter"])
         database = Database(nodes[0].node, *cluster.nodes.values())
         for name, *fields in map(str.split, ["tickets owner at", "tickets tags[*]", "tickets v", "people team"]):
             await add_index(database, name, *fields)

@@ -45,7 +45,7 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.collection_ids import IdAllocator
 from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
-from themis_server.query.scatter.probes import ScanProbe
+from themis_server.query.scatter.probes import KeyProbe, ScanProbe
 from themis_server.query.store import Mutation
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.scatter import LocalReader
@@ -146,6 +146,13 @@ async def query_scatter(node):
     session, collection = await session_of(node)
     (found,) = await run_probes(session, node.gateway.routed, [ScanProbe(collection.id)], 1 << 20)
     return await query_scan(node) if found.status else len(found.values)
+
+
+async def query_scatter_then_fetch(node):
+    session, collection = await session_of(node)
+    for probe in (ScanProbe(collection.id, is_count=True), KeyProbe(collection, (KEY,))):
+        (found,) = await run_probes(session, node.gateway.routed, [probe], 1 << 20)
+    return generation(found.values[0] if found.values else None)
 
 
 async def query_probe(node):
@@ -258,6 +265,7 @@ READS = [
     query_fetch,
     query_scan,
     query_scatter,
+    query_scatter_then_fetch,
     query_probe,
     query_count,
     change_feed,

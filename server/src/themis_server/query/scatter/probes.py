@@ -54,6 +54,13 @@ class KeyProbe(msgspec.Struct, frozen=True, array_like=True, tag=3):
     uuids: tuple[bytes, ...]
 
 
+class ValueProbe(msgspec.Struct, frozen=True, array_like=True, tag=5):
+    """A `KeyProbe` as it goes to nodes, with the shard number of each uuid."""
+
+    collection: int
+    entities: tuple[tuple[int, bytes], ...]
+
+
 class RoutedProbe(msgspec.Struct, frozen=True, array_like=True, tag=4, cache_hash=True):
     """A lookup in a unique or global index, which goes only to the shards that its values select."""
 
@@ -61,7 +68,7 @@ class RoutedProbe(msgspec.Struct, frozen=True, array_like=True, tag=4, cache_has
     lookup: RoutedLookup
 
 
-ShardProbe: TypeAlias = IndexProbe | ScanProbe
+ShardProbe: TypeAlias = IndexProbe | ScanProbe | ValueProbe
 Probe: TypeAlias = IndexProbe | ScanProbe | KeyProbe | RoutedProbe
 
 
