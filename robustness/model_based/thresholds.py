@@ -23,6 +23,7 @@ _WRITES: Final[Mapping[str, Mapping[str, float]]] = {
     },
     "gateway.transactions.foreign_keys.validation": {"_ENTITIES": 2},
     "gateway.transactions.unique.aliases": {"_UNFILTERED_MAX": 3, "_READ_MAX": 3},
+    "gateway.transactions.global_indexes.builder": {"STEP_DOCUMENTS": 5},
     "gateway.transactions.unique.builder": {"STEP_DOCUMENTS": 5, "_STEP_VALUES": 4},
     "shard.schema_validation": {"_ENTITIES": 3},
     "query.execution.write_log": {"BATCH_MAX": 3},

@@ -211,6 +211,8 @@ class InlineExecutor:
                 return self._attempt(request, reads, prefetched, looked_up, history)
             except LookupRequired as required:
                 collection, lookup = required.collection, required.lookup
+            # With local replicas, one barrier for the node costs less than a request each for claim and holder.
+            history.needs_barrier |= lookup.route.is_unique and reads.has_local_replicas
             if len(looked_up) > ROUTED_LOOKUPS_MAX:
                 raise NeedsWorker
             found = await self._sources.gateway.routed.lookup(reads, collection, lookup)

@@ -205,6 +205,8 @@ class InlineStore:
             )
             if found is not None:
                 return self._budget.values(found)
+            if self._routed_lookups and self._single_reads <= _SINGLE_READS_MAX:
+                raise NeedsFetch(collection, uuids)  # a view would read every shard
             self._open_view_to_fetch(collection, uuids)
         return self._fetch_in_view(collection, uuids)
 
@@ -312,13 +314,18 @@ class InlineStore:
             return None
         if self._routed_lookups > ROUTED_LOOKUPS_MAX and self._reads.has_local_replicas:
             self._view_of(collection)
+        if self._view is not None and (not lookup.route.is_unique or self._shows_whole_transactions(self._view)):
+            return None
         if lookup.route.is_unique:
             read = partial(self._fetch_now, collection)
             if found := follow_claim(lookup, hidden, collection.id, collection.namespace, read):
                 return found
-        elif self._view is not None:
-            return None
         raise LookupRequired(collection, lookup)
+
+    def _shows_whole_transactions(self, view: _View) -> bool:
+        """Whether no unique value can be between two documents in a view. In a cluster, shards lag differently."""
+        is_alone = len(self._sources.gateway.routing.topology.current.nodes) == 1
+        return is_alone and not any([before.intents for _, _, before in view.read.begun])
 
     def _fetch_now(self, owner: Collection, number: int, uuids: Sequence[bytes]) -> Sequence[bytes | None] | None:
         """Read entities of a collection or of its claims; None if that needs another node."""

@@ -150,6 +150,8 @@ class IndexScanner:
         if len(candidates) > 1:
             lookup = replace(lookup, matches_max=_SELECTIVE_MATCHES_MAX)
         found = self._run.store.routed_lookup(self._collection, lookup)
+        if found is None and lookup.route.is_unique:  # that does not depend on the value
+            self._route = None
         return found.pairs if found is not None and self._check_types(*first) else None
 
     def _count_entries(self, equal: Sequence[Sequence[Any]], ranges: Sequence[Span]) -> int | None:
