@@ -21,7 +21,7 @@ class Placeholders:
     def __init__(self, entities: Mapping[bytes, bytes]) -> None:
         """`entities` has an entity key for each placeholder. All are numerals of one length, with a random prefix."""
         self._entities = entities
-        prefix = commonprefix(list(entities))  # noqa: RUF071 - these are no paths
+        prefix = commonprefix(list(entities)) or b""  # noqa: RUF071 - these are no paths
         self._pattern = re.compile(rb"%b\d{%d}" % (prefix, len(next(iter(entities))) - len(prefix)))
 
     def entities_in(self, json: bytes) -> set[bytes]:
