@@ -23,12 +23,12 @@ GENERATION = 8
 
 
 @pytest.fixture
-async def cluster():
+async def cluster(request):
     async with InProcessCluster(racks=("rack",) * 5, leader_wait_s=1.0) as started:
         for group in (0, *contract.GROUPS):
             await started.move(group, started.nodes["node-1"])
         started.tick_s = 0.02
-        await contract.populate(started.nodes["node-1"], GENERATION)
+        await contract.prepare(started, request.node.callspec.params.get("read"), GENERATION)
         await started.nodes["node-5"].catalog.confirm_all()
         yield started
 

@@ -308,20 +308,23 @@ async def cluster(request, monkeypatch):
             await colocate(started.nodes["node-1"], 1)
         for group in GROUPS:
             await started.move(group, started.nodes["node-1"])
-        for node in started.nodes.values():
-            node.host.scatter_server.reader = LocalReader(node.state.cursor, None)
-        await populate(started.nodes["node-1"], 1)
-        if read in (unique_lookup, global_lookup):
-            await declare(
-                started.nodes["node-1"], "number", unique=read is unique_lookup, is_global=read is global_lookup
-            )
-            await build(*started.nodes.values())
-            assert await read(started.nodes["node-1"]) == 1
+        await prepare(started, read, 1)
         yield started
 
 
 async def owner_of_first(node):
     return node.router.owner(placement_key((await node.collection(USERS)).id, KEY))
+
+
+async def prepare(started, read, n):
+    """Write generation n, with the index that a read needs."""
+    for node in started.nodes.values():
+        node.host.scatter_server.reader = LocalReader(node.state.cursor, None)
+    await populate(started.nodes["node-1"], n)
+    if read in (unique_lookup, global_lookup):
+        await declare(started.nodes["node-1"], "number", unique=read is unique_lookup, is_global=read is global_lookup)
+        await build(*started.nodes.values())
+        assert await read(started.nodes["node-1"]) == n
 
 
 async def drop_unnoticed(cluster):
