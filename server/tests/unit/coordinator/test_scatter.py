@@ -224,6 +224,49 @@ async def test_matches_beyond_a_short_probe_are_still_read_by_index(five, text, 
         assert_same(await nodes[4].run(text), expected)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"LET a = 2 LET b = [1, a] {TEAM} LET c = p.seen + a {THEIRS} AND t.rank IN b LIMIT 40 RETURN [a, c, p, t]",
+        f"{TEAM} FILTER LENGTH({THEIRS} LIMIT 1 RETURN 1) RETURN DISTINCT FIRST({THEIRS} RETURN t.rank)",
+        f"{TEAM} COLLECT n = LENGTH({THEIRS} RETURN 1) INTO g FOR t IN tickets FILTER t.n == n RETURN [g, t.at]",
+        f"{TEAM} WINDOW {{preceding: 1}} AGGREGATE s = SUM(p.seen) FOR t IN tickets FILTER t.n == s RETURN t.at",
+        f"{TEAM} FOR x IN ({THEIRS} SORT t.at LIMIT 2 FOR u IN tickets FILTER u.n == t.at RETURN [p, u]) RETURN x",
+        f"{TEAM} RETURN p.seen % 2 ? ({THEIRS} LIMIT 2 RETURN MERGE(p, t)) : DOCUMENT(p._id)",
+        f"{TEAM} RETURN [1, 2][* RETURN ({THEIRS} AND t.rank == CURRENT RETURN t.n)]",
+        f"{TEAM} RETURN ({THEIRS} AND t.rank IN (FOR r IN ranks LIMIT 2 RETURN r.rank) LIMIT 3 RETURN t.n)",
+        f"{TEAM} RETURN ({THEIRS} LIMIT 2 FOR q IN people FILTER q.place[0] * 100 == t.rank LIMIT 2 RETURN q.seen)",
+        f"{TEAM} LET f = (FOR v, e IN 1..2 ANY p knows PRUNE v.seen > p.seen LIMIT 3 RETURN [v, e]) RETURN {{p, f}}",
+        f"{TEAM} FOR v IN OUTBOUND p knows FILTER v.seen > p.seen LET s = p.team LIMIT 1, 4 RETURN [s, p, v]",
+        f"{TEAM} FOR q IN people FILTER GEO_DISTANCE(q.place, p.place) < 1200 RETURN q.seen",
+        f"{TEAM} {THEIRS} AND t != p AND HAS(p, 'team') COLLECT k = p._key WITH COUNT INTO n RETURN [k, n]",
+        f"{TEAM} {THEIRS} FOR u IN tickets FILTER u.n == p.seen COLLECT WITH COUNT INTO n RETURN n",
+        f"{TEAM} FILTER ASSERT(LENGTH({THEIRS} RETURN t) > 0, 'none') RETURN p.seen",
+        f"{OWNED} LET p = DOCUMENT('people', t.helper) FILTER p.team < 5 SORT t.at LIMIT 3 RETURN t.n",
+        f"{OWNED} FILTER LENGTH(FOR u IN tickets FILTER u.n == t.at * 30 RETURN 1) SORT t.at DESC LIMIT 3 RETURN t.at",
+        f"{OWNED} AND MATCHES(t, {{rank: 1}}) AND t['at'] IN 1..50 AND -t.n < -3 AND t.`a b` == null RETURN t.n",
+        f"{OWNED} AND t.tags[? ANY FILTER CURRENT LIKE 'g1%'] SORT t.v DESC, t._key LIMIT 4 RETURN t.n",
+        f"{OWNED} SORT t.at LIMIT 0 RETURN t",
+        f"{OWNED} LIMIT 0 RETURN t",
+        "FOR t IN tickets FILTER t.owner IN [] RETURN t",
+        "FOR t IN tickets FILTER t.n > 9 AND t.n < 2 SORT t.n LIMIT 1 RETURN t",
+        "FOR t IN tickets FILTER t.n >= 0 AND t.owner == 'p7' RETURN t.n",
+        "FOR v IN 1..40 ANY 'people/p1' knows FILTER v.team == 7 LIMIT 1 RETURN v.seen",
+        f"{TEAM} LET n = ({THEIRS} LIMIT 1 UPDATE t WITH {{x: 1}} IN tickets RETURN NEW.n) RETURN n",
+        "FOR n IN [1, 2, 1] UPSERT FILTER CURRENT.n == n INSERT {n} UPDATE {y: 1} IN tickets RETURN NEW._key",
+        "FOR n IN [1, 2] UPDATE CONCAT('p', n) WITH {z: 1} IN people FOR v IN OUTBOUND NEW knows RETURN v._key",
+    ],
+)
+async def test_speculation_and_pushdown_change_no_rows(five, text):
+    cluster, nodes, _ = five
+    expected = await on_one_node(cluster, text)
+
+    for options in [{}, {}, {"full_count": "1..40" not in text}]:
+        assert (await nodes[2].run(text, **options))["results"] == expected.rows
+    assert len((await nodes[2].run(text, profile=True))["results"]) == len(expected.rows)
+
+
 async def test_a_join_of_many_rows_probes_in_batches_until_a_hash_table_is_cheaper(five):
     cluster, nodes, _ = five
     text = "FOR n IN 1..900 FOR t IN tickets FILTER t.n == n RETURN t.at"

@@ -35,7 +35,11 @@ def short_or_split(statement: Statement, run: Run, split: Callable[[], Iterator[
     warnings, warning_count = list(run.warnings), run.warning_count
     run.warnings, run.warning_count = [], 0
     plan = plan_query(msgspec.structs.replace(statement, rules=(*statement.rules, f"-{RUN_AT_THE_DATA}")), run)
-    is_streamed = isinstance(scan := plan.block.steps[0], Scan) and isinstance(scan.order, IndexOrder)
+    scan = plan.block.steps[0]
+    assert isinstance(scan, Scan)
+    is_streamed = scan.order is not None
+    # Fragments could take over only the first scan. Unless that is ordered, one lookup decides it.
+    run.scatter.is_short_until_match = scan.index_range is not None and scan.index_range.limit is None
     run.scatter.is_short = True
     try:
         rows = plan.program(run, statement.params)

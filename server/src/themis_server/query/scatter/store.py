@@ -123,6 +123,8 @@ class ScatterStore:
         self._large: set[int] = set()
         self._steps = 0
         self.is_speculative = self.is_short = send is None
+        self.is_short_until_match = False
+        """Whether `is_short` ends with the first lookup that succeeds."""
         self.written: Container[str] = ()
         """The collections that the query writes, whose entities are always read whole."""
         self.guesses = 0
@@ -270,19 +272,26 @@ class ScatterStore:
             return self._base.count(collection)
         return found.count if guesses == self.guesses else _UNKNOWN_COUNT
 
+    def _small(self, collection: Collection) -> Matches | None:
+        """Return a whole collection, if one round can fetch it."""
+        if collection.id in self._large or (found := self._result(ScanProbe(collection.id))).status:
+            self._large.add(collection.id)
+            return None
+        return found
+
     def scan(self, collection: Collection) -> Iterator[Sequence[Pair]]:
         """Read a collection in pages; raises `LongReadError`."""
+        if (found := self._small(collection)) is not None:
+            return self._pages(collection, found)
         if self._may_read_long:
             return self._base.scan(collection)
-        if collection.id not in self._large and not (found := self._result(ScanProbe(collection.id))).status:
-            return self._pages(collection, found)
         if self.is_speculative and self._send is not None:
             return iter(())
         raise LongReadError
 
     def scan_values(self, collection: Collection) -> Iterator[Sequence[bytes]]:
         """Like `scan`, without the uuids."""
-        if self._may_read_long:
+        if self._may_read_long and self._small(collection) is None:
             return self._base.scan_values(collection)
         return ([stored for _, stored in page] for page in self.scan(collection))
 
@@ -346,6 +355,8 @@ class ScatterStore:
         is_costly = found.count > MATCHES_ALWAYS_ALLOWED and part_max < 1 and not (part_max and all(found.values))
         if is_costly and (not part_max or found.count > part_max * self.count(collection)):
             return None
+        if self.is_short_until_match and not self.is_speculative:
+            self.is_short = False
         if self._on_rejected is not None:
             self._on_rejected(found.rejected)
         return self._pages(collection, found)
