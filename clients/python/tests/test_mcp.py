@@ -79,6 +79,7 @@ async def test_it_reports_what_there_is(endpoint: str, shop: str) -> None:
             ("empty", "graph", 0),
             ("users", "document", 2),
         ]
+        assert found["placement"] == "hashed"
         fields = found["collections"][1]["fields"]
         assert users.keys() <= fields.keys()
         assert set(fields["age"].split(" or ")) == {"null", "number"}

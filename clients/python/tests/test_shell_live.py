@@ -76,6 +76,21 @@ def run_shell(url: str, *flags: str, text: str = "") -> subprocess.CompletedProc
 # Batch mode
 
 
+def test_it_shows_placement_scope_and_routing(shop: str) -> None:
+    with ThemisClient([shop], namespace="tenant") as client:
+        shard = client.create_namespace("tenant", placement="colocated").shard
+        client.create_collection("tickets", "document")
+        client.create_index("tickets", ["owner"])
+        script = ".namespace tenant\n.namespace\n.indexes\n.explain FOR t IN tickets RETURN t"
+        output = run_shell(shop, text=script).stdout
+        client.drop_namespace("tenant", force=True)
+
+    rows = [json.loads(line) for line in output.splitlines() if line.startswith("{")]
+    assert {"namespace": "tenant", "in use": True, "placement": "colocated", "shard": shard} in rows
+    assert (rows[-1]["index"], rows[-1]["scope"]) == ("owner", "local")
+    assert "namespace-local" in output.replace("_", "-")
+
+
 def test_programs_get_a_json_text_a_row(shop: str) -> None:
     answer = run_shell(shop, "-c", "FOR u IN users SORT u.age LIMIT 2 RETURN {name: u.name, age: u.age}")
 

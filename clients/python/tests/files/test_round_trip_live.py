@@ -153,6 +153,12 @@ def test_a_definition_goes_with_its_file(themis: Themis, db: ThemisClient) -> No
     assert not Path("x.csv.collection.json").exists()
 
 
+def test_an_index_keeps_its_scope(themis: Themis, db: ThemisClient) -> None:
+    db.put("document", "tickets", "t1", {"owner": "ada"})
+    db.create_index("tickets", ["owner"], scope="global")
+    assert [index.scope for index in db.list_indexes(copied(themis, "tickets", "jsonl"))] == ["global"]
+
+
 def test_a_unique_index_goes_with_its_file_and_rejects_rows(themis: Themis, db: ThemisClient) -> None:
     db.put("document", "users", "ada", {"email": "a"})
     db.create_index("users", ["email"], unique=True)

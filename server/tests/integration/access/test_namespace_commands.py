@@ -40,3 +40,24 @@ def test_an_admin_creates_lists_and_drops_namespaces(
     assert run("drop", "customer_a", "--force", "--yes") == "namespace customer_a is dropped\n"
     run("drop", "customer_b", "--yes")
     assert listed() == before
+
+
+def test_placement_and_index_scope_are_set_and_shown(
+    node: Node, tenants: Tenants, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def last_row(line: str, code: int = 0) -> list[str]:
+        assert main([*line.split(), "--endpoint", node.endpoint]) == code
+        return "".join(capsys.readouterr()).splitlines()[-1].split()
+
+    monkeypatch.setenv("THEMIS_TOKEN", tenants.root.token)
+    placement, shard = last_row("namespace create small --placement colocated")[-2:]
+    assert (placement, shard[:6]) == ("colocated", "shard_")
+    assert last_row("namespace create large")[-2:] == ["hashed", "-"]
+    tenants.root.ok("POST", "/namespaces/large/collections", {"name": "tickets", "model": "document"})
+    last_row("index create large tickets owner at --scope global --stored title")
+    assert last_row("index list large tickets")[:6] == ["owner_at", "persistent", "owner,", "at", "no", "global"]
+    last_row("index drop large tickets owner_at", code=1)
+    last_row("index drop large tickets owner_at --yes")
+    assert last_row("index list large tickets") == ["no", "indexes"]
+    for name in ("small", "large"):
+        last_row(f"namespace drop {name} --force --yes")

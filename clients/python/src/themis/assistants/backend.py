@@ -41,13 +41,15 @@ class ToolBackend:
     def collections(self, namespace: str | None) -> dict[str, Any]:
         """Describe the collections of a namespace, and list the other namespaces."""
         client = self._client_for(namespace)
-        names = [found.name for found in client.list_namespaces()]
+        names = {found.name: found for found in client.list_namespaces()}
         found = client.list_collections() if client.namespace in names else []
         result: dict[str, Any] = {
             "namespace": client.namespace,
             "collections": [_describe(client, collection) for collection in found[:_DESCRIBED_MAX]],
             "other_namespaces": [name for name in names if name != client.namespace],
         }
+        if client.namespace in names:
+            result["placement"] = names[client.namespace].placement or "hashed"
         if others := [collection.name for collection in found[_DESCRIBED_MAX:]]:
             result["more_collections"] = others
         return result

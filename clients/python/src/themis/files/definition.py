@@ -10,7 +10,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis import CollectionNotFound, ForeignKeyDefinition, NotFound, ThemisClient
-from themis._generated.models import CollectionOptionsChange, IndexType, Model, OnDelete
+from themis._generated.models import CollectionOptionsChange, IndexScope, IndexType, Model, OnDelete
 from themis.files.errors import FileError
 from themis.files.series import is_point
 
@@ -63,6 +63,7 @@ class _Index(msgspec.Struct, frozen=True, omit_defaults=True):
     unique: bool = False
     dimensions: int | None = None
     analyzer: str | None = None
+    scope: IndexScope = "local"
 
 
 class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):

@@ -92,10 +92,34 @@ def _collections(session: Session, _: str) -> CommandOutput:
     ]
 
 
+def _indexes(session: Session, collection: str) -> CommandOutput:
+    client = session.client
+    return [
+        {
+            "collection": name,
+            "index": index.name,
+            "type": f"{index.type}, unique" if index.unique else index.type,
+            "fields": ", ".join(index.fields),
+            "scope": index.scope or "local",
+            "state": index.state,
+        }
+        for name in ([collection] if collection else [found.name for found in client.list_collections()])
+        for index in client.list_indexes(name)
+    ]
+
+
 def _namespace(session: Session, name: str) -> CommandOutput:
-    found = [namespace.name for namespace in session.client.list_namespaces()]
+    found = {namespace.name: namespace for namespace in session.client.list_namespaces()}
     if not name:
-        return [{"namespace": item, "in use": item == session.client.namespace} for item in found]
+        return [
+            {
+                "namespace": item.name,
+                "in use": item.name == session.client.namespace,
+                "placement": item.placement or "hashed",
+                "shard": item.shard,
+            }
+            for item in found.values()
+        ]
     session.client = session.client.with_options(namespace=name)
     return "" if name in found else f"Namespace {name} does not exist yet; the first write creates it."
 
@@ -157,6 +181,7 @@ COMMANDS: Final = {
     ".explain": Command("[QUERY]", "show the execution plan of a query (default: the last one)", _explain),
     ".profile": Command("[QUERY]", "run a read-only query and show the cost of each step", _profile),
     ".collections": Command("", "list the collections of the namespace", _collections),
+    ".indexes": Command("[COLLECTION]", "list the indexes of the namespace, or of a collection", _indexes),
     ".namespace": Command("[NAME]", "list the namespaces, or switch to one", _namespace),
     ".params": Command("[NAME=JSON]", "list the bind parameters, or set @NAME", _params),
     ".json": Command("", "show rows as JSON", _format("json")),

@@ -21,6 +21,8 @@ _COLUMNS: Final = (
     Column("NAMESPACE", lambda row: row["name"]),
     Column("CREATED", lambda row: row["created_at"]),
     Column("AUTO-CREATES COLLECTIONS", lambda row: row["options"]["auto_create_collections"]),
+    Column("PLACEMENT", lambda row: row.get("placement", "hashed")),
+    Column("SHARD", lambda row: row.get("shard")),
 )
 
 
@@ -33,6 +35,11 @@ def add_commands(commands: _Actions, add: _AddCommand) -> _Actions:
         "--auto-create-collections",
         action=argparse.BooleanOptionalAction,
         help="whether a first write creates its collection (default: catalog.auto_create_collections)",
+    )
+    create.add_argument(
+        "--placement",
+        choices=("hashed", "colocated"),
+        help="spread its data over all shards, or keep it on one (default: catalog.default_placement)",
     )
     add(actions, "list", "list the namespaces that the caller may see", list_namespaces)
     drop = add_yes_flag(add(actions, "drop", "drop a namespace and revoke its grants and tokens", drop_namespace))
@@ -47,6 +54,8 @@ def create_namespace(client: Client, options: argparse.Namespace) -> int:
     body = {"name": options.namespace}
     if options.auto_create_collections is not None:
         body["options"] = {"auto_create_collections": options.auto_create_collections}
+    if options.placement is not None:
+        body["placement"] = options.placement
     created = client.request("POST", "/namespaces", body)
     return _print(created, [created], options)
 

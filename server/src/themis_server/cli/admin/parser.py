@@ -19,6 +19,7 @@ from themis_server.cli.admin import (
     cluster,
     conversion,
     encryption,
+    indexes,
     namespaces,
     quotas,
     resharding,
@@ -143,6 +144,7 @@ def _parser() -> argparse.ArgumentParser:
     access.add_commands(commands, _add_api_command)
     _add_placement(namespaces.add_commands(commands, _add_api_command))
     quotas.add_commands(commands, _add_api_command)
+    indexes.add_commands(commands, _add_api_command)
     audit.add_commands(commands, _add_api_command)
     encryption.add_commands(commands, _add_api_command)
     _add_tokens(commands)
