@@ -265,8 +265,8 @@
 - name: session-of-the-last-token
   about: "The versions of a token replace greater ones."
   file: dev/themisdb/client/core/Session.java
-  find: "seen.merge(shardId, version, Math::max);"
-  replace: "seen.put(shardId, version);"
+  find: "known == null || version > known"
+  replace: "known == null || version != known"
   cases:
   - scenarios/sessions/tokens-are-merged-by-maximum
 
@@ -376,3 +376,28 @@
   replace: ".connectTimeout(Duration.ofMinutes(1))"
   cases:
   - scenarios/retry-limits/connecting-has-a-time-of-its-own
+
+- name: placement-only-echoed
+  about: "A colocated namespace is routed by UUID, although its key is echoed."
+  file: dev/themisdb/client/core/RetryLoop.java
+  find: "keyHash = placement.hash();"
+  replace: "keyHash = call.keyHash;"
+  cases:
+  - scenarios/colocation/calls-go-to-the-leader-of-the-namespace[get]
+  - scenarios/colocation/replica-reads-carry-the-version-of-that-shard[get]
+
+- name: placement-never-forgotten
+  about: "A namespace keeps its placement key after it has become hashed."
+  file: dev/themisdb/client/core/PlacementCache.java
+  find: "keys.remove(namespace);"
+  replace: ""
+  cases:
+  - scenarios/colocation/a-response-corrects-the-key[hashed]
+
+- name: floor-not-sent
+  about: "A read of one entity omits the floor of the session."
+  file: dev/themisdb/client/core/Session.java
+  find: "List.of(EPOCH, FLOOR, shardId)"
+  replace: "List.of(EPOCH, shardId)"
+  cases:
+  - scenarios/many-shards/the-floor-goes-with-every-replica-read

@@ -315,3 +315,28 @@
   replace: '...(request.method === "GET" || request.method === "HEAD" ? {} : { body: request.body }),'
   cases:
   - protocol/administration/a-node-is-drained
+
+- name: placement-only-echoed
+  about: "A colocated namespace is routed by UUID, although its key is echoed."
+  file: attempt.ts
+  find: "return placement.hash;"
+  replace: "return call.hash;"
+  cases:
+  - scenarios/colocation/calls-go-to-the-leader-of-the-namespace[get]
+  - scenarios/colocation/replica-reads-carry-the-version-of-that-shard[get]
+
+- name: placement-never-forgotten
+  about: "A namespace keeps its placement key after it has become hashed."
+  file: colocation.ts
+  find: "this.#keys.delete(namespace);"
+  replace: "continue;"
+  cases:
+  - scenarios/colocation/a-response-corrects-the-key[hashed]
+
+- name: floor-not-sent
+  about: "A read of one entity omits the floor of the session."
+  file: session.ts
+  find: "[EPOCH, FLOOR, shardId]"
+  replace: "[EPOCH, shardId]"
+  cases:
+  - scenarios/many-shards/the-floor-goes-with-every-replica-read

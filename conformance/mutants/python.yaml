@@ -436,3 +436,28 @@
   replace: "if not isinstance(first.get(name), dict) or not isinstance(value, dict):"
   cases:
   - live/transactions/writes-of-one-key-collapse[object-after-null]
+
+- name: placement-only-echoed
+  about: "A colocated namespace is routed by UUID, although its key is echoed."
+  file: themis/attempt.py
+  find: "return placement.hash"
+  replace: "return call.key_hash"
+  cases:
+  - scenarios/colocation/calls-go-to-the-leader-of-the-namespace[get]
+  - scenarios/colocation/replica-reads-carry-the-version-of-that-shard[get]
+
+- name: placement-never-forgotten
+  about: "A namespace keeps its placement key after it has become hashed."
+  file: themis/colocation.py
+  find: "self._keys.pop(namespace, None)"
+  replace: "pass"
+  cases:
+  - scenarios/colocation/a-response-corrects-the-key[hashed]
+
+- name: floor-not-sent
+  about: "A read of one entity omits the floor of the session."
+  file: themis/session.py
+  find: "(_EPOCH, _FLOOR, shard_id)"
+  replace: "(_EPOCH, shard_id)"
+  cases:
+  - scenarios/many-shards/the-floor-goes-with-every-replica-read

@@ -72,6 +72,8 @@ _OPTIONS: Final = {
     "createCollection": "CollectionSettings",
     "alterCollection": "CollectionSettings",
 }
+# An option of a shared class that one of its operations cannot honor, and the method to call instead.
+_REFUSED: Final = {"alterNamespace": ("placement", "setPlacement")}
 
 # Everywhere in this SDK the model is a text or a constant.
 _MODEL: Final = Named("Model")
@@ -253,6 +255,10 @@ class _Method:
                 lines.append(
                     listed(f"ask.{_PLACES[argument.place]}(", [quoted(argument.name), value, check], ");", "    ")
                 )
+        if refused := _REFUSED.get(self.operation.operation_id):
+            name, remedy = refused
+            given = [quoted(name), f"{self._holder}.{name}()", f"RequestBuilder.refused({quoted(remedy)})"]
+            lines.append(listed("ask.member(", given, ");", "    "))
         if self.method.namespace_in_body:
             lines.append("    ask.namespace();")
         about = self._about(form, last=True, whole=True)

@@ -40,6 +40,13 @@ _WRAPPERS: Final = {
         "index. If the call's timeout passes first, the build goes on.",
         None,
     ),
+    "setPlacement": (
+        "until_converted",
+        "wait",
+        "Whether to return only when the conversion is done, and fail with conversion_conflict if it fails or is "
+        "canceled. If the call's timeout passes first, the conversion goes on.",
+        False,
+    ),
 }
 # What a handle calls the operations on its collection itself.
 _OF_HANDLE: Final = {
@@ -87,7 +94,7 @@ class Method:
 
     @property
     def wrapper(self) -> str | None:
-        """The function of the SDK that takes the request, the collection's name and the `client` switch."""
+        """The function of the SDK that takes the request, the collection's name, if any, and the `client` switch."""
         return _WRAPPERS.get(self.operation.operation_id, (None,))[0]
 
     @property

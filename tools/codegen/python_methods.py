@@ -166,7 +166,8 @@ class _Emitter:
             given = [
                 _name(method, each) for each in method.arguments if each is method.collection or each.place == "client"
             ]
-            flow = f"{method.wrapper}(self._core, {flow}, {', '.join(given)}, namespace, timeout)"
+            given += ["namespace"] if method.in_namespace else []
+            flow = f"{method.wrapper}(self._core, {flow}, {', '.join(given)}, timeout)"
         flow = f"self._run({flow})"
         if method.result is None or method.is_paged:
             return f"    return {flow}"
@@ -276,7 +277,7 @@ _IMPORTS: Final = {
     "themis.methods": ("Methods", "HandleMethods"),
     "themis.options": ("Consistency", "IdempotencyKey", "check_choice", "check_name", "check_text"),
     "themis.points": ("resolve_collection_arguments", "decode_series"),
-    "themis.provisioning": ("or_existing", "until_ready"),
+    "themis.provisioning": ("or_existing", "until_converted", "until_ready"),
     "themis.schemas": ("Shape", "to_json_schema"),
     "themis.arguments": ("encode_values", "namespace_of", "read_options"),
     "themis.urn": ("Urn",),

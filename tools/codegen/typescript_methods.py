@@ -212,8 +212,9 @@ class _Method:
         call = _asked(
             name, operation.operation_id, self.model, {place: part for place, part in request.items() if part}
         )
-        if method.wrapper is not None and method.collection is not None:
-            call = f"{camel(method.wrapper)}(this.#core, {camel(method.collection.name)}, options, () => {call})"
+        if method.wrapper is not None:
+            collection = "" if method.collection is None else f"{camel(method.collection.name)}, "
+            call = f"{camel(method.wrapper)}(this.#core, {collection}options, () => {call})"
         secrets = [field.name for field in self._answer().fields if field.secret]
         if method.is_paged or (method.result is None and not secrets):
             return f"    return {call};"

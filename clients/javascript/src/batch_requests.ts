@@ -119,7 +119,7 @@ function groupedByNode(core: Core, items: readonly Item[], isNear: boolean): Gro
   const byUrl = new Map<string, Group>();
   const byShard = new Map<string, Group>();
   for (const item of items) {
-    const shardId = view.shardOf(item.hash);
+    const shardId = view.shardOf(core.placements.get(item.urn.namespace)?.hash ?? item.hash);
     let group = byShard.get(shardId);
     if (group === undefined) {
       const node = (isNear ? nearOne(core, shardId, byUrl) : null) ?? core.router.leaderOf(shardId);
@@ -175,6 +175,7 @@ async function send(core: Core, job: Job, request: BatchRequest): Promise<Sent[]
       headers: part === null ? job.headers : withPartKey(job.headers, part, body),
       body,
       hash: (chunk[0] as Item).hash,
+      namespace: (chunk[0] as Item).urn.namespace,
       repeatable: job.repeatable,
       read: job.read,
       first: node ?? undefined,

@@ -64,6 +64,9 @@ export async function answered(
   const key = operation.isKeyed ? keyHeader(core, options.idempotencyKey) : {};
   const read = operation.isRead ? core.options.read.under(options) : STRONG;
   const { body } = asked;
+  const namespace = operation.path.includes("{namespace}")
+    ? (asked.path?.["namespace"] ?? namespaceOf(core, options.namespace))
+    : body?.["namespace"];
   return perform(core, {
     operation,
     target: targetOf(core, operation, asked, options, read),
@@ -72,6 +75,7 @@ export async function answered(
     body: body === undefined ? "" : encodeDocument(given(body), core.options.formats),
     repeatable: operation.idempotent || "Idempotency-Key" in key,
     read,
+    namespace: typeof namespace === "string" ? namespace : undefined,
     ...more,
   });
 }

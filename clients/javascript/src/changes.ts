@@ -15,6 +15,8 @@ import { type CallOptions, checkName, type NamespaceOption } from "./options.js"
 import { Urn } from "./urn.js";
 import { onAbort, reasonOf } from "./wait.js";
 
+// A longer position is sent in a request body, because proxies limit URLs.
+const URL_POSITION_MAX = 4000;
 const WAIT_MS = 5000;
 const RECONNECT_MS = 250;
 
@@ -116,7 +118,9 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
       }
       await this.#fetch();
     }
-    const { key, document = null, version, urn, position } = record;
+    const { key, document = null, version, urn } = record;
+    // With many shards, a position may be a suffix to the previous one.
+    const position = record.position.startsWith(".") ? this.#taken + record.position : record.position;
     const type = record.type as ChangeType;
     this.#taken = this.#buffer.length > 0 ? position : this.#fetched;
     return {
@@ -203,14 +207,20 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
     const waitMs = waits ? Math.floor(Math.min(WAIT_MS, core.options.retry.attemptTimeoutMs / 2)) : 0;
     const timeoutMs = this.#timeoutMs + waitMs;
     const options = { namespace: this.#namespace, signal };
-    const asked = {
-      path: { collection: this.#collection },
-      query: { since: this.#fetched, ...this.#filters, wait_ms: waitMs > 0 ? waitMs : undefined },
-    };
+    const [path, since] = [{ collection: this.#collection }, this.#fetched];
+    const query = { ...this.#filters, wait_ms: waitMs > 0 ? waitMs : undefined };
+    let isInBody = since.length > URL_POSITION_MAX;
     for (;;) {
+      const asked = isInBody ? { path, query, body: { since } } : { path, query: { since, ...query } };
       try {
-        return await ask(core, "readChanges", isChangeBatch, options, asked, { began, timeoutMs });
+        const operationId = isInBody ? "pollChanges" : "readChanges";
+        return await ask(core, operationId, isChangeBatch, options, asked, { began, timeoutMs });
       } catch (error) {
+        if (isInBody && error instanceof ApiError && error.code === "method_not_allowed") {
+          // Release 0.4 takes positions only in the URL.
+          isInBody = false;
+          continue;
+        }
         if (!isTransient(error) || !this.#isOpen || core.world.clock() + RECONNECT_MS >= began + timeoutMs) {
           throw error;
         }

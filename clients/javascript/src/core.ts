@@ -4,6 +4,7 @@
  * ```text
  * perform(core, call)
  *   ├─ no topology yet?          core.topology.load
+ *   ├─ a colocated namespace?    route by its placement key
  *   ├─ choose a node             router.choose: the leader, a near replica, or any live node
  *   ├─ a follower read?          add the session token
  *   ├─ transport.send ──────────▶ response ──▶ expected? return it
@@ -16,11 +17,12 @@
  * says
  * so. Any other failure is returned to the caller with `outcomeUnknown`.
  *
- * Every response updates the topology epoch, the leader of the entity's shard, and the session.
+ * Every response updates the topology epoch, the leader of the entity's shard, placements and the session.
  */
 
 import type { Operation } from "./_generated/operations.js";
-import { chosen, applyErrorHints, learn, withSession } from "./attempt.js";
+import { chosen, applyErrorHints, learn, withPlacement, withSession } from "./attempt.js";
+import { PlacementCache } from "./colocation.js";
 import { apiError } from "./error_classes.js";
 import { type ApiError, ClientClosedError, ThemisError, TimeoutError, TransportError } from "./errors.js";
 import type { Freshness } from "./freshness.js";
@@ -71,6 +73,10 @@ export interface Call {
   readonly body?: string;
   /** Of the key it is about, for routing; none for any node. */
   readonly hash?: Hash64;
+  /** The namespace that it addresses, if any. If that is colocated, its hash replaces `hash`. */
+  readonly namespace?: string | undefined;
+  /** Route it like a replica read, whatever `read` is: a query has its consistency in the body. */
+  readonly anyReplica?: boolean;
   /** The only node to ask; the router chooses by default. */
   readonly endpoint?: Endpoint;
   /** Statuses beyond 2xx that the caller wants to see as answers. */
@@ -125,6 +131,7 @@ export class Core {
   readonly topology: TopologyKeeper;
   /** What the client has seen; null where that is not kept. */
   readonly session: Session | null;
+  readonly placements = new PlacementCache();
   /** The models of collections, as far as somebody has asked for them. */
   readonly models = new Map<string, string>();
   /** What every request has. */
@@ -225,6 +232,8 @@ export class CallState {
   endpoint: Endpoint | undefined;
   avoid: Endpoint | undefined;
   outcomeUnknown = false;
+  /** What the current attempt is routed by. */
+  hash: Hash64 | undefined;
   /** Whether the next attempt may go to a replica that lags. */
   anyReplica: boolean;
   /** The URLs that have refused, or not answered. */
@@ -245,7 +254,7 @@ export async function perform(core: Core, call: Call): Promise<Answer> {
   }
   const began = core.world.clock();
   const deadline = (call.began ?? began) + call.timeoutMs;
-  const state = new CallState(deadline, call.read?.anyReplica === true && call.toLeader !== true);
+  const state = new CallState(deadline, call.anyReplica ?? (call.read?.anyReplica === true && call.toLeader !== true));
   core.options.budget.earn();
   if (core.hooks.isEmpty) {
     return attemptUntilDone(core, call, state, {});
@@ -298,6 +307,7 @@ async function attemptUntilDone(
     if (hasToken && call.endpoint === undefined && router.wantsTopology) {
       await loadTopology(core, call, state);
     }
+    state.hash = withPlacement(core, call, headers);
     const target = call.read?.anyReplica === true ? withSession(core, call, state, headers) : call.target;
     const endpoint: Endpoint = call.endpoint ?? redirect ?? chosen(core, call, state);
     redirect = state.avoid = undefined;
@@ -327,7 +337,7 @@ async function attemptUntilDone(
         throw reasonOf(call.signal);
       }
       state.status = response.status;
-      learn(core, call, response);
+      learn(core, call, state, response);
       if (response.status < 300 || (call.expected ?? NO_STATUSES).has(response.status)) {
         router.answered(endpoint);
         return new Answer(response, endpoint, state.attempts, state.requestId, !call.operation.idempotent);

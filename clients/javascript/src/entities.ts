@@ -256,6 +256,7 @@ function readCall(
     ...limitsOf(core, options),
     headers,
     hash: keyHalves(urn.uuid),
+    namespace: urn.namespace,
     expected: READ_EXPECTED,
     read,
     oneEntity: true,
@@ -278,6 +279,7 @@ function writeCall(
     headers: { ...headers, ...key },
     body,
     hash: keyHalves(urn.uuid),
+    namespace: urn.namespace,
     oneEntity: true,
     repeatable: "Idempotency-Key" in key,
   };

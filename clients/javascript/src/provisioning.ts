@@ -1,7 +1,7 @@
-/** Create-if-missing, and waiting for an index build. */
+/** Create-if-missing, and waiting for an index build or a conversion. */
 
-import type { Collection, Index } from "./_generated/models.js";
-import { isCollection, isIndex } from "./_generated/shapes.js";
+import type { Collection, Index, PlacementStatus } from "./_generated/models.js";
+import { isCollection, isIndex, isPlacementStatus } from "./_generated/shapes.js";
 import { ask, type AskOptions, limitsOf } from "./calls.js";
 import type { Core } from "./core.js";
 import { apiError } from "./error_classes.js";
@@ -36,21 +36,51 @@ export async function untilReady(
   create: () => Promise<Index>,
 ): Promise<Index> {
   const began = core.world.clock();
-  const { timeoutMs, signal } = limitsOf(core, options);
+  const pause = pauses(core, options, began);
   let index = await create();
-  let pauseMs = PAUSE_MS_MIN;
   while ((options.wait ?? index.unique) === true && index.state !== "ready") {
     if (index.error !== undefined) {
       throw apiError(index.error.status, { ...index.error }, { attempts: 1, requestId: "-" });
     }
-    // Time for the request after the pause has to be left, too.
-    if (core.world.clock() + 2 * pauseMs >= began + timeoutMs) {
-      const built = `the index ${index.name} is ${String(Math.round(index.progress * 100))}% built`;
-      throw new TimeoutError(`${built}, and the build goes on: give a longer timeout`, { attempts: 1, requestId: "-" });
-    }
-    await core.world.sleep(pauseMs, signal);
+    await pause(`the index ${index.name} is ${String(Math.round(index.progress * 100))}% built, and the build goes on`);
     index = await ask(core, "getIndex", isIndex, options, { path: { collection, index: index.name } }, { began });
-    pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);
   }
   return index;
+}
+
+/** Start a conversion; with `wait`, poll it until it has ended. */
+export async function untilConverted(
+  core: Core,
+  options: AskOptions & { readonly wait?: boolean },
+  start: () => Promise<PlacementStatus>,
+): Promise<PlacementStatus> {
+  const began = core.world.clock();
+  const pause = pauses(core, options, began);
+  let status = await start();
+  while (options.wait === true && status.state !== "idle" && status.state !== "done") {
+    const { namespace, state, placement, error } = status;
+    const reason = error === undefined ? "" : ` (${error})`;
+    if (state === "failed" || state === "canceled") {
+      const detail = `the conversion of ${namespace} ended as ${state}${reason}; it stays ${placement}`;
+      throw apiError(409, { code: "conversion_conflict", detail }, { attempts: 1, requestId: "-" });
+    }
+    const copied = `${String(status.copied_entities)} of ${String(status.total_entities)}`;
+    await pause(`the conversion of ${namespace} has copied ${copied} entities and goes on${reason}`);
+    status = await ask(core, "getPlacement", isPlacementStatus, options, { path: { namespace } }, { began });
+  }
+  return status;
+}
+
+/** A function that sleeps between two polls, longer each time, or throws with the progress once the time is up. */
+function pauses(core: Core, options: AskOptions, began: number): (progress: string) => Promise<void> {
+  const { timeoutMs, signal } = limitsOf(core, options);
+  let pauseMs = PAUSE_MS_MIN;
+  return async (progress) => {
+    // Time for the request after the pause has to be left, too.
+    if (core.world.clock() + 2 * pauseMs >= began + timeoutMs) {
+      throw new TimeoutError(`${progress}: give a longer timeout`, { attempts: 1, requestId: "-" });
+    }
+    await core.world.sleep(pauseMs, signal);
+    pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);
+  };
 }

@@ -14,7 +14,7 @@ import { answered, ask, type CallResult, decoded, keyHeader, namespaceOf } from 
 import type { Answer, Call, Core } from "./core.js";
 import { ConfigurationError } from "./errors.js";
 import { checkCount, type NamespaceOption, type ReadOptions } from "./options.js";
-import { SESSION_BYTES_MAX, SESSION_HEADER } from "./session.js";
+import { SESSION_HEADER } from "./session.js";
 import type { Endpoint } from "./transport/message.js";
 
 /** How a query is asked. */
@@ -86,8 +86,8 @@ export async function explain(
   params: QueryParams,
   options: QueryOptions,
 ): Promise<QueryPlan> {
-  const { asked, headers } = requestOf(core, text, params, options);
-  return ask(core, "queryExplain", isQueryPlan, options, asked, { headers, query: text });
+  const { asked, headers, anyReplica } = requestOf(core, text, params, options);
+  return ask(core, "queryExplain", isQueryPlan, options, asked, { headers, anyReplica, query: text });
 }
 
 type ResultInfo = Omit<QueryResult, "results" | "cursor">;
@@ -170,13 +170,13 @@ export class RowReader<T> {
 
   #first(began: number): Promise<Answer> {
     const mayWrite = CHANGING.test(this.#text);
-    const { asked, headers } = requestOf(this.#core, this.#text, this.#params, this.#options);
+    const { asked, headers, anyReplica } = requestOf(this.#core, this.#text, this.#params, this.#options);
     // Not sent again even so: a node of release 0.3 ignores the key.
     Object.assign(headers, keyHeader(this.#core, this.#options.idempotencyKey ?? false));
     const { queryAql } = OPERATIONS;
     const more = mayWrite
       ? { once: true, repeatable: false }
-      : { operation: { ...queryAql, idempotent: true }, repeatable: true };
+      : { operation: { ...queryAql, idempotent: true }, repeatable: true, anyReplica };
     return this.#ask("queryAql", asked, { began, headers, ...more });
   }
 
@@ -192,17 +192,17 @@ export class RowReader<T> {
   }
 }
 
-/** The body of a request about a query, and its headers. */
+/** The body of a request about a query, its headers, and whether a follower may serve it. */
 function requestOf(
   core: Core,
   text: string,
   params: QueryParams,
   options: QueryOptions,
-): { readonly asked: CallResult; readonly headers: Record<string, string> } {
+): { readonly asked: CallResult; readonly headers: Record<string, string>; readonly anyReplica: boolean } {
   let read = core.options.read.under(options);
   const headers: Record<string, string> = { "Content-Type": "application/json" };
-  const seen = read.anyReplica ? (core.session?.token() ?? "") : "";
-  if (seen.length > SESSION_BYTES_MAX) {
+  const seen = read.anyReplica && core.session !== null ? core.session.whole() : "";
+  if (seen === null) {
     // A session is never cut: a strong read sees everything.
     read = read.under({ consistency: "strong" });
   } else if (seen !== "") {
@@ -219,5 +219,5 @@ function requestOf(
       options: { ...(more as object), consistency, max_lag_ms: maxLagMs },
     },
   };
-  return { asked, headers };
+  return { asked, headers, anyReplica: read.anyReplica };
 }

@@ -229,6 +229,7 @@ export class Attempt {
       body: `{${head}"operations":[${operations.map(({ encoded }) => encoded).join(",")}]}`,
       // The shard of the first operation holds the commit record, so its leader saves a hop.
       hash: keyHalves(first.urn.uuid),
+      namespace: first.urn.namespace,
       repeatable: "Idempotency-Key" in key,
     }).catch((error: unknown) => {
       const address = error instanceof ApiError ? this.#buffer.address(error.problem["urn"]) : undefined;

@@ -22,7 +22,9 @@ const REFERRERS = /; readonly referenced_by\?: .*?on_delete: string \}>/g;
 const KEYLESS = /; readonly shards_without_keys\?: ReadonlyArray<string>/g;
 const RECOVERY = /readonly checking_constraints\?: boolean; /g;
 const REPAIR = /; readonly repaired_at\?: string\b|; readonly notes\?: ReadonlyArray<string>/g;
-const LATER = [ADDED, HISTORY, REFERRERS, KEYLESS, RECOVERY, REPAIR];
+const PLACEMENT =
+  /; readonly (placement\?: (string|"\w+" \| "\w+")|placement_key\?: string; readonly shard\?: string)/g;
+const LATER = [PLACEMENT, ADDED, HISTORY, REFERRERS, KEYLESS, RECOVERY, REPAIR];
 
 test("released methods that are generated have exactly the types that they had", () => {
   const today = surface(program, index, "ThemisClient");

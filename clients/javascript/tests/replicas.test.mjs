@@ -17,6 +17,7 @@ import { Freshness, STRONG } from "../dist/esm/freshness.js";
 import { Leaders } from "../dist/esm/leaders.js";
 import { Locality } from "../dist/esm/locality.js";
 import { Router } from "../dist/esm/router.js";
+import { NAMESPACES_MAX, PlacementCache } from "../dist/esm/colocation.js";
 import { Session } from "../dist/esm/session.js";
 import { FakeTransport, jsonResponse, problemResponse } from "../dist/esm/testing.js";
 import { TopologyView } from "../dist/esm/topology.js";
@@ -247,8 +248,15 @@ test("a session of absurdly many shards stops growing, but not learning", () => 
   const session = new Session();
   session.note(Array.from({ length: 5000 }, (_, index) => `s${index}:1`).join());
   session.note("s7:2,new:1");
-  assert.equal(session.token().split(",").length, 4096);
-  assert.deepEqual([session.entry("s7"), session.entry("new")], ["s7:2", ""]);
+  const floor = "_epoch:9007199254740991,_floor:1";
+  assert.deepEqual([session.entry("s7"), session.entry("new")], [`${floor},s7:2`, floor]);
+});
+
+test("the placement cache evicts its oldest namespace", () => {
+  const cache = new PlacementCache();
+  const key = "550e8400-e29b-41d4-a716-446655440000";
+  cache.note(Array.from({ length: NAMESPACES_MAX + 1 }, (_, index) => `n${index}=${key}`).join());
+  assert.deepEqual([cache.get("n0"), cache.get("n1").echo], [undefined, `n1=${key}`]);
 });
 
 // Clients

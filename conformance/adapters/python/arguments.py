@@ -25,7 +25,10 @@ _ENTITY_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
 }
 _BATCH_OPS: dict[str, set[str]] = {"batch_get": _READ, "batch_put": _WRITE, "batch_delete": _WRITE}
 _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
-    "create_namespace": (("name",), _CHANGE),
+    "create_namespace": (("name",), _CHANGE | {"placement"}),
+    "set_placement": (("name", "placement"), {"wait", "timeout"}),
+    "get_placement": (("name",), {"timeout"}),
+    "cancel_conversion": (("name",), {"timeout"}),
     "alter_namespace": (("name",), _CHANGE),
     "get_namespace": (("name",), {"timeout"}),
     "list_namespaces": ((), {"timeout"}),
@@ -38,7 +41,7 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
     "count_collection": (("name",), _READ),
     "create_index": (
         ("collection", "fields"),
-        _WRITE | {"name", "type", "sparse", "unique", "expire_after_s", "dimensions", "analyzer", "wait"},
+        _WRITE | {"name", "type", "sparse", "unique", "expire_after_s", "dimensions", "analyzer", "scope", "wait"},
     ),
     "vector_search": (
         ("embedding",),

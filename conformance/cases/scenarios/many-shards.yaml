@@ -1,5 +1,5 @@
 suite: many-shards
-about: Session tokens and feed positions of more shards than fit into a header or a URL.
+about: Session tokens of more shards than fit into a header.
 defaults:
   requires: {features: [many_shards]}
 cases:
@@ -24,3 +24,18 @@ cases:
   - {call: session_token, value: {token: {$$regex: "^_epoch:3,_epoch:9007199254740991,_floor:100000000055(,a_shard\\w+:\\d+){64}$"}}}
   - *read
   wire: {last: {query: {consistency: eventual}, headers: {themis-session: "_epoch:3,shard_001:5"}}}
+
+- name: a-floor-without-an-epoch-gets-the-first
+  about: Nodes read strongly unless a real epoch stands beside the greatest.
+  server:
+    faults:
+    - do: {answer: {code: entity_not_found, headers: {Themis-Session: "_epoch:9007199254740991,_floor:70"}}}
+  steps: [*read, *read]
+  wire: {last: {headers: {themis-session: "_epoch:1,_epoch:9007199254740991,_floor:70"}}}
+
+- name: a-token-that-has-lost-its-epoch-makes-reads-strong
+  about: An SDK of release 0.4 keeps only the greatest epoch, so the session may have seen any move.
+  steps:
+  - {call: merge_session, args: {token: "_epoch:9007199254740991,_floor:70"}, value: null}
+  - *read
+  wire: {last: {headers: {themis-session: "_epoch:9007199254740990,_epoch:9007199254740991,_floor:70"}}}

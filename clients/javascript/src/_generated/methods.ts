@@ -12,7 +12,7 @@ import {
   type ReadOptions,
   type WriteOptions,
 } from "../options.js";
-import { orExisting, untilReady } from "../provisioning.js";
+import { orExisting, untilConverted, untilReady } from "../provisioning.js";
 import {
   AccessMode,
   type AccessRefusalList,
@@ -278,6 +278,13 @@ export interface DropNamespaceOptions extends WriteOptions {
 export interface SetPlacementOptions extends CallOptions {
   /** The new placement. */
   readonly placement: Placement;
+
+  /**
+   * Whether to return only when the conversion is done, and fail with
+   * conversion_conflict if it fails or is canceled. If the call's timeout
+   * passes first, the conversion goes on.
+   */
+  readonly wait?: boolean;
 }
 
 /** Options of `createCollection`. */
@@ -1214,10 +1221,10 @@ export abstract class OperationMethods {
    * Nothing was changed.
    */
   async setPlacement(namespace: string, options: SetPlacementOptions): Promise<PlacementStatus> {
-    return ask(this.#core, "setPlacement", isPlacementStatus, options, {
+    return untilConverted(this.#core, options, () => ask(this.#core, "setPlacement", isPlacementStatus, options, {
       path: { namespace: checkName(namespace, "namespace") },
       body: { placement: checkChoice(options.placement, "placement", Object.values(Placement)) },
-    });
+    }));
   }
 
   /**

@@ -12,7 +12,7 @@ from typing import Any, Final, Self, cast
 
 import msgspec
 
-from themis._generated.models import ChangeBatch, ChangeRecord, ChangeType
+from themis._generated.models import ChangeBatch, ChangeRecord, ChangesRequest, ChangeType
 from themis.arguments import namespace_of
 from themis.calls import Value, call_operation, timeout_of
 from themis.core import Core
@@ -27,6 +27,8 @@ __all__ = ["AsyncChangeFeed", "Change", "ChangeFeed", "ChangeReader"]
 
 _WAIT_S: Final = 5.0
 _RECONNECT_S: Final = 0.25
+_URL_POSITION_MAX: Final = 4000
+"""A longer position is sent in a request body, because proxies limit URLs."""
 
 
 class Change(msgspec.Struct, frozen=True):
@@ -90,22 +92,22 @@ class ChangeReader:
         if not self._buffer:
             return None
         record = self._buffer.popleft()
-        self._taken = record.position if self._buffer else self._fetched
+        # With many shards, a position may be a suffix to the previous one.
+        position = self._taken + record.position if record.position.startswith(".") else record.position
+        self._taken = position if self._buffer else self._fetched
         kind = cast("ChangeType", record.type)
-        return Change(kind, record.key, record.document, record.version, Urn.parse(record.urn), record.position)
+        return Change(kind, record.key, record.document, record.version, Urn.parse(record.urn), position)
 
     def fetch(self) -> Flow[None]:
         """Fill the empty buffer. Once the feed is open, failures are retried until the timeout."""
         core = self._core
         began = core.clock()
         wait_s = min(_WAIT_S, core.options.retry.attempt_timeout_s / 2) if self.is_open and self._follow else 0
-        query = {"since": self._fetched, **self._filters, "wait_ms": int(wait_s * 1000) or None}
+        query = {**self._filters, "wait_ms": int(wait_s * 1000) or None}
         timeout_s = self._timeout_s + wait_s
         while not self.has_ended:
             try:
-                batch = yield from call_operation(
-                    core, "readChanges", ChangeBatch, timeout_s, path=self._path, query=query, began=began
-                )
+                batch = yield from self._request(query, timeout_s, began)
             except (ApiError, TimeoutError, TransportError) as error:
                 is_final = isinstance(error, ApiError) and not error.retryable
                 if is_final or not self.is_open or core.clock() + _RECONNECT_S >= began + timeout_s:
@@ -116,6 +118,23 @@ class ChangeReader:
                 if not self.has_ended:
                     self._add(batch)
                 return
+
+    def _request(self, query: dict[str, Value], timeout_s: float, began: float) -> Flow[ChangeBatch]:
+        core, path, since = self._core, self._path, self._fetched
+        if len(since) > _URL_POSITION_MAX:
+            body = ChangesRequest(since=since)
+            poll = call_operation(
+                core, "pollChanges", ChangeBatch, timeout_s, path=path, query=query, body=body, began=began
+            )
+            try:
+                return (yield from poll)
+            except ApiError as error:
+                if error.code != "method_not_allowed":  # release 0.4 takes positions only in the URL
+                    raise
+        query = {"since": since, **query}
+        return (
+            yield from call_operation(core, "readChanges", ChangeBatch, timeout_s, path=path, query=query, began=began)
+        )
 
     def _add(self, batch: ChangeBatch) -> None:
         self._buffer.extend(batch.changes)

@@ -1,4 +1,4 @@
-"""Flows that wrap the creation of a collection (`exist_ok`) or an index (`wait`)."""
+"""Flows that wrap the creation of a collection (`exist_ok`) or an index (`wait`), and a conversion (`wait`)."""
 
 from __future__ import annotations
 
@@ -6,14 +6,14 @@ from typing import Final
 
 import msgspec
 
-from themis._generated.models import Collection, Index
+from themis._generated.models import Collection, Index, PlacementStatus
 from themis.arguments import namespace_of
 from themis.calls import call_operation, timeout_of
 from themis.core import Core
 from themis.errors import AlreadyExists, TimeoutError, api_error
 from themis.flow import Flow, Sleep
 
-__all__ = ["or_existing", "until_ready"]
+__all__ = ["or_existing", "until_converted", "until_ready"]
 
 _PAUSE_S_MIN: Final = 0.02
 _PAUSE_S_MAX: Final = 0.5
@@ -49,11 +49,35 @@ def until_ready(
     while (index.unique if wait is None else wait) and index.state != "ready":
         if index.error is not None:
             raise api_error(index.error.status, msgspec.to_builtins(index.error), attempts=1, request_id="-")
-        # Leave time for the request after the pause.
-        if core.clock() + 2 * pause_s >= deadline:
-            message = f"the index {index.name} is {index.progress:.0%} built and still building: use a longer timeout"
-            raise TimeoutError(message, attempts=1, request_id="-")
-        yield Sleep(pause_s)
+        progress = f"the index {index.name} is {index.progress:.0%} built and still building"
+        pause_s = yield from _pause(core, pause_s, deadline, progress)
         index = yield from call_operation(core, "getIndex", Index, timeout_s, path=path, began=began)
-        pause_s = min(2 * pause_s, _PAUSE_S_MAX)
     return index
+
+
+def until_converted(
+    core: Core, start: Flow[PlacementStatus], wait: bool | None, timeout_s: float | None
+) -> Flow[PlacementStatus]:
+    """Start a conversion; with `wait`, poll it until it has ended."""
+    began, pause_s = core.clock(), _PAUSE_S_MIN
+    deadline = began + timeout_of(core, timeout_s)
+    status = yield from start
+    path, subject = {"namespace": status.namespace}, f"the conversion of {status.namespace}"
+    while wait and status.state not in ("idle", "done"):
+        reason = f" ({status.error})" if status.error else ""
+        if status.state in ("failed", "canceled"):
+            detail = f"{subject} ended as {status.state}{reason}; it stays {status.placement}"
+            raise api_error(409, {"code": "conversion_conflict", "detail": detail}, attempts=1, request_id="-")
+        progress = f"{subject} has copied {status.copied_entities} of {status.total_entities} entities and goes on"
+        pause_s = yield from _pause(core, pause_s, deadline, progress + reason)
+        status = yield from call_operation(core, "getPlacement", PlacementStatus, timeout_s, path=path, began=began)
+    return status
+
+
+def _pause(core: Core, pause_s: float, deadline: float, progress: str) -> Flow[float]:
+    """Sleep between two polls, and return the next pause."""
+    # Leave time for the request after the pause.
+    if core.clock() + 2 * pause_s >= deadline:
+        raise TimeoutError(f"{progress}: use a longer timeout", attempts=1, request_id="-")
+    yield Sleep(pause_s)
+    return min(2 * pause_s, _PAUSE_S_MAX)

@@ -67,6 +67,9 @@ class Session:
                     f"invalid session token: expected comma-separated shard_id:version, not {part[:80]!r}"
                 )
             entries.append(entry)
+        if [version for name, version in entries if name == _EPOCH] == [_VERSION_MAX]:
+            # In a token of release 0.4 the guard has replaced the real epoch. Only strong reads are safe then.
+            entries.append((_EPOCH, _VERSION_MAX - 1))
         for entry in entries:
             self._advance(*entry)
 
@@ -85,6 +88,7 @@ class Session:
         for name in heapq.nlargest(_FOLDED_SHARDS, shards, key=shards.__getitem__):
             kept[name] = shards.pop(name)
         if shards:
+            kept.setdefault(_EPOCH, 1)
             kept[_FLOOR] = max(kept.get(_FLOOR, 0), *shards.values())
         return ",".join([_render(name, kept[name]) for name in sorted(kept)])
 
@@ -102,7 +106,7 @@ class Session:
 
     def _advance(self, name: str, version: int) -> None:
         if name == _EPOCH and version == _VERSION_MAX:
-            return  # the floor's guard, which must not hide the real epoch
+            version = 1  # the floor's guard must not hide the real epoch; nodes expect one beside it
         with self._lock:
             if len(self._seen) >= _SHARDS_MAX and name not in self._seen and name != _EPOCH:
                 name = _FLOOR

@@ -126,7 +126,7 @@ from themis.calls import call_operation, fetch_all_pages
 from themis.methods import AsyncMethods
 from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
 from themis.points import resolve_collection_arguments, decode_series
-from themis.provisioning import or_existing, until_ready
+from themis.provisioning import or_existing, until_converted, until_ready
 from themis.schemas import Shape, to_json_schema
 from themis.arguments import encode_values, namespace_of, read_options
 
@@ -280,7 +280,7 @@ class AsyncOperationMethods(AsyncMethods):
         )
 
     async def set_placement(
-        self, namespace: str, placement: Placement, *, timeout: float | None = None
+        self, namespace: str, placement: Placement, *, wait: bool = False, timeout: float | None = None
     ) -> PlacementStatus:
         """Convert a namespace to another placement.
 
@@ -291,19 +291,26 @@ class AsyncOperationMethods(AsyncMethods):
         Args:
             namespace: The name of the namespace.
             placement: The new placement.
+            wait: Whether to return only when the conversion is done, and fail with conversion_conflict if it fails or
+                is canceled. If the call's timeout passes first, the conversion goes on.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             Conflict: The request does not fit the state of the namespace. Nothing was changed.
         """
         return await self._run(
-            call_operation(
+            until_converted(
                 self._core,
-                "setPlacement",
-                PlacementStatus,
+                call_operation(
+                    self._core,
+                    "setPlacement",
+                    PlacementStatus,
+                    timeout,
+                    path={"namespace": check_name(namespace, "namespace")},
+                    body=PlacementSetting(placement=check_choice(placement, "placement", ("hashed", "colocated"))),
+                ),
+                wait,
                 timeout,
-                path={"namespace": check_name(namespace, "namespace")},
-                body=PlacementSetting(placement=check_choice(placement, "placement", ("hashed", "colocated"))),
             )
         )
 

@@ -154,6 +154,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
     var ask = new RequestBuilder(Operation.ALTER_NAMESPACE, options);
     ask.path("namespace", namespace, RequestBuilder.NAME);
     ask.option("auto_create_collections", settings.autoCreateCollections(), null);
+    ask.member("placement", settings.placement(), RequestBuilder.refused("setPlacement"));
     return run(() -> ask.answer(core(), Namespace.class));
   }
 
@@ -232,6 +233,32 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
   /**
    * Converts a namespace to another placement.
    *
+   * @param namespace the name of the namespace
+   * @param placement the new placement
+   * @param options the options of this call
+   * @return the placement of a namespace, and its current or last conversion
+   */
+  public CompletableFuture<PlacementStatus> setPlacement(
+      String namespace, Placement placement, CallOptions options) {
+    return setPlacement(namespace, placement, SetPlacementOptions.DEFAULT, options);
+  }
+
+  /**
+   * Converts a namespace to another placement.
+   *
+   * @param namespace the name of the namespace
+   * @param placement the new placement
+   * @param more what may be given beside that
+   * @return the placement of a namespace, and its current or last conversion
+   */
+  public CompletableFuture<PlacementStatus> setPlacement(
+      String namespace, Placement placement, SetPlacementOptions more) {
+    return setPlacement(namespace, placement, more, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Converts a namespace to another placement.
+   *
    * <p>Starts to copy the namespace, unless it has that placement or is being converted to it. The
    * conversion survives restarts. Reads go on; writes and definition changes fail with {@code
    * namespace_converting} until it ends. Entities get new versions, and change feed positions
@@ -242,15 +269,16 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    *
    * @param namespace the name of the namespace
    * @param placement the new placement
+   * @param more what may be given beside that
    * @param options the options of this call
    * @return the placement of a namespace, and its current or last conversion
    */
   public CompletableFuture<PlacementStatus> setPlacement(
-      String namespace, Placement placement, CallOptions options) {
+      String namespace, Placement placement, SetPlacementOptions more, CallOptions options) {
     var ask = new RequestBuilder(Operation.SET_PLACEMENT, options);
     ask.path("namespace", namespace, RequestBuilder.NAME);
     ask.member("placement", placement, null);
-    return run(() -> ask.answer(core(), PlacementStatus.class));
+    return run(() -> Provisioning.untilConverted(core(), ask, more.waitUntilReady()));
   }
 
   /**

@@ -17,6 +17,7 @@ import dev.themisdb.client.errors.InvalidUrnException;
 import dev.themisdb.client.errors.TransportException;
 import dev.themisdb.client.errors.UnauthorizedException;
 import dev.themisdb.client.errors.UnavailableException;
+import dev.themisdb.client.generated.Placement;
 import dev.themisdb.client.hooks.Hooks;
 import dev.themisdb.client.hooks.RequestEnd;
 import dev.themisdb.client.hooks.RequestRetry;
@@ -231,6 +232,18 @@ class CallsTest {
     assertTrue(transport.requests().get(1).headers().get("User-Agent").startsWith("themis-java/"));
     assertFalse(start.headers().toString().contains("s3cr3t"));
     assertFalse(recorder.facts.toString().contains("s3cr3t"));
+  }
+
+  @Test
+  void alteringANamespaceRefusesAPlacement() {
+    var settings = NamespaceSettings.builder().placement(Placement.COLOCATED).build();
+    var transport = new FakeTransport(request -> WRITTEN);
+    try (ThemisClient client =
+        ThemisClient.builder().endpoints("http://fake").transport(transport).build()) {
+      var error =
+          assertThrows(ConfigurationException.class, () -> client.alterNamespace("acme", settings));
+      assertTrue(error.getMessage().endsWith("use setPlacement"));
+    }
   }
 
   @Test

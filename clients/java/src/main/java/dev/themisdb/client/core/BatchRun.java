@@ -348,10 +348,12 @@ final class BatchRun {
     Map<String, Group> groups = new LinkedHashMap<>();
     Map<String, Group> ofShard = new HashMap<>();
     for (Item item : items) {
-      String shardId = view.shardOf(item.hash());
+      PlacementCache.PlacementKey placement = core.placements.get(item.urn().namespace());
+      long hash = placement == null ? item.hash() : placement.hash();
+      String shardId = view.shardOf(hash);
       Group group = ofShard.get(shardId);
       if (group == null) {
-        Endpoint node = near ? nearOne(item, groups) : core.router.leader(item.hash());
+        Endpoint node = near ? nearOne(hash, groups) : core.router.leader(hash);
         String name = node == null ? "" : node.url();
         group = groups.computeIfAbsent(name, unused -> new Group(node, new ArrayList<>()));
         ofShard.put(shardId, group);
@@ -362,14 +364,14 @@ final class BatchRun {
   }
 
   /** A near replica for an item's shard: one that is asked already, so that requests are few. */
-  private @Nullable Endpoint nearOne(Item item, Map<String, Group> taken) {
-    List<Endpoint> nearest = core.router.nearest(item.hash());
+  private @Nullable Endpoint nearOne(long hash, Map<String, Group> taken) {
+    List<Endpoint> nearest = core.router.nearest(hash);
     for (Endpoint endpoint : nearest) {
       if (taken.containsKey(endpoint.url())) {
         return endpoint;
       }
     }
-    return nearest.isEmpty() ? core.router.leader(item.hash()) : core.router.drawn(nearest);
+    return nearest.isEmpty() ? core.router.leader(hash) : core.router.drawn(nearest);
   }
 
   /**
@@ -430,6 +432,7 @@ final class BatchRun {
     Call call = new Call(operation, target, left);
     call.headers.putAll(part.name == null ? headers : withPartKey(part.name, body));
     call.body = body;
+    call.namespace = chunk.get(0).urn().namespace();
     call.keyHash = chunk.get(0).hash();
     call.repeatable = repeatable;
     call.reads(freshness);

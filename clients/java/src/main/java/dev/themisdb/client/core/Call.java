@@ -33,6 +33,9 @@ final class Call {
   /** Of the key it is about, for routing; null for any node. */
   @Nullable Long keyHash;
 
+  /** The namespace that it addresses, if any. If that is colocated, its hash is routed by. */
+  String namespace = "";
+
   /** The only node to ask; null lets the router choose. */
   @Nullable Endpoint endpoint;
 

@@ -10,6 +10,7 @@ import dev.themisdb.client.errors.TransportException;
 import dev.themisdb.client.generated.ChangeBatch;
 import dev.themisdb.client.generated.ChangeRecord;
 import dev.themisdb.client.generated.ChangeType;
+import dev.themisdb.client.generated.ChangesRequest;
 import dev.themisdb.client.generated.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -21,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 /** The state and logic that both change feeds share: a buffer that is filled by long poll. */
 public final class ChangeReader {
 
+  // A longer position is sent in a request body, because proxies limit URLs.
+  private static final int URL_POSITION_MAX = 4000;
   private static final long WAIT_MS = 5000;
   private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -113,6 +116,18 @@ public final class ChangeReader {
   public synchronized Optional<Change> take() {
     Change change = buffer.poll();
     if (change != null) {
+      if (change.position().startsWith(".")) {
+        // With many shards, a position may be a suffix to the previous one.
+        String position = taken + change.position();
+        change =
+            new Change(
+                change.type(),
+                change.key(),
+                change.document(),
+                change.version(),
+                change.urn(),
+                position);
+      }
       taken = buffer.isEmpty() ? fetched : change.position();
     }
     return Optional.ofNullable(change);
@@ -146,32 +161,46 @@ public final class ChangeReader {
     synchronized (this) {
       since = fetched;
     }
-    return poll(since, waitMs, core.clock.getAsLong());
+    return poll(since, since.length() > URL_POSITION_MAX, waitMs, core.clock.getAsLong());
   }
 
-  private Step<Boolean> poll(String since, long waitMs, long began) {
+  private Step<Boolean> poll(String since, boolean inBody, long waitMs, long began) {
     if (hasEnded()) {
       return Step.done(true);
     }
-    List<String> parameters = new ArrayList<>(List.of("since=" + Targets.quoted(since)));
+    List<String> parameters = new ArrayList<>();
+    if (!inBody) {
+      parameters.add("since=" + Targets.quoted(since));
+    }
     parameters.addAll(filters);
     if (waitMs > 0) {
       parameters.add("wait_ms=" + waitMs);
     }
     long limit = timeoutNanos + TimeUnit.MILLISECONDS.toNanos(waitMs);
-    Call call = new Call(Operation.READ_CHANGES, Targets.withQuery(path, parameters), limit);
+    Operation operation = inBody ? Operation.POLL_CHANGES : Operation.READ_CHANGES;
+    Call call = new Call(operation, Targets.withQuery(path, parameters), limit);
     call.began = began;
+    if (inBody) {
+      call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);
+      call.body = Json.encodeModel(new ChangesRequest(since));
+    }
     return Step.recovering(
         () ->
             RetryLoop.perform(core, call)
                 .map(answer -> add(since, answer.decoded(ChangeBatch.class))),
         error -> {
+          if (inBody
+              && error instanceof ApiException refusal
+              && refusal.code().equals("method_not_allowed")) {
+            // Release 0.4 takes positions only in the URL.
+            return poll(since, false, waitMs, began);
+          }
           boolean isLate = core.clock.getAsLong() - began + RECONNECT_NANOS >= limit;
           if (!isTransient(error) || !isOpen() || isLate) {
             throw error;
           }
           return Step.after(
-              new Effect.Sleep(RECONNECT_NANOS), unused -> poll(since, waitMs, began));
+              new Effect.Sleep(RECONNECT_NANOS), unused -> poll(since, inBody, waitMs, began));
         });
   }
 

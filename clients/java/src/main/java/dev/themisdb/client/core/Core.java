@@ -27,6 +27,7 @@ public final class Core {
   final Router router;
   final @Nullable Session session;
   final HookList hooks;
+  final PlacementCache placements = new PlacementCache();
   final ModelCache models = new ModelCache();
   final Map<String, String> headers;
   final boolean tokenIsFetched;

@@ -403,6 +403,7 @@ public final class EntityFlows {
     Call call = new Call(operation, target, core.timeoutNanos(asked.timeout()));
     call.began = asked.began();
     call.keyHash = TokenTable.keyHash(address.urn().uuid());
+    call.namespace = address.urn().namespace();
     call.ofOneEntity = true;
     return call;
   }

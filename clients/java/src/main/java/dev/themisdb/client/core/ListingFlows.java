@@ -54,6 +54,7 @@ public final class ListingFlows {
             Checks.name(name, "collection"));
     String target = Targets.withQuery(path, parameters);
     Call call = new Call(Operation.LIST_ENTITIES, target, core.timeoutNanos(options.timeout()));
+    call.namespace = core.namespace(options.namespace());
     call.reads(freshness);
     return RetryLoop.perform(core, call)
         .map(

@@ -48,6 +48,7 @@ final class ModelCache {
     String target = Targets.path(operation, namespace, collection);
     Call call = new Call(operation, target, core.timeoutNanos(asked.timeout()));
     call.began = asked.began();
+    call.namespace = namespace;
     call.expected = EXPECTED;
     return RetryLoop.perform(core, call)
         .map(

@@ -9,10 +9,11 @@ import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.Index;
 import dev.themisdb.client.generated.ItemError;
 import dev.themisdb.client.generated.Operation;
+import dev.themisdb.client.generated.PlacementStatus;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Flows for create-if-missing, and for waiting until an index is built. */
+/** Flows for create-if-missing, and for waiting for an index build or a conversion. */
 public final class Provisioning {
 
   private static final long PAUSE_NANOS_MIN = Duration.ofMillis(20).toNanos();
@@ -74,27 +75,72 @@ public final class Provisioning {
       ObjectNode problem = (ObjectNode) Json.tree(error);
       throw ApiException.of(new ApiException.Facts(error.status(), problem, false, 1, "-", false));
     }
-    // Time for the request after the pause has to be left, too.
-    if (core.clock.getAsLong() - began + 2 * pause >= creation.timeoutNanos(core)) {
-      String built =
-          "the index " + index.name() + " is " + Math.round(index.progress() * 100) + "% built";
-      throw new TimeoutException(
-          built + ", and the build goes on: give a longer timeout", 1, "-", false, null);
-    }
     RequestBuilder ask = creation.followedBy(Operation.GET_INDEX);
     ask.path("collection", collection, RequestBuilder.NAME);
     ask.path("index", index.name(), RequestBuilder.NAME);
-    long longer = Math.min(2 * pause, PAUSE_NANOS_MAX);
+    String built =
+        "the index " + index.name() + " is " + Math.round(index.progress() * 100) + "% built";
+    return afterPause(core, ask, Index.class, began, pause, built + ", and the build goes on")
+        .then(now -> poll(core, creation, collection, now, began, longer(pause)));
+  }
+
+  /**
+   * Starts the conversion of a namespace.
+   *
+   * @param core the client's state
+   * @param start the request
+   * @param wait whether it is polled until it has ended
+   * @return its state
+   */
+  public static Step<PlacementStatus> untilConverted(
+      Core core, RequestBuilder start, @Nullable Boolean wait) {
+    long began = core.clock.getAsLong();
+    Step<PlacementStatus> started = start.answer(core, PlacementStatus.class);
+    return Boolean.TRUE.equals(wait)
+        ? started.then(status -> pollConversion(core, start, status, began, PAUSE_NANOS_MIN))
+        : started;
+  }
+
+  private static Step<PlacementStatus> pollConversion(
+      Core core, RequestBuilder start, PlacementStatus status, long began, long pause) {
+    String state = status.state();
+    if (state.equals("idle") || state.equals("done")) {
+      return Step.done(status);
+    }
+    String subject = "the conversion of " + status.namespace();
+    String reason = status.error() == null ? "" : " (" + status.error() + ")";
+    if (state.equals("failed") || state.equals("canceled")) {
+      String detail = subject + " ended as " + state + reason + "; it stays " + status.placement();
+      ObjectNode problem = Json.object().put("code", "conversion_conflict").put("detail", detail);
+      throw ApiException.of(new ApiException.Facts(409, problem, false, 1, "-", false));
+    }
+    RequestBuilder ask = start.followedBy(Operation.GET_PLACEMENT);
+    ask.path("namespace", status.namespace(), RequestBuilder.NAME);
+    String copied = status.copiedEntities() + " of " + status.totalEntities();
+    String progress = subject + " has copied " + copied + " entities and goes on" + reason;
+    return afterPause(core, ask, PlacementStatus.class, began, pause, progress)
+        .then(now -> pollConversion(core, start, now, began, longer(pause)));
+  }
+
+  private static <T> Step<T> afterPause(
+      Core core, RequestBuilder ask, Class<T> type, long began, long pause, String progress) {
+    // Time for the request after the pause has to be left, too.
+    if (core.clock.getAsLong() - began + 2 * pause >= ask.timeoutNanos(core)) {
+      throw new TimeoutException(progress + ": give a longer timeout", 1, "-", false, null);
+    }
     return Step.await(
-            new Effect.Sleep(pause),
-            (slept, failure) -> {
-              if (failure instanceof InterruptedException) {
-                throw new CallInterruptedException(
-                    "waiting for an index was interrupted", 1, "-", false, failure);
-              }
-              Step.orThrow(slept, failure);
-              return ask.answer(core, Index.class, began);
-            })
-        .then(now -> poll(core, creation, collection, now, began, longer));
+        new Effect.Sleep(pause),
+        (slept, failure) -> {
+          if (failure instanceof InterruptedException) {
+            throw new CallInterruptedException(
+                "waiting was interrupted; " + progress, 1, "-", false, failure);
+          }
+          Step.orThrow(slept, failure);
+          return ask.answer(core, type, began);
+        });
+  }
+
+  private static long longer(long pause) {
+    return Math.min(2 * pause, PAUSE_NANOS_MAX);
   }
 }

@@ -117,6 +117,8 @@ public final class QueryFlows {
     call.writes = operation == Operation.QUERY_AQL && !onlyReads(text);
     call.repeatable = !call.writes;
     call.once = call.writes;
+    call.anyReplica &= !call.writes;
+    call.namespace = core.namespace(options.namespace());
     String key = options.idempotencyKey();
     if (key != null && operation == Operation.QUERY_AQL) {
       // Not sent again even so: a node of release 0.3 ignores the key.

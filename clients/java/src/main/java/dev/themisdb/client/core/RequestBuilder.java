@@ -284,6 +284,9 @@ public final class RequestBuilder {
     Call call = new Call(operation, target, core.timeoutNanos(timeout));
     call.began = began;
     call.reads(freshness);
+    if (saysNamespace || operation.pathParams().contains(NAMESPACE)) {
+      call.namespace = place(core, NAMESPACE);
+    }
     if (operation.headerParams().contains(Headers.IDEMPOTENCY_KEY)) {
       Headers.addKey(core, call.headers, options);
     }
@@ -336,6 +339,19 @@ public final class RequestBuilder {
   private static String checked(String name, Value value) {
     String text = Json.tree(value.given).asText();
     return value.check == null ? text : value.check.of(text, name);
+  }
+
+  /**
+   * A check that fails for every value.
+   *
+   * @param remedy the method that takes the argument instead
+   * @return the check
+   */
+  public static Check refused(String remedy) {
+    return (text, name) -> {
+      throw new ConfigurationException(
+          "this call cannot set " + name + " to '" + text + "': use " + remedy);
+    };
   }
 
   /**

@@ -1,8 +1,9 @@
 package dev.themisdb.client.core;
 
 import dev.themisdb.client.transport.Response;
+import org.jspecify.annotations.Nullable;
 
-/** Updates the topology epoch, the known leaders and the session from the headers of a response. */
+/** Updates the topology epoch, leaders, placements and the session from response headers. */
 final class ResponseObserver {
 
   /** Which replica has answered. */
@@ -15,12 +16,16 @@ final class ResponseObserver {
 
   private ResponseObserver() {}
 
-  /** Takes from the headers of an answer what it says. */
-  static void learn(Core core, Call call, Response response) {
+  /** Takes from the headers of an answer what it says; the attempt was routed by the hash. */
+  static void learn(Core core, Call call, @Nullable Long keyHash, Response response) {
     String epoch = response.header("themis-topology-epoch");
     boolean news = epoch != null && isNumber(epoch) && core.router.sawEpoch(Long.parseLong(epoch));
-    if (leaderIsNews(core, call, response) || news) {
+    if (leaderIsNews(core, call, keyHash, response) || news) {
       core.refreshWanted.run();
+    }
+    String placements = response.header("themis-placement");
+    if (placements != null) {
+      core.placements.note(placements);
     }
     Session session = core.session;
     String seen = session == null ? null : response.header(Session.HEADER);
@@ -29,8 +34,8 @@ final class ResponseObserver {
     }
   }
 
-  private static boolean leaderIsNews(Core core, Call call, Response response) {
-    Long keyHash = call.keyHash;
+  private static boolean leaderIsNews(
+      Core core, Call call, @Nullable Long keyHash, Response response) {
     // The Themis-Node of a batch or a listing has put the answer together, and leads nothing.
     if (!call.ofOneEntity || keyHash == null || !"leader".equals(response.header(ROLE))) {
       return false;

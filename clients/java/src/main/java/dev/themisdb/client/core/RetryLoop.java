@@ -80,6 +80,7 @@ final class RetryLoop {
   private String target;
   private byte[] body;
   private boolean anyReplica;
+  private @Nullable Long keyHash;
   private int attempts;
   private int retries;
   private int redirects;
@@ -170,6 +171,7 @@ final class RetryLoop {
   }
 
   private Step<CallResult> choose() {
+    applyPlacement();
     tellSession();
     Endpoint chosen = call.endpoint != null ? call.endpoint : redirect;
     Endpoint first = attempts == 0 && anyReplica ? call.first : null;
@@ -177,12 +179,24 @@ final class RetryLoop {
       chosen = first;
     }
     if (chosen == null) {
-      chosen = core.router.choose(call.keyHash, anyReplica, avoid);
+      chosen = core.router.choose(keyHash, anyReplica, avoid);
     }
     redirect = null;
     avoid = null;
     endpoint = chosen;
     return send(chosen);
+  }
+
+  /** Routes by the key of a colocated namespace, and echoes it so that the server can check it. */
+  private void applyPlacement() {
+    PlacementCache.PlacementKey placement = core.placements.get(call.namespace);
+    if (placement == null) {
+      headers.remove(PlacementCache.HEADER);
+      keyHash = call.keyHash;
+    } else {
+      headers.put(PlacementCache.HEADER, placement.echo());
+      keyHash = placement.hash();
+    }
   }
 
   /**
@@ -196,11 +210,10 @@ final class RetryLoop {
     if (session == null || !call.freshness.anyReplica()) {
       return;
     }
-    Long keyHash = call.keyHash;
     String shardId = keyHash != null && call.ofOneEntity ? core.router.shardOf(keyHash) : null;
-    String seen = shardId == null ? session.token() : session.entryOf(shardId);
-    boolean fits = seen.length() <= Session.BYTES_MAX;
-    if (fits && !seen.isEmpty()) {
+    String seen = shardId == null ? session.whole() : session.entryOf(shardId);
+    boolean fits = seen != null;
+    if (seen != null && !seen.isEmpty()) {
       headers.put(Session.HEADER, seen);
     } else {
       headers.remove(Session.HEADER);
@@ -328,7 +341,7 @@ final class RetryLoop {
   private Step<CallResult> answered(Endpoint node, Response response, @Nullable String token) {
     int code = response.status();
     status = code;
-    ResponseObserver.learn(core, call, response);
+    ResponseObserver.learn(core, call, keyHash, response);
     if (code < 300 || call.expected.contains(code)) {
       core.router.answered(node);
       return Step.done(new CallResult(response, node, attempts, requestId, call.writes));

@@ -229,6 +229,7 @@ public final class TransactionAttempt {
             .collect(Collectors.joining(",", head + "\"operations\":[", "]}"))
             .getBytes(StandardCharsets.UTF_8);
     // The shard of the first operation holds the commit record, so its leader saves a hop.
+    call.namespace = entries.get(0).urn().namespace();
     call.keyHash = TokenTable.keyHash(entries.get(0).urn().uuid());
     return Step.recovering(
             () -> RetryLoop.perform(core, call),

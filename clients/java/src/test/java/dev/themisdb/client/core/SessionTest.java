@@ -73,12 +73,13 @@ class SessionTest {
   }
 
   @Test
-  void beyondItsLimitNewShardsAreIgnored() {
+  void beyondItsLimitNewShardsRaiseTheFloor() {
     session.note(shards(0, 4096));
     session.note("more:1,s0:9");
-    assertEquals("", session.entryOf("more"));
-    assertEquals("s0:9", session.entryOf("s0"));
-    assertTrue(session.token().split(",", -1).length == 4096);
+    String floor = "_epoch:9007199254740991,_floor:1";
+    assertEquals(floor, session.entryOf("more"));
+    assertEquals(floor + ",s0:9", session.entryOf("s0"));
+    assertTrue(session.token().startsWith("_epoch:1," + floor + ",s0:9,"));
   }
 
   private static String shards(int from, int to) {

@@ -55,6 +55,8 @@ public final class Adapter {
     "names",
     "queries",
     "indexes",
+    "placement",
+    "many_shards",
     "search",
     "schemas",
     "graphs",

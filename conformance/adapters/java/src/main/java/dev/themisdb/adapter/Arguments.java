@@ -21,13 +21,16 @@ import dev.themisdb.client.QueryPointsOptions;
 import dev.themisdb.client.ReadOptions;
 import dev.themisdb.client.SampleFieldsOptions;
 import dev.themisdb.client.SaveQueryOptions;
+import dev.themisdb.client.SetPlacementOptions;
 import dev.themisdb.client.SetSchemaOptions;
 import dev.themisdb.client.StartImportOptions;
 import dev.themisdb.client.VectorSearchOptions;
 import dev.themisdb.client.VersionMatch;
 import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.generated.ExportFormat;
+import dev.themisdb.client.generated.IndexScope;
 import dev.themisdb.client.generated.IndexType;
+import dev.themisdb.client.generated.Placement;
 import dev.themisdb.client.generated.QueryView;
 import dev.themisdb.client.generated.VectorMetric;
 import java.time.Duration;
@@ -248,10 +251,19 @@ final class Arguments {
     return builder.build();
   }
 
+  Placement placement() {
+    return Placement.of(text("placement"));
+  }
+
+  SetPlacementOptions placementOptions() {
+    return SetPlacementOptions.builder().waitUntilReady(flag("wait")).build();
+  }
+
   CreateIndexOptions indexOptions() {
     CreateIndexOptions.Builder builder = CreateIndexOptions.builder();
     take("name", value -> builder.name(value.textValue()));
     take("type", value -> builder.type(IndexType.of(value.textValue())));
+    take("scope", value -> builder.scope(IndexScope.of(value.textValue())));
     take("sparse", value -> builder.sparse(value.booleanValue()));
     take("unique", value -> builder.unique(value.booleanValue()));
     take("wait", value -> builder.waitUntilReady(value.booleanValue()));
@@ -381,6 +393,7 @@ final class Arguments {
 
   NamespaceSettings namespaceSettings() {
     NamespaceSettings.Builder builder = NamespaceSettings.builder();
+    take("placement", value -> builder.placement(Placement.of(value.textValue())));
     Arguments options = new Arguments(op, left.remove("options") ? args.get("options") : null);
     options.take(
         "auto_create_collections", value -> builder.autoCreateCollections(value.booleanValue()));

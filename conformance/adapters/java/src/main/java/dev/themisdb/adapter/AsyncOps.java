@@ -186,7 +186,14 @@ final class AsyncOps {
     if (op.endsWith("_schema")) {
       return schemas(client, op, args, options);
     }
-    return op.endsWith("_namespace") || op.endsWith("_collection")
+    if (op.equals("set_placement")) {
+      String name = args.text("name");
+      var placement = args.placement();
+      var more = args.placementOptions();
+      args.done();
+      return client.setPlacement(name, placement, more, options);
+    }
+    return op.matches(".*_(namespace|collection|placement|conversion)")
         ? catalogue(client, op, args, options)
         : cluster(client, op, args, options);
   }
@@ -208,6 +215,8 @@ final class AsyncOps {
       case "create_namespace" -> client.createNamespace(name, namespace, options);
       case "alter_namespace" -> client.alterNamespace(name, namespace, options);
       case "get_namespace" -> client.getNamespace(name, options);
+      case "get_placement" -> client.getPlacement(name, options);
+      case "cancel_conversion" -> client.cancelConversion(name, options);
       case "drop_namespace" -> client.dropNamespace(name, force, options);
       case "create_collection" -> client.createCollection(name, model, collection, options);
       case "alter_collection" -> client.alterCollection(name, collection, options);
