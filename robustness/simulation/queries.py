@@ -40,13 +40,13 @@ class QueryWorkload:
         """Calls have connections of their own, so they may reach nodes that Raft's messages do not."""
         terms = {process.id: current_terms(process.replicas) for process in processes}
         for process in processes:
-            for group, replica in process.replicas.items():
-                claim = leader_claim(replica.view)
+            for group, view in process.driver.views.items():
+                claim = leader_claim(view)
                 if claim is not None and is_confirmed(group, claim, terms):
-                    _check(f"the claim of n{process.id} in g{group}", replica.view.applied, floors[group])
+                    _check(f"the claim of n{process.id} in g{group}", view.applied, floors[group])
 
     def _read_replicas(self, process: Process, floors: dict[int, int]) -> None:
-        views = {group: replica.view for group, replica in process.replicas.items()}
+        views = process.driver.views
 
         def read(barrier: asyncio.Future[Failures]) -> None:
             for group, view in views.items():
