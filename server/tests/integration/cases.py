@@ -401,6 +401,7 @@ OIDC_LOGIN = {"code": "wrong", "code_verifier": "x" * 43, "redirect_uri": "http:
 
 # Bodies that are valid, with what they are sent to: the start of what every operation with a body must refuse.
 BODIES: dict[str, tuple[Any, dict[str, str]]] = {
+    "pollChanges": ({"since": "now"}, {"namespace": "spec", "collection": "docs"}),
     "putEntity": ({}, {"urn": urn()}),
     "patchEntity": ({}, {"urn": urn()}),
     "putByKey": ({}, {"namespace": "spec", "collection": "docs", "key": "nobody"}),

@@ -486,3 +486,26 @@ async def test_the_changes_of_2048_shards_share_their_cursors(cluster):
     for garbled in (base + skipping, skipping, skipping[1:], base + "."):
         with pytest.raises(ThemisServerError, match="is not a position"):
             positions.decode(garbled, *USERS)
+
+
+async def test_positions_with_suffixes_equal_whole_ones(cluster, monkeypatch):
+    node, encode_part = cluster.nodes["node-1"], positions.encode_part
+
+    def encode_long(position, previous):  # repeated cursors stand in for many shards
+        return encode_part(position if previous else replace(position, cursors=position.cursors * 20), previous)
+
+    monkeypatch.setattr(positions, "SHORT_SHARDS_MAX", 1)
+    monkeypatch.setattr(positions, "encode_part", encode_long)
+    await put(node, "first")
+    before, wanted = await now(node), ChangeFilter(key_prefix="a")
+    for number in range(40):
+        await put(node, f"{'ab'[number % 2]}{number}")
+
+    for since in (before, (await read(node, "start")).position):
+        plain = await read(node, since, wanted)
+        short = await node.gateway.feeds.read(USERS, since, wanted, 100, 0, suffixes=True)
+        whole = ""
+        for expected, change in zip(plain.changes, short.changes, strict=True):
+            whole = whole + change.position if change.position[0] == "." else change.position
+            assert positions.decode(whole, *USERS) == positions.decode(expected.position, *USERS)
+        assert any(change.position[0] == "." for change in short.changes)

@@ -60,16 +60,16 @@ class ChangeHandlers:
 
     async def read(self, call: Call) -> Response:
         """Return the next batch of changes, waiting for one if asked to."""
-        return await self._poll(call, str(call.query()["since"]), suffixes=False)
+        query = call.query()
+        return await self._poll(call, query, str(query["since"]), suffixes=False)
 
     async def poll(self, call: Call) -> Response:
         """Like `read`, for a position that is too long for a URL."""
-        return await self._poll(
-            call, decode_body(_request_decoder, await call.body(), strict=True).since, suffixes=True
-        )
-
-    async def _poll(self, call: Call, since: str, *, suffixes: bool) -> Response:
         query = call.query()
+        request = decode_body(_request_decoder, await call.body(), strict=True)
+        return await self._poll(call, query, request.since, suffixes=True)
+
+    async def _poll(self, call: Call, query: Mapping[str, QueryValue], since: str, *, suffixes: bool) -> Response:
         name, wanted = QualifiedName(*call.path_values()), _change_filter(query)
         batch = await call.cancel_on_disconnect(
             self._read(call, name, since, wanted, int(query["limit"]), int(query["wait_ms"]) / 1000, suffixes=suffixes)
