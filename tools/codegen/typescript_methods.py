@@ -25,6 +25,7 @@ __all__ = ["emit_typescript_methods"]
 _ARGUMENTS: Final = frozenset(
     {
         ("createNamespace", "name"),
+        ("setPlacement", "placement"),
         ("createCollection", "name"),
         ("createCollection", "model"),
         ("adminReplaceReplica", "source"),

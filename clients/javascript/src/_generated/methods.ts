@@ -276,9 +276,6 @@ export interface DropNamespaceOptions extends WriteOptions {
 
 /** Options of `setPlacement`. */
 export interface SetPlacementOptions extends CallOptions {
-  /** The new placement. */
-  readonly placement: Placement;
-
   /**
    * Whether to return only when the conversion is done, and fail with
    * conversion_conflict if it fails or is canceled. If the call's timeout
@@ -1216,14 +1213,19 @@ export abstract class OperationMethods {
    * get new versions, and change feed positions expire.
    *
    * @param namespace The name of the namespace.
+   * @param placement The new placement.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws ConflictError: The request does not fit the state of the namespace.
    * Nothing was changed.
    */
-  async setPlacement(namespace: string, options: SetPlacementOptions): Promise<PlacementStatus> {
+  async setPlacement(
+    namespace: string,
+    placement: Placement,
+    options: SetPlacementOptions = {},
+  ): Promise<PlacementStatus> {
     return untilConverted(this.#core, options, () => ask(this.#core, "setPlacement", isPlacementStatus, options, {
       path: { namespace: checkName(namespace, "namespace") },
-      body: { placement: checkChoice(options.placement, "placement", Object.values(Placement)) },
+      body: { placement: checkChoice(placement, "placement", Object.values(Placement)) },
     }));
   }
 

@@ -84,7 +84,7 @@ class Session:
             return whole
         with self._lock:
             shards = dict(self._seen)
-        kept = {name: shards.pop(name) for name in (_EPOCH, _FLOOR) if name in shards}
+        kept: dict[str, int] = {name: shards.pop(name) for name in (_EPOCH, _FLOOR) if name in shards}
         for name in heapq.nlargest(_FOLDED_SHARDS, shards, key=shards.__getitem__):
             kept[name] = shards.pop(name)
         if shards:
