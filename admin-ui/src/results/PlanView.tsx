@@ -4,6 +4,7 @@ import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { Hint } from "@/ui/layout";
 import { INK } from "@/ui/theme";
 import { abbreviate, count, duration } from "@/values/format";
+import { describeRouting } from "./routing";
 
 type Step = Api["QueryStep"];
 
@@ -44,10 +45,12 @@ const COLUMNS: Column<Step>[] = [
     },
 ];
 
-export function PlanView({ plan: { steps, rules, collections } }: { plan: Api["QueryPlan"] }) {
+export function PlanView({ plan: { steps, rules, collections, routing } }: { plan: Api["QueryPlan"] }) {
     const written = collections.filter(({ access }) => access === "write").map(({ name }) => name);
+    const routed = describeRouting(routing);
     return (
         <>
+            {routed && <span>Routing: {routed}</span>}
             <DataTable label="Plan" columns={COLUMNS} rows={steps} sortable={false} />
             <Hint>
                 {rules.length > 0 && `Optimizer rules: ${rules.join(", ")}. `}

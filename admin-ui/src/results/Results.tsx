@@ -11,6 +11,7 @@ import { changeTab, type Tab } from "@/workspace/tabs";
 import { ExportDialog } from "./ExportDialog";
 import { JsonView } from "./JsonView";
 import { PlanView } from "./PlanView";
+import { describeRouting } from "./routing";
 import { TableView } from "./TableView";
 
 const VIEWS = {
@@ -42,6 +43,7 @@ function summary({ rows, cursor, extra: { stats } }: Result): string {
         read && `${count(read)} read`,
         stats.writes_executed && `${count(stats.writes_executed)} written`,
         stats.writes_ignored && `${count(stats.writes_ignored)} not written`,
+        describeRouting(stats.routing),
     ]
         .filter(Boolean)
         .join(" · ");

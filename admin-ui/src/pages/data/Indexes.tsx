@@ -24,6 +24,11 @@ const TYPES = [
     ["fulltext", "fulltext: finds words in texts"],
 ] as const;
 
+const SCOPES = [
+    ["local", "local: a lookup reads every shard"],
+    ["global", "global: a lookup by the first field reads one shard"],
+] as const;
+
 const FIELDS: Record<Api["IndexType"], string> = {
     persistent: "With commas between: origin, address.city, tags[*]",
     geo: "One with GeoJSON or [longitude, latitude], or two: lat, lon",
@@ -37,6 +42,7 @@ const isWhole = (text: string) => /^\d+$/.test(text);
 function NewIndex({ place, onClose }: Closable & { place: Place }) {
     const [fields, setFields] = useState("");
     const [type, setType] = useState<Api["IndexType"]>("persistent");
+    const [scope, setScope] = useState<Api["IndexScope"]>("local");
     const [sparse, setSparse] = useState(false);
     const [unique, setUnique] = useState(false);
     const [seconds, setSeconds] = useState("");
@@ -48,6 +54,7 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
         const body = {
             fields: listed(fields),
             type,
+            scope: type === "persistent" ? scope : undefined,
             sparse: type === "persistent" ? sparse : undefined,
             unique: type === "persistent" ? unique : undefined,
             expire_after_s: expires ? Number(seconds) : undefined,
@@ -70,6 +77,13 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
             <Choice label="Type" value={type} options={TYPES} onChange={setType} />
             {type === "persistent" && (
                 <>
+                    <Choice
+                        label="Scope"
+                        helperText="A global index keeps a copy of each document, so writes cost more."
+                        value={scope}
+                        options={SCOPES}
+                        onChange={setScope}
+                    />
                     <Check label="Unique: no two documents may share a value" value={unique} onChange={setUnique} />
                     <Check label="Sparse: skip documents that lack a field" value={sparse} onChange={setSparse} />
                 </>
@@ -116,6 +130,12 @@ const CLAIMS: Column<Api["IndexClaims"]>[] = [
     figures("Surplus", (claims) => claims.surplus, count),
 ];
 
+const COPIES: Column<Api["IndexCopies"]>[] = [
+    figures("Documents with a global copy", (copies) => copies.documents, count),
+    figures("Lacking", (copies) => copies.lacking, count),
+    figures("Surplus", (copies) => copies.surplus, count),
+];
+
 function Verification({ path, onClose }: Closable & { path: Place & { index: string } }) {
     const query = useQuery({
         queryKey: ["verified", path],
@@ -127,7 +147,7 @@ function Verification({ path, onClose }: Closable & { path: Place & { index: str
     return (
         <Sheet title={`Verify ${path.index}`} onClose={onClose}>
             <RemoteData query={query}>
-                {({ sound, nodes, missing, claims }) => (
+                {({ sound, nodes, missing, claims, copies }) => (
                     <>
                         <Alert severity={sound ? "success" : "error"}>
                             {sound
@@ -137,6 +157,7 @@ function Verification({ path, onClose }: Closable & { path: Place & { index: str
                         <Missing nodes={missing} />
                         <DataTable label="By node" columns={VERIFIED} rows={nodes} />
                         {claims && <DataTable label="Unique values" columns={CLAIMS} rows={[claims]} />}
+                        {copies && <DataTable label="Global copies" columns={COPIES} rows={[copies]} />}
                     </>
                 )}
             </RemoteData>
@@ -250,6 +271,7 @@ export function Indexes({ place }: { place: Place }) {
         { name: "Fields", value: ({ fields }) => fields.join(", ") },
         { name: "Stored values", value: ({ stored }) => stored?.join(", ") },
         { name: "Type", value: described },
+        { name: "Scope", value: ({ scope }) => scope },
         { name: "State", cell: (index) => <State index={index} /> },
     ];
     if (manages || query.data?.some(({ state }) => state === "failed"))

@@ -15,6 +15,7 @@ import { moment } from "@/values/format";
 import { NamespaceChoice } from "@/workspace/namespace";
 import { DropNamespace, NewCollection, NewNamespace } from "./catalogDialogs";
 import { Count } from "./Count";
+import { Placement } from "./Placement";
 import { Graphs } from "./References";
 
 const COLUMNS: Column<Api["Collection"]>[] = [
@@ -80,6 +81,7 @@ export function NamespaceView({ namespace }: { namespace: string }) {
                     )}
                 </RemoteData>
             </Panel>
+            <Placement key={namespace} namespace={namespace} />
             <Graphs namespace={namespace} />
         </Stack>
     );

@@ -7,17 +7,31 @@ import { go } from "@/ui/route";
 import { NAME_RULE } from "@/values/format";
 
 const MODELS = ["document", "relational", "graph", "vector", "timeseries"] as const;
+const PLACEMENTS = [
+    ["default", "the cluster's default"],
+    ["hashed", "hashed: spread over all shards"],
+    ["colocated", "colocated: together on one shard"],
+] as const;
 
 export function NewNamespace({ onClose }: Closable) {
     const [name, setName] = useState("");
+    const [placement, setPlacement] = useState<Api["Placement"] | "default">("default");
     async function create() {
-        await call("post", "/namespaces", { body: { name }, once: true });
+        const body = { name, placement: placement === "default" ? undefined : placement };
+        await call("post", "/namespaces", { body, once: true });
         go("data", name);
         return `${name} is created.`;
     }
     return (
         <ActionDialog title="New namespace" verb="Create" ready={name !== ""} act={create} onClose={onClose}>
             <Input autoFocus label="Name" helperText={NAME_RULE} value={name} onChange={setName} />
+            <Choice
+                label="Placement"
+                helperText="Colocate a tenant that fits one node: its queries then contact one shard."
+                value={placement}
+                options={PLACEMENTS}
+                onChange={setPlacement}
+            />
         </ActionDialog>
     );
 }

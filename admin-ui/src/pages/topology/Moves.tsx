@@ -25,7 +25,13 @@ function described({ state, phase, waiting_for, error }: Move, job: Job): string
     return phase ? `${job.state} (${phase})` : job.state;
 }
 
-const ROUTE: Column<Move> = { name: "Move", value: route };
+function withTenants(move: Move): string {
+    const { namespaces } = move;
+    if (!namespaces) return route(move);
+    return `${route(move)} (${namespaces.length > 2 ? counted(namespaces.length, "namespace") : namespaces.join(", ")})`;
+}
+
+const ROUTE: Column<Move> = { name: "Move", value: withTenants };
 const KEYS = figures<Move>("Keys", ({ share }) => share, portion);
 const PLAN = [ROUTE, KEYS, figures<Move>("Size", ({ total_bytes }) => total_bytes, bytes)];
 

@@ -49,6 +49,7 @@ const KINDS = {
     merge: "merging two shards",
     remove: "removing a shard",
     rollback: "rolling back",
+    move: "moving a namespace",
 };
 const ACTIVE_POLL_MS = 1000;
 
