@@ -84,3 +84,35 @@ cases:
     args: {collection: people, since: "${position}"}
     error: {kind: api, type: PositionExpired, code: position_expired, status: 410, attempts: 1}
   - {changes: garbled, args: {collection: people, since: yesterday}, error: {kind: api, type: BadRequest, code: invalid_position}}
+
+- name: a-long-position-is-sent-in-the-body
+  about: A change's position that begins with a dot is then a suffix to the previous one.
+  requires: {features: [many_shards]}
+  faults:
+  - match: {operation: pollChanges}
+    do:
+      answer:
+        status: 200
+        json:
+          changes:
+          - {type: delete, key: a, version: 1, urn: "${urn.a}", position: whole}
+          - {type: delete, key: b, version: 2, urn: "${urn.b}", position: .b}
+          - {type: delete, key: c, version: 3, urn: "${urn.c}", position: .c}
+          position: end
+          caught_up: true
+  steps:
+  - &resume {changes: feed, args: {collection: people, since: {$make: {text: 4001}}, follow: false}}
+  - drain: feed
+    value: {items: [{$$subset: {position: whole}}, {$$subset: {position: whole.b}}, {$$subset: {position: whole.b.c}}]}
+  wire: {last: {operation: pollChanges, query: {since: null}, body: {since: {$$len: 4001}}}}
+
+- name: an-older-node-gets-a-long-position-in-the-url
+  about: Release 0.4 answers 405 to the POST.
+  requires: {features: [many_shards]}
+  faults:
+  - {match: {operation: pollChanges}, do: {answer: {status: 405, text: "", headers: {Themis-Error: method_not_allowed}}}}
+  - {match: {operation: readChanges}, do: {answer: {status: 200, json: {changes: [], position: end, caught_up: true}}}}
+  steps:
+  - *resume
+  - {drain: feed, value: {items: []}}
+  wire: {last: {operation: readChanges, query: {since: {$$len: 4001}}}}

@@ -19,8 +19,8 @@ cases:
     json: "${with.json}"
   response:
     status: 201
-    json: {name: "${namespace}-n", options: {auto_create_collections: "${with.made}"}, created_at: &moment {$$regex: "^20[0-9]{2}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]+)?Z$", example: "2026-11-23T08:15:30.125Z"}}
-  value: {name: "${namespace}-n", options: {auto_create_collections: "${with.made}"}, created_at: &told {$$regex: "^2026-11-23T08:15:30\\.1250*(Z|\\+00:00)$"}}
+    json: {name: "${namespace}-n", options: {auto_create_collections: "${with.made}"}, placement: &sent {$$unset_or_matches: hashed, example: hashed}, created_at: &moment {$$regex: "^20[0-9]{2}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]+)?Z$", example: "2026-11-23T08:15:30.125Z"}}
+  value: {name: "${namespace}-n", options: {auto_create_collections: "${with.made}"}, placement: &hashed {$$unset_or_matches: hashed}, created_at: &told {$$regex: "^2026-11-23T08:15:30\\.1250*(Z|\\+00:00)$"}}
 
 - name: a-name-that-is-taken-is-refused
   about: By a namespace that was created, or that came into being with a first write.
@@ -67,8 +67,8 @@ cases:
   given: {namespaces: [{name: "${namespace}", options: {auto_create_collections: false}}]}
   call: {op: get_namespace, args: {name: "${namespace}"}}
   request: {method: GET, path: "/namespaces/${namespace}"}
-  response: {status: 200, json: {name: "${namespace}", options: {auto_create_collections: false}, created_at: *moment}}
-  value: {name: "${namespace}", options: {auto_create_collections: false}, created_at: *told}
+  response: {status: 200, json: {name: "${namespace}", options: {auto_create_collections: false}, placement: *sent, created_at: *moment}}
+  value: {name: "${namespace}", options: {auto_create_collections: false}, placement: *hashed, created_at: *told}
 
 - name: an-unknown-namespace-is-an-error
   about: Unlike an entity, a namespace that is named is expected to exist.
@@ -94,8 +94,8 @@ cases:
       Content-Type: {$$regex: "^application/json", example: application/json}
       Idempotency-Key: {$$regex: "^[!-~]{1,255}$", example: "k-${uuid.a}"}
     json: {options: {auto_create_collections: "${with.after}"}}
-  response: {status: 200, json: {name: "${namespace}", options: {auto_create_collections: "${with.after}"}, created_at: *moment}}
-  value: {name: "${namespace}", options: {auto_create_collections: "${with.after}"}, created_at: *told}
+  response: {status: 200, json: {name: "${namespace}", options: {auto_create_collections: "${with.after}"}, placement: *sent, created_at: *moment}}
+  value: {name: "${namespace}", options: {auto_create_collections: "${with.after}"}, placement: *hashed, created_at: *told}
 
 - name: what-is-not-named-stays
   about: An empty change changes nothing.

@@ -9,10 +9,10 @@ cases:
   on: any
   steps:
   - {call: get_namespace, args: {name: "${namespace}_n"}, error: {kind: api, type: NamespaceNotFound, code: namespace_not_found, status: 404, attempts: 1}}
-  - {call: create_namespace, args: {name: "${namespace}_n", options: {auto_create_collections: false}}, value: {name: "${namespace}_n", options: {auto_create_collections: false}, created_at: {$$regex: "^20[0-9]{2}-[01][0-9]-[0-3][0-9]T[0-9:.]+(Z|\\+00:00)$"}}, save: {at: created_at}}
-  - {call: get_namespace, args: {name: "${namespace}_n"}, value: {name: "${namespace}_n", options: {auto_create_collections: false}, created_at: "${at}"}}
+  - {call: create_namespace, args: {name: "${namespace}_n", options: {auto_create_collections: false}}, value: {name: "${namespace}_n", options: {auto_create_collections: false}, placement: {$$unset_or_matches: hashed}, created_at: {$$regex: "^20[0-9]{2}-[01][0-9]-[0-3][0-9]T[0-9:.]+(Z|\\+00:00)$"}}, save: {at: created_at}}
+  - {call: get_namespace, args: {name: "${namespace}_n"}, value: {name: "${namespace}_n", options: {auto_create_collections: false}, placement: {$$unset_or_matches: hashed}, created_at: "${at}"}}
   - {call: list_namespaces, args: {}, value: {$$contains: {$$subset: {name: "${namespace}_n", options: {auto_create_collections: false}}}}}
-  - {call: alter_namespace, args: {name: "${namespace}_n", options: {auto_create_collections: true}}, value: {name: "${namespace}_n", options: {auto_create_collections: true}, created_at: "${at}"}}
+  - {call: alter_namespace, args: {name: "${namespace}_n", options: {auto_create_collections: true}}, value: {name: "${namespace}_n", options: {auto_create_collections: true}, placement: {$$unset_or_matches: hashed}, created_at: "${at}"}}
   - {call: drop_namespace, args: {name: "${namespace}_n"}, value: null}
   - {call: get_namespace, args: {name: "${namespace}_n"}, error: {type: NamespaceNotFound}}
 

@@ -14,7 +14,7 @@ from uuid import uuid4
 
 import pytest
 
-from themis import NotFound, SchemaViolation, ThemisClient
+from themis import BadRequest, NotFound, SchemaViolation, ThemisClient
 from tools import previous, scratch_node, sdks, tree
 from tools.previous import PreviousRelease
 
@@ -200,6 +200,22 @@ def test_this_sdk_uses_the_indexes_schemas_and_points_of_the_server_before(older
         db.append_points("cpu", [{"time": 1, "usage": 2.5}])
         assert [list(series.values["usage"]) for series in db.query_points("cpu")] == [[2.5]]
         assert db.query("FOR one IN things RETURN one.a") == [1]
+
+
+def test_the_release_before_refuses_placement_and_scope(older: str) -> None:
+    with ThemisClient([older], namespace="unplaced") as db:
+        with pytest.raises(BadRequest, match="placement"):
+            db.create_namespace("unplaced", placement="colocated")
+        assert db.create_namespace("unplaced").placement is None
+        db.create_collection("tickets", "document")
+        with pytest.raises(BadRequest, match="scope"):
+            db.create_index("tickets", ["owner"], scope="global")
+        with pytest.raises(NotFound, match="no operation"):
+            db.set_placement("unplaced", "colocated")
+        assert db.list_indexes("tickets") == []
+        with pytest.raises(BadRequest) as refused:  # it has read the position, after refusing the POST
+            db.changes("tickets", since="x" * 5000)
+        assert refused.value.code == "invalid_position"
 
 
 def test_what_an_older_server_cannot_it_refuses_and_changes_nothing() -> None:
