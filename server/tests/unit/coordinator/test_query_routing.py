@@ -8,6 +8,7 @@ import pytest_asyncio
 
 from server.tests.unit.coordinator.database import Database
 from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
+from server.tests.unit.gateway.test_global_indexes import build, declare
 from server.tests.unit.inprocess import uuid
 from themis_server.security.rights import NOBODY
 from themis_server.shard.read_guard import Consistency, Level
@@ -23,10 +24,13 @@ async def five(tmp_path_factory):
         database = Database(nodes[0].node, *cluster.nodes.values())
         await database.batch({f"users/{uuid(n)}": {"n": n, "boss": uuid(n // 2)} for n in range(40)})
         await database.batch({f"accounts/a{n}": {"mail": f"m{n}"} for n in range(8)})
+        await database.batch({f"notes/{uuid(n)}": {} for n in range(40)})
         await database.unique("accounts", "mail")
         await database.batch(
             {f"knows/e{n}": {"_from": f"users/{uuid(n // 4)}", "_to": f"users/{uuid(n)}"} for n in range(1, 40)}
         )
+        await declare(nodes[0].node, "n", name="n")
+        await build(*cluster.nodes.values())
         yield cluster, nodes
 
 
@@ -49,8 +53,10 @@ def key_in(cluster, group: int) -> str:
         ("FOR u IN users FOR v IN users FILTER v._key == u.boss RETURN [@a, @b]", "cross_shard_join", 4),
         ("FOR v IN 1..2 ANY CONCAT('users/', @a) knows RETURN [v.n, @b]", "cross_shard_join", 4),
         ("FOR a IN accounts FILTER a.mail IN ['m1', 'm2'] RETURN [@a, @b]", "scatter_gather", 4),
-        ("UPDATE @a WITH {seen: @b} IN users", "single_shard", 1),
-        ("FOR u IN users FILTER u._key == @a UPDATE u WITH {seen: @b} IN users", "single_shard", 1),
+        ("FOR u IN users FILTER u.n == 7 RETURN [u, @a, @b]", "single_shard", 1),
+        ("FOR u IN users FILTER u.n == null RETURN [u, @a, @b]", "scatter_gather", 4),
+        ("UPDATE @a WITH {seen: @b} IN notes", "single_shard", 1),
+        ("FOR u IN notes FILTER u._key == @a UPDATE u WITH {seen: @b} IN notes", "single_shard", 1),
         ("FOR u IN users UPDATE u WITH {seen: [@a, @b]} IN users", "scatter_gather", 4),
     ],
 )
