@@ -86,6 +86,7 @@ PATHS: Final = (
     _rule("match-before-joining", "join"),
     _rule("nearest-first", "nearest"),
     _rule("nearest-places-first", "nearest_places"),
+    _rule("route-by-index", "by_value"),
     _rule("run-at-the-data", "scan", "several"),
     _rule("search-by-words", "text_search"),
     _rule("sort-by-index", "all_by_index"),

@@ -108,6 +108,7 @@ class Index:
     sparse: bool = False
     stored: tuple[str, ...] = ()
     type: str = "persistent"
+    is_global: bool = False
 
 
 @dataclass(frozen=True)
@@ -218,13 +219,13 @@ ITEMS: Final = Collection(
     _ALL,
     (
         Index("group", ("group",)),
-        Index("mixed", ("mixed",)),
+        Index("mixed", ("mixed",), is_global=True),
         Index("small", ("small",), sparse=True),
         Index("text_n", ("text", "n")),
         Index("big_n", ("big", "n")),
         Index("flag_mixed_price", ("flag", "mixed", "price")),
-        Index("kind_big", ("kind", "big")),
-        Index("price", ("price",), stored=("kind", "mixed", "text")),
+        Index("kind_big", ("kind", "big"), is_global=True),
+        Index("price", ("price",), stored=("kind", "mixed", "text"), is_global=True),
         Index("nested", ("nested.x", "nested.y"), sparse=True, stored=("small",)),
         Index("tags", ("tags[*]",)),
         Index("parts", ("kind", "parts[*].x")),

@@ -282,6 +282,7 @@ class Session:
     def create_index(self, collection: Collection, index: Index) -> None:
         """Begin to build an index."""
         body: dict[str, Any] = {"name": index.name, "fields": index.fields, "type": index.type, "sparse": index.sparse}
+        body |= {"scope": "global"} if index.is_global else {}
         request = Request("POST", _indexes(collection), body | ({"stored": index.stored} if index.stored else {}))
         self.demand(request, HTTPStatus.ACCEPTED, HTTPStatus.CONFLICT)
         self.counts["index builds"] += 1
