@@ -2,9 +2,6 @@
 
 A barrier covers a read only if it began after the read did. Reads are therefore batched until the next event loop
 iteration, and those that arrive during a barrier wait for the next one. A read waits only for its own groups.
-
-While many reads are batched, writes leave with the next barrier too. They then share its hand-off, its envelopes and
-one log sync; alone, each would cost all replicas several iterations.
 """
 
 from __future__ import annotations
@@ -67,11 +64,8 @@ class NodeBarrier:
         self._next = _Batch()
         self._in_flight: list[_Batch] = []
         self._wanted = 1
-        """The next barrier starts when this many reads and writes are waiting."""
+        """The next barrier starts when this many reads are waiting."""
         self._completed = 0
-        self._writes: list[Callable[[], None]] = []
-        self.is_busy = False
-        """Whether so many reads arrive that the next barrier is imminent."""
         self._is_beginning = False
         self._timer: asyncio.TimerHandle | None = None
         self._sweeper: asyncio.TimerHandle | None = None
@@ -91,34 +85,18 @@ class NodeBarrier:
             return future
         batch.reads.append((groups, future, finish, self._timeout_s if timeout_s is None else timeout_s))
         batch.unconfirmed.update(groups)
-        self._schedule()
-        return future
-
-    def defer(self, submit_write: Callable[[], None]) -> None:
-        """Submit a write when the next barrier begins, or would have begun."""
-        self._writes.append(submit_write)
-        self._schedule()
-
-    def submit_deferred(self) -> None:
-        """Submit the deferred writes now, in order."""
-        writes, self._writes = self._writes, []
-        for submit_write in writes:
-            submit_write()
-
-    def _schedule(self) -> None:
-        if len(self._next.reads) + len(self._writes) < self._wanted:
+        if len(batch.reads) < self._wanted:
             if self._timer is None:  # the barrier in flight may lack a quorum
                 self._timer = self._loop.call_later(_GATHER_S, self._begin)
         elif not self._is_beginning:
             self._is_beginning = True
             self._loop.call_soon(self._begin)
+        return future
 
     def _begin(self) -> None:
         self._is_beginning = False
         self._stop_timer()
-        self.submit_deferred()
         batch = self._next
-        self.is_busy = len(batch.reads) >= _GATHER_FROM
         if not batch.reads:
             self._wanted = 1
             return
@@ -143,7 +121,7 @@ class NodeBarrier:
             return
         self._stop_timer()
         self._completed += completed
-        self._wanted = self._completed + len(self._next.reads) + len(self._writes)
+        self._wanted = self._completed + len(self._next.reads)
         if self._wanted < _GATHER_FROM:
             self._begin()
         else:

@@ -114,11 +114,8 @@ class PendingRequests:
         """Set the replication backend, which can only be created after this object."""
         self._replication = replication
 
-    def propose(self, group: int, command: bytes, *, may_wait: bool = False) -> asyncio.Future[Result | None]:
-        """Propose an encoded command; the future ends with its result or a `ThemisServerError`.
-
-        One that `may_wait` holds no locks, so it can leave with the next read barrier. Commands keep their order.
-        """
+    def propose(self, group: int, command: bytes) -> asyncio.Future[Result | None]:
+        """Propose an encoded command; the future ends with its result or a `ThemisServerError`."""
         rejection = self.write_rejection()
         if rejection is not None and not (rejection.code == ErrorCode.DISK_FULL and _is_lease_command(group, command)):
             raise rejection
@@ -130,10 +127,6 @@ class PendingRequests:
             raise _queue_full("limits.proposal_bytes_max", self._proposal_bytes_max)
         handle = self._register(usage, size)
         assert self._replication is not None
-        if may_wait and self.barrier.is_busy and not self.hold.holders:
-            self.barrier.defer(partial(self._replication.propose, group, command, handle))
-            return handle.future
-        self.barrier.submit_deferred()
         if self.hold.holders and group != METADATA_GROUP:
             self.hold.defer(partial(self._replication.propose, group, command, handle))
         else:

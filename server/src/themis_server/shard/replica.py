@@ -138,7 +138,7 @@ class Replica:
                 validated again; lock_timeout. In these cases nothing was written.
         """
         encoded = encoded or encode_command(command)
-        result = await self._pending.propose(self.group, encoded, may_wait=True)
+        result = await self._pending.propose(self.group, encoded)
         if isinstance(result, Fenced):
             result = await self._propose_after_cutover(encoded, result)
         if isinstance(result, Locked):

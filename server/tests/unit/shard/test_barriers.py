@@ -15,10 +15,9 @@ from themis_server.statemachine.command import Result
 class Barriers:
     def __init__(self) -> None:
         self.handles: list[object] = []
-        self.commands: list[bytes] = []
 
     def propose(self, group: int, command: bytes, handle: object) -> None:
-        self.commands.append(command)
+        raise AssertionError("nobody writes here")
 
     def barrier(self, group: int, handle: object) -> None:
         self.handles.append(handle)
@@ -30,7 +29,7 @@ class Barriers:
 class World:
     def __init__(self) -> None:
         self.barriers = Barriers()
-        self.pending = PendingRequests(asyncio.get_running_loop(), proposals_max=9, proposal_bytes_max=99, timeout_s=60)
+        self.pending = PendingRequests(asyncio.get_running_loop(), proposals_max=1, proposal_bytes_max=1, timeout_s=60)
         self.pending.connect(self.barriers)
 
     def read(self, *groups: int) -> asyncio.Future[Failures]:
@@ -214,38 +213,3 @@ async def test_waiting_for_several_barriers_tolerates_any_outcome() -> None:
 async def test_waiting_for_no_barriers_returns_at_once() -> None:
     await wait_for_barriers([], 1.0)
     await wait_for_barriers([], None)
-
-
-async def test_under_read_load_writes_leave_with_the_next_barrier_and_in_order(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(barriers, "_GATHER_S", 60.0)
-    world = World()
-    world.pending.propose(1, b"alone", may_wait=True)
-    for _ in range(9):
-        world.read(1)
-    await turn()
-    world.end()
-
-    world.pending.propose(1, b"early", may_wait=True)
-    assert world.barriers.commands == [b"alone"]
-    world.pending.propose(1, b"urgent")
-    world.pending.propose(1, b"late", may_wait=True)
-    assert world.barriers.commands == [b"alone", b"early", b"urgent"]
-    for _ in range(8):
-        world.read(1)
-    await turn()
-
-    assert (world.barriers.commands[3:], len(world.barriers.handles)) == ([b"late"], 1)
-
-
-async def test_a_write_is_not_held_up_by_a_barrier_that_does_not_end() -> None:
-    world = World()
-    for _ in range(9):
-        world.read(1)
-    await turn()
-
-    world.pending.propose(2, b"write", may_wait=True)
-
-    async with asyncio.timeout(10):
-        while not world.barriers.commands:
-            await asyncio.sleep(0)
-    assert not world.pending.barrier.is_busy
