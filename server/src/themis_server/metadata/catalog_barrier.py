@@ -70,8 +70,11 @@ class CatalogBarrier:
             await self.confirm_marker(CHANGED)
             return
         is_last_listing = self.all_write_marker()
-        stored = {key: value.revision for key, value in (await self._store.list(root)).values.items()}
-        await self._wait_for_keys({**dict.fromkeys(cached_keys()), **stored})
+        listing = await self._store.list(root)
+        stored = {key: value.revision for key, value in listing.values.items()}
+        # A key that is newer than the listing is missing from it without having been deleted.
+        older = [key for key in cached_keys() if (self._revision_of(key) or 0) <= listing.revision]
+        await self._wait_for_keys({**dict.fromkeys(older), **stored})
         self._trusts_marker |= is_last_listing
 
     async def _wait_for_keys(self, values: Mapping[str, int | None]) -> None:

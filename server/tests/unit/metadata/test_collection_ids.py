@@ -107,3 +107,18 @@ async def test_background_jobs_look_only_at_what_has_changed_and_only_in_its_sha
 
         assert (replica.shard_id, collection) == (node.gateway.placement.shard_of(slot_of(created.id)), created)
         assert (worklist.due(), seen) == ([], [created.id] * SHARDS)
+
+
+async def test_a_barrier_does_not_wait_for_the_drop_of_what_was_created_after_its_listing(node):
+    real = node.store.list
+
+    async def list_then_create(root):
+        listing = await real(root)
+        await add(node, "late", None)
+        return listing
+
+    node.store.list = list_then_create
+
+    await node.catalog.confirm_all()
+
+    assert "late" in node.catalog.namespaces
