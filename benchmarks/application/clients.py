@@ -39,6 +39,14 @@ class Connection(Protocol):
         ...
 
 
+def strip_system_attributes(rows: list[Any]) -> list[Any]:
+    """Remove the attributes that differ between two copies of the data, and return the rows."""
+    for row in rows:
+        for name in _SYSTEM_ATTRIBUTES if isinstance(row, dict) else ():
+            row.pop(name, None)
+    return rows
+
+
 class ThemisConnection:
     """A kept-alive HTTP connection to a node."""
 
@@ -48,11 +56,7 @@ class ThemisConnection:
     def run(self, request: Request, params: Params) -> list[Any]:
         """Return the rows of a request, without system attributes."""
         answer = self._send("POST", "/query/aql", {"namespace": NAMESPACE, "query": request.aql, "params": params})
-        rows: list[Any] = answer["results"]
-        for row in rows:
-            for name in _SYSTEM_ATTRIBUTES if isinstance(row, dict) else ():
-                row.pop(name, None)
-        return rows
+        return strip_system_attributes(answer["results"])
 
     def touch(self, collection: str, key: str, stamp: int) -> None:
         """Set an attribute that no index covers."""

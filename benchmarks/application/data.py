@@ -140,9 +140,9 @@ _COLLECTIONS: Final = {
 _NUMERIC: Final = frozenset({"category", "price", "created", "store", "karma", "topic"})
 
 
-def urns(collection: str) -> str:
+def urns(collection: str, namespace: str = NAMESPACE) -> str:
     """Return what precedes the key in the URNs of a collection."""
-    return f"urn:themis:{_COLLECTIONS[collection].model}:{NAMESPACE}:{collection}:"
+    return f"urn:themis:{_COLLECTIONS[collection].model}:{namespace}:{collection}:"
 
 
 def write_files(folder: Path, sizes: Sizes) -> list[Rows]:
@@ -157,7 +157,8 @@ def write_files(folder: Path, sizes: Sizes) -> list[Rows]:
     return tables
 
 
-def _indexes() -> Iterator[tuple[str, tuple[str, ...]]]:
+def indexes() -> Iterator[tuple[str, tuple[str, ...]]]:
+    """Yield the collection and the fields of each index."""
     return ((name, fields) for name, collection in _COLLECTIONS.items() for fields in collection.indexes)
 
 
@@ -165,7 +166,7 @@ def load_themis(port: int, tables: list[Rows]) -> None:
     """Store the documents and build the indexes; raises `ServerError`."""
     fill(port, tables)
     building = []
-    for number, (collection, fields) in enumerate(_indexes()):
+    for number, (collection, fields) in enumerate(indexes()):
         body = msgspec.json.encode({"fields": fields, "name": f"index{number}"})
         status, answer = servers.ask(port, "POST", f"/namespaces/{NAMESPACE}/collections/{collection}/indexes", body)
         if status != http.client.ACCEPTED:
@@ -180,7 +181,7 @@ def load_postgres(server: Server, tables: list[Rows]) -> None:
     """Store the documents as jsonb and build the same indexes; raises `PeerMissingError`."""
     for rows in tables:
         server.take(rows)
-    for collection, fields in _indexes():
+    for collection, fields in indexes():
         method = "gin" if fields[0].endswith("[*]") else "btree"
         server.execute(f"CREATE INDEX ON {collection} USING {method} ({', '.join(map(_expression, fields))})")
     server.execute("CREATE INDEX ON posts USING gin (to_tsvector('english', doc->>'body'))", "VACUUM ANALYZE")
