@@ -117,7 +117,10 @@ def _query(request: Request, client: ThemisClient, sizes: Sizes, chance: Random)
 def measure_cluster(bench: Bench, count: int, chosen: Sequence[Workload]) -> dict[str, Measurement]:
     """Form a cluster, load the layouts, and measure each workload on it."""
     folder, shards = bench.scratch / f"nodes-{count}", count * _SHARDS_PER_NODE
-    with clusters.running(folder, count, shards=shards, query__remembered_bytes_max="0") as cluster, ExitStack() as stack:
+    with (
+        clusters.running(folder, count, shards=shards, query__remembered_bytes_max="0") as cluster,
+        ExitStack() as stack,
+    ):
         endpoints = [f"http://{node.client_host}:{node.client_port}" for node in cluster.nodes]
         clients = [stack.enter_context(ThemisClient(endpoints)) for _ in range(_CLIENTS)]
         for layout in {workload.layout.name: workload.layout for workload in chosen}.values():
