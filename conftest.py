@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import signal
 
@@ -40,6 +41,11 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     if is_sampled() and not config.option.keyword and not config.option.markexpr:
         config.hook.pytest_deselected(items=[item for item in items if not _is_in_sample(item)])
         items[:] = filter(_is_in_sample, items)
+
+
+def pytest_collection_finish() -> None:
+    """Keep the garbage collector from traversing all modules and test items again and again."""
+    gc.freeze()
 
 
 def _is_in_sample(item: pytest.Item) -> bool:

@@ -17,12 +17,13 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from themis import ThemisClient
-from tools import bootstrap, scratch_cluster, scratch_node, tree
+from tools import bootstrap, features, matrices, scratch_cluster, scratch_node, tree
 from tools.cluster.state import ClusterError
 from tools.demo.node import NodeError
 from tools.sdks import SDKS, SERVER
 
 _ADAPTERS = tree.CONFORMANCE / "adapters"
+_CLUSTER_SUITE = "scenarios/live-cluster/"
 _RUNNER = str(tree.VENV / "bin" / "themis-conformance")
 
 
@@ -36,6 +37,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
     # What did not run everything must not be taken for the whole: only whole runs leave reports to compare with.
     partial = options.quick or options.filter is not None
     report = (tree.CACHE / "conformance" if partial else tree.REPORTS) / f"conformance-{_title(options.sdk)}"
+    sample = sampled_suites(names[0]) if options.sample and matrices.is_sampled() else []
+    if sample:
+        report = report.with_name(report.name + features.SAMPLE_SUFFIX)
     try:
         command = [_RUNNER, "run", "--known-failing", str(tree.CONFORMANCE / "known-failing")]
         for name in names:
@@ -43,6 +47,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         # Asked about an SDK, it says nothing of the server: that is another part's business.
         command += ["--adapters-only"] if options.sdk and SERVER not in names else []
         command += [] if options.filter is None else ["--filter", options.filter]
+        command += [word for suite in sample for word in ("--filter", suite)]
         command += [] if options.jobs is None else ["--jobs", str(options.jobs)]
         if options.quick:
             return _run([*command, "--no-server"], report)
@@ -51,12 +56,20 @@ def main(arguments: Sequence[str] | None = None) -> int:
             if SERVER in names and len(names) == 1:  # the server itself is judged node by node
                 return _run(command, report)
             token = _enforce(url)
+            if sample and _CLUSTER_SUITE not in sample:
+                return _run(command, report, token)
             with scratch_cluster.running("conformance") as directory:
                 act = [str(tree.PYTHON), "-m", "tools.cluster", "act", "--data", str(directory)]
                 return _run([*command, "--cluster", shlex.join(act)], report, token)
     except (NodeError, ClusterError) as error:
         print(error, file=sys.stderr)
         return 1
+
+
+def sampled_suites(sdk: str) -> list[str]:
+    """Return the filters for an SDK's share of the suites: in a sample, each suite judges one SDK."""
+    every = [f"{suite.layer}/{suite.name}/" for suite in features.suites(tree.CONFORMANCE / "cases")]
+    return every[(SDKS.index(sdk) + matrices.ROTATION) % len(SDKS) :: len(SDKS)]
 
 
 def adapter(sdk: str) -> list[str]:
@@ -100,6 +113,7 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("--filter", help="only the cases whose names contain it")
     parser.add_argument("--jobs", type=int, help="how many cases at once")
     parser.add_argument("--quick", action="store_true", help="without a real node")
+    parser.add_argument("--sample", action="store_true", help=argparse.SUPPRESS)  # for tox.ini, with one SDK
     return parser
 
 

@@ -18,10 +18,12 @@ from typing import Any
 
 import yaml
 
-from tools import tree
+from tools import matrices, tree
 from tools.sdks import SDKS
 
 PAGE = Path("docs", "reference", "features.md")
+SAMPLE_SUFFIX = "-sample"
+"""Ends the names of the reports that cover only some suites."""
 _CASES = tree.CONFORMANCE / "cases"
 _REFRESH = "./themis conformance && .venv/bin/python -m tools.features"
 _TITLES = {"python": "themis-python", "javascript": "themis-js", "java": "themis-java"}
@@ -84,16 +86,19 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument(
         "--check", metavar="SDK", nargs="+", choices=SDKS, help="change nothing; fail if these columns would change"
     )
-    checked: list[str] | None = parser.parse_args(arguments).check
+    parser.add_argument("--sample", action="store_true", help="in a sampled run, check only the suites that it has")
+    options = parser.parse_args(arguments)
+    checked: list[str] | None = options.check
+    is_sample = options.sample and matrices.is_sampled()
     page = tree.ROOT / PAGE
     try:
         if checked is None:
             page.write_text(render(suites(_CASES), read_all(SDKS, tree.REPORTS)), encoding="utf-8")
             print(f"written    {PAGE}")
             return 0
-        rendered = render(suites(_CASES), read_all(checked, tree.REPORTS))
+        rendered = render(suites(_CASES), read_all(checked, tree.REPORTS, is_sample=is_sample))
         found = page.read_text(encoding="utf-8") if page.exists() else ""
-        changes = differences(found, rendered)
+        changes = differences(found, rendered, is_sample=is_sample)
     except FeaturesError as error:
         print(error, file=sys.stderr)
         return 1
@@ -117,9 +122,10 @@ def suites(cases: Path) -> list[Suite]:
     return found
 
 
-def read_all(names: Iterable[str], folder: Path) -> list[Column]:
+def read_all(names: Iterable[str], folder: Path, *, is_sample: bool = False) -> list[Column]:
     """Read what the newest reports say of some SDKs; raises `FeaturesError`."""
     paths = sorted(folder.glob("conformance-*.json"), key=lambda path: path.stat().st_mtime, reverse=True)
+    paths = [path for path in paths if path.stem.endswith(SAMPLE_SUFFIX) == is_sample]
     reports = [json.loads(path.read_text(encoding="utf-8")) for path in paths]
     return [column for name in names for column in read(name, reports)]
 
@@ -160,7 +166,7 @@ def render(rows: Sequence[Suite], columns: Sequence[Column]) -> str:
     return "\n".join(parts)
 
 
-def differences(page: str, rendered: str) -> list[str]:
+def differences(page: str, rendered: str, *, is_sample: bool = False) -> list[str]:
     """Say in which cells a page differs from what was rendered for some of its columns."""
     found, expected = _table(page), _table(rendered)
     changes = [
@@ -168,6 +174,8 @@ def differences(page: str, rendered: str) -> list[str]:
         for (row, column), cell in expected.items()
         if found.get((row, column)) != cell
     ]
+    if is_sample:
+        return changes
     heads = {column for _row, column in expected}
     changes += [
         f"{row}: {column} has {cell}, the run has no such cell"

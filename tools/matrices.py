@@ -9,7 +9,7 @@ from typing import Final, TypeVar
 
 T = TypeVar("T")
 
-ROTATION: Final = 0
+ROTATION: Final = 1
 """Selects the sample. It is in the tree so that CI runs what its author ran; raise it by one with each feature."""
 ONE_OF: Final = 16
 VARIABLE: Final = "TEST_ONE_OF"

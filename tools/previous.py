@@ -4,7 +4,7 @@ Their sources are in the tree as archives (`robustness/upgrade/`), so a checkout
 each archive, `.cache/previous/` gets them with an environment of their own: packages by the locks of that release, its
 native modules, and its `themis-server` and `themis-admin`.
 
-    python -m tools.previous              prepare all of them, so that no test waits for a compiler
+    python -m tools.previous              prepare those that tests use, so that none waits for a compiler
     python -m tools.previous --pack REV   add the archive of REV: done once for each release, at its tag
 """
 
@@ -26,12 +26,14 @@ import tomllib
 from dataclasses import dataclass
 from pathlib import Path
 
-from tools import bootstrap, rocks, tree
+from tools import bootstrap, matrices, rocks, tree
 
 _FOLDER = tree.ROOT / "robustness" / "upgrade"
 RELEASES = sorted((path.stem for path in _FOLDER.glob("*.toml")), key=lambda name: [*map(int, name.split("."))])
 """The releases whose data this one must open, as `major.minor`."""
 FIRST, PREVIOUS = RELEASES[0], RELEASES[-1]
+TESTED = [PREVIOUS] if matrices.is_sampled() else RELEASES
+"""Each older release takes a minute to compile, so only a full run has them."""
 _ARCHIVE_BYTES_MAX = 2_000_000
 _PACKED = (
     "clients/java/src/main",
@@ -235,7 +237,7 @@ def main() -> int:
     parser.add_argument("--pack", metavar="REV", help="make REV the release before")
     arguments = parser.parse_args()
     try:
-        releases = list(map(prepare, RELEASES)) if arguments.pack is None else [pack(arguments.pack)]
+        releases = list(map(prepare, TESTED)) if arguments.pack is None else [pack(arguments.pack)]
     except PreviousError as error:
         print(error, file=sys.stderr)
         return 1

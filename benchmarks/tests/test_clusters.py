@@ -75,6 +75,7 @@ def test_the_group_of_clusters_runs_all_of_them() -> None:
     assert len(_CLUSTER) == 9
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(240)
 @pytest.mark.skipif(shutil.which("wrk") is None, reason="wrk is not installed: apt-get install -y wrk")
 def test_a_real_cluster_is_asked_at_its_leaders_and_all_its_processes_are_charged(tmp_path: Path) -> None:

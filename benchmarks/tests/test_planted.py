@@ -42,6 +42,7 @@ def slow(scratch: Path, burn_us: int, ready: Callable[[int], bool] = _answers) -
         yield server
 
 
+@pytest.mark.slow
 def test_a_planted_slow_server_misses_the_bar(tmp_path: Path, load: Load) -> None:
     with slow(tmp_path, burn_us=1000) as server, bare_aiohttp(b"{}", tmp_path) as bare:
         figure = get.compare(_EFFORT, server, bare, load)
@@ -51,6 +52,7 @@ def test_a_planted_slow_server_misses_the_bar(tmp_path: Path, load: Load) -> Non
     assert figure.value < 0.4
 
 
+@pytest.mark.slow
 def test_the_same_server_twice_clears_the_bar(tmp_path: Path, load: Load) -> None:
     with slow(tmp_path, burn_us=0) as server, bare_aiohttp(b"{}", tmp_path) as bare:
         figure = get.compare(_STEADY, server, bare, load)
@@ -72,6 +74,7 @@ def test_a_running_load_tells_the_rate_of_each_moment(tmp_path: Path, load: Load
     assert 0 < answered / report.answer_bytes < 1100, "each takes a millisecond at least"
 
 
+@pytest.mark.slow
 def test_a_running_load_that_is_refused_is_not_measured(tmp_path: Path) -> None:
     load = Load(requests.write_file(tmp_path / "load", [requests.get("/nothing")]), 16)
     with servers.themis(tmp_path / "node") as node, WrkProcess(node.port, load) as running:
@@ -80,6 +83,7 @@ def test_a_running_load_that_is_refused_is_not_measured(tmp_path: Path) -> None:
             running.end()
 
 
+@pytest.mark.slow
 def test_a_server_that_answers_nothing_is_not_measured(tmp_path: Path, load: Load) -> None:
     with slow(tmp_path, burn_us=3_000_000, ready=servers.listens) as server, pytest.raises(StallError):
         rounds.sample(server, load, 1, 1)

@@ -34,6 +34,7 @@ def tpch(tmp_path_factory: pytest.TempPathFactory) -> Tpch:
     return Tpch(tmp_path_factory.mktemp("tpch"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("question", loader.questions(), ids=lambda question: question.name)
 def test_answers_are_those_of_sql(question: BenchmarkQuery, tpch: Tpch) -> None:
     expected = tpch.expected[question.name]

@@ -98,6 +98,7 @@ EXPECTATIONS: dict[str, tuple[dict[str, Any], dict[str, Any], str]] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("what", EXPECTATIONS)
 def test_an_expectation_that_is_broken_fails_the_case(suite: Suite, server: str, what: str) -> None:
     good, bad, complaint = EXPECTATIONS[what]

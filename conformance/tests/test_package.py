@@ -49,6 +49,7 @@ def test_the_cases_are_in_the_wheel(built: Path, capsys: pytest.CaptureFixture[s
     assert not any(name.startswith(("tests", "adapters")) for name in inside)
 
 
+@pytest.mark.slow
 def test_it_works_in_an_empty_environment(built: Path, suite: Suite, capsys: pytest.CaptureFixture[str]) -> None:
     uv = Path(sys.executable).with_name("uv")
     if not uv.exists():

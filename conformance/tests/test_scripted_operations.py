@@ -86,6 +86,7 @@ def test_the_table_has_every_operation() -> None:
     assert {case.operation_id for case in KNOWN} == set(OPERATIONS)
 
 
+@pytest.mark.slow
 def test_it_passes_the_cases_for_servers(cluster: ScriptedCluster, tmp_path: Path) -> None:
     """An SDK is judged by a server that passes as one."""
     only = ["--filter", "protocol/", "--vectors", str(tmp_path)]

@@ -117,6 +117,7 @@ function unlisted(): void {}
     assert sentence("javascript", symbols) == "javascript: 5 of 11 public names are documented"
 
 
+@pytest.mark.slow
 def test_java_names_without_documentation_are_found(tmp_path: Path) -> None:
     source = """
 package planted;
@@ -155,6 +156,7 @@ public class Client implements AutoCloseable {
     assert sentence("java", symbols) == "java: 10 of 15 public names are documented"
 
 
+@pytest.mark.slow
 def test_java_pages_are_written_without_a_warning_or_not_at_all(tmp_path: Path) -> None:
     source = "/** Described. */\npublic class Plain {\n  private Plain() {}\n}\n"
     sound = plant(tmp_path / "sound", {"Plain.java": source})

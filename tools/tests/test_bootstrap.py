@@ -147,6 +147,7 @@ def test_the_real_steps_name_files_that_exist() -> None:
         assert task.fingerprint()
 
 
+@pytest.mark.slow
 def test_the_locks_cover_what_the_packages_need() -> None:
     """Installing the locked packages leaves nothing that pip would miss."""
     answer = subprocess.run([str(tree.PYTHON), "-m", "pip", "check"], capture_output=True, text=True, check=False)

@@ -107,6 +107,7 @@ def test_a_missing_and_a_surplus_file_are_found(name: str, copied_tree: Path) ->
     assert main(["--check"], copied_tree) == 0
 
 
+@pytest.mark.slow
 def test_a_changed_specification_is_found(copied_tree: Path) -> None:
     path = copied_tree / "spec" / "errors.yaml"
     path.write_text(path.read_text(encoding="utf-8").replace("title: Disk full", "title: No space"), encoding="utf-8")
@@ -120,6 +121,7 @@ def test_a_broken_specification_is_told(copied_tree: Path, capsys: pytest.Captur
     assert "errors.yaml has no code disk_full" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 def test_it_writes_the_same_under_another_hash_seed(tmp_path: Path) -> None:
     program = (
         "import hashlib, json; from tools.codegen.targets import *;"
@@ -376,6 +378,7 @@ def union_without_const(document: dict[str, Any]) -> None:
     }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "plant",
     [

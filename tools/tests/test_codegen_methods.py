@@ -124,6 +124,7 @@ def test_a_method_of_python_for_an_entity_takes_its_urn() -> None:
     assert 'path={"urn": as_urn(urn)}' in text
 
 
+@pytest.mark.slow
 def test_descriptions_name_methods_where_the_specification_names_operations() -> None:
     text = emit_methods(load_spec().api)
     assert "counts of `admin_node` are 0" in text

@@ -197,6 +197,7 @@ def copied(folder: Path) -> list[str]:
     return sorted(str(path) for path in folder.glob("*.ts"))
 
 
+@pytest.mark.slow
 def test_it_compiles_under_the_strictest_settings(tmp_path: Path) -> None:
     options = ["strict", "exactOptionalPropertyTypes", "verbatimModuleSyntax", "noUncheckedIndexedAccess", "noEmit"]
     options += ["isolatedModules", "noUnusedLocals", "noPropertyAccessFromIndexSignature"]
@@ -205,6 +206,7 @@ def test_it_compiles_under_the_strictest_settings(tmp_path: Path) -> None:
     assert done.returncode == 0, done.stdout
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("width", [80, 100, 120])
 def test_prettier_has_nothing_to_change(width: int, tmp_path: Path) -> None:
     command = [program("prettier"), "--no-config", "--no-editorconfig", f"--print-width={width}", "--check"]

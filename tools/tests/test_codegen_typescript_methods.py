@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
+import pytest
+
 from tools.codegen.ir import Api, Array, Body, Constraints, Field, Named, Operation, Parameter, Scalar, Struct
 from tools.codegen.targets import load_spec
 from tools.codegen.typescript_methods import emit_typescript_methods
@@ -124,6 +126,7 @@ def test_a_record_may_consist_of_its_own_kind() -> None:
     assert "  stone: list(isStone),\n  wall: list((value) => isWall(value)),\n" in text[wall:]
 
 
+@pytest.mark.slow
 def test_what_a_hand_written_query_takes_is_generated_and_becomes_its_body() -> None:
     text = emit_typescript_methods(load_spec().api)
     options = text.split("export interface QueryOptions extends WriteOptions {", 1)[1].split("\n}", 1)[0]

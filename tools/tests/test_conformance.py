@@ -10,8 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from tools import conformance, scratch_node, tree
+from tools import conformance, matrices, scratch_cluster, scratch_node, tree
 from tools.demo.node import NodeError
+from tools.sdks import SDKS
 
 RUNNER = """#!{python}
 import json, pathlib, sys
@@ -32,6 +33,7 @@ def small_tree(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(tree, "CACHE", tmp_path / "cache")
     monkeypatch.setattr(tree, "REPORTS", tmp_path / "reports")
     monkeypatch.setattr(scratch_node, "running", running)
+    monkeypatch.setattr(scratch_cluster, "running", lambda _purpose: contextlib.nullcontext(tmp_path))
     monkeypatch.setattr(conformance, "_enforce", lambda _url: "a token")
     monkeypatch.setattr(conformance, "adapter", lambda name: [name, "an adapter"])
     monkeypatch.setattr(conformance, "_RUNNER", str(tmp_path / "runner"))
@@ -95,6 +97,22 @@ def test_a_run_of_a_part_leaves_the_whole_runs_report_alone(tmp_path: Path, part
     assert words[words.index("--json") + 1] == str(tmp_path / "cache" / "conformance" / "conformance-java.json")
     assert words[words.index("--jobs") + 1] == "3"
     assert ("--server" in words) == (partial != ["--quick"])
+
+
+def test_a_sample_gives_each_suite_to_one_sdk_and_a_full_run_to_all(tmp_path, monkeypatch):
+    monkeypatch.setenv(matrices.VARIABLE, "16")
+    suites = []
+    for sdk in SDKS:
+        conformance.main(["--sdk", sdk, "--sample"])
+        words = told(tmp_path)
+        suites += [words[index + 1] for index, word in enumerate(words) if word == "--filter"]
+        assert ("--cluster" in words) == ("scenarios/live-cluster/" in words)
+    files = [*(tree.CONFORMANCE / "cases").glob("*/*.yaml"), *(tree.ROOT / "spec" / "vectors").glob("*.json")]
+    assert sorted(suites) == sorted(f"{path.parent.name}/{path.stem}/" for path in files)
+
+    monkeypatch.setenv(matrices.VARIABLE, "1")
+    conformance.main(["--sdk", "java", "--sample"])
+    assert "--filter" not in told(tmp_path)
 
 
 def test_a_failed_case_fails_the_command(tmp_path: Path) -> None:

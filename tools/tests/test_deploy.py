@@ -156,6 +156,7 @@ def test_the_containers_are_given_settings_that_exist() -> None:
     assert {"THEMIS_NODE_ID", "THEMIS_PEER_TLS_CERT"} <= given
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("promtool") is None, reason="promtool (Debian: prometheus) is not installed")
 @pytest.mark.parametrize(
     "check",

@@ -12,6 +12,7 @@ from themis_server.observability.definitions import ALL_METRICS
 from tools import docgen, tree
 
 
+@pytest.mark.slow
 def test_writes_every_page_and_then_finds_it_unchanged(tmp_path: Path) -> None:
     assert docgen.main(["--check"], tmp_path) == 1
     assert docgen.main([], tmp_path) == 0

@@ -129,6 +129,7 @@ def test_a_page_that_is_out_of_date_fails_with_the_command_to_refresh_it(
     assert "themis-java async has 1/1, the run says 0/1" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_the_trees_suites_are_read() -> None:
     found = suites(tree.CONFORMANCE / "cases")
 

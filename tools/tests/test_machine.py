@@ -13,6 +13,7 @@ from tools import machine, tree
 from tools.machine import Finding
 
 
+@pytest.mark.slow
 def test_this_machine_can_test_the_tree() -> None:
     assert machine.missing(machine.examine()) == []
 

@@ -38,6 +38,7 @@ def test_rotations_reach_every_case_and_none_is_empty(monkeypatch: pytest.Monkey
     assert sorted(set("".join(samples))) == sorted(due) == list(cases)
 
 
+@pytest.mark.slow
 def test_only_a_sample_without_a_selection_leaves_tests_out(tmp_path: Path) -> None:
     shutil.copy(tree.ROOT / "conftest.py", tmp_path)
     (tmp_path / "test_it.py").write_text(_TESTS, encoding="utf-8")

@@ -59,6 +59,7 @@ def test_every_sdk_has_its_readme(language: str) -> None:
     assert max(len(line) for line in text.splitlines() if not line.startswith("|")) < 260
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", readmes.LANGUAGES)
 def test_the_table_of_every_sdk_has_every_method_that_the_specification_names(language: str) -> None:
     table = "\n".join(line for line in render(language).splitlines() if line.startswith("| "))

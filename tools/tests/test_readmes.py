@@ -115,10 +115,12 @@ def test_the_first_lines_of_the_python_readme(endpoint: str, tmp_path: Path) -> 
     assert "Alice" in run(sys.executable, "-c", program, folder=tmp_path)
 
 
+@pytest.mark.slow
 def test_the_first_lines_of_the_javascript_readme(javascript: Callable[[str], str]) -> None:
     assert "Alice" in javascript(first_lines("javascript"))
 
 
+@pytest.mark.slow
 def test_the_first_lines_of_the_java_readme(java: Callable[[str], str]) -> None:
     assert "Alice" in java(first_lines("java"))
 
@@ -147,11 +149,13 @@ class FirstPage {{
     assert "Alice" in java(program)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("where", "program"), pages("javascript"), ids=[where for where, _ in pages("javascript")])
 def test_the_javascript_of_the_documentation(where: str, program: str, javascript: Callable[[str], str]) -> None:
     javascript(program)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("where", "program"), pages("java"), ids=[where for where, _ in pages("java")])
 def test_the_java_of_the_documentation(where: str, program: str, java: Callable[[str], str]) -> None:
     java(program)

@@ -226,6 +226,7 @@ def test_the_validator_finds_a_dangling_reference(document: dict[str, Any]) -> N
 needs_node = pytest.mark.skipif(node_is_missing() is not None, reason=f"redocly does not run: {node_is_missing()}")
 
 
+@pytest.mark.slow
 @needs_node
 def test_redocly_has_no_finding(document: dict[str, Any]) -> None:
     assert redocly_faults(document) == []

@@ -73,6 +73,7 @@ BATCH = Given(
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "given",
     [READ, NOT_FOUND, WRITTEN, UNCHANGED, HEAD, METRICS, BATCH],
@@ -161,6 +162,7 @@ def test_a_server_that_keeps_to_the_specification_passes(spec: Spec, serve: Call
     assert [verdict.faults for verdict in verdicts if verdict.faults] == []
 
 
+@pytest.mark.slow
 def test_a_server_that_fails_is_found(serve: Callable[[Respond], str], capsys: pytest.CaptureFixture[str]) -> None:
     """Planted faults: 500 for one operation, and an unknown parameter accepted by another."""
 

@@ -451,6 +451,7 @@ def test_the_present_specification_is_compatible_with_what_was_published(capsys:
     assert main([]) == 0, capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_a_breaking_change_of_the_files_is_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """The whole way: files, command, exit status, as a developer would meet it."""
     shutil.copytree(SPEC, tmp_path / "spec")
@@ -465,6 +466,7 @@ def test_a_breaking_change_of_the_files_is_refused(tmp_path: Path, capsys: pytes
     )
 
 
+@pytest.mark.slow
 def test_two_documents_can_be_named(tmp_path: Path, published: Document) -> None:
     old = freeze(published, tmp_path, "1.0.0")
     assert main([str(old), str(SPEC / "openapi.yaml")]) == 0

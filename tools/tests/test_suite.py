@@ -166,6 +166,7 @@ def test_a_full_run_ignores_the_variables_of_a_sample(monkeypatch: pytest.Monkey
     assert not matrices.is_sampled(Invocation(full=True).environment())
 
 
+@pytest.mark.slow
 def test_arguments_passed_on_leave_each_part_its_commands() -> None:
     def commands(*passed_on: str) -> dict[str, int]:
         tox = [str(tree.VENV / "bin" / "tox"), "config", "-c", str(tree.ROOT / "tox.ini"), "-k", "commands", *passed_on]

@@ -25,6 +25,7 @@ def db(endpoint: str, namespace: str) -> Iterator[ThemisClient]:
         yield client
 
 
+@pytest.mark.slow
 def test_a_feed_begins_at_the_start_now_or_at_a_position(connect: Connect, endpoint: str, db: ThemisClient) -> None:
     client = connect(endpoint, db.namespace)
     first, second = client.changes("users", since="start", follow=False)
@@ -130,6 +131,7 @@ def test_the_command_prints_json_lines_and_after_ctrl_c_the_position(db: ThemisC
     assert "is not a position" in failed.stderr
 
 
+@pytest.mark.slow
 def test_a_position_saved_during_the_first_change_is_followed_by_its_delete(db: ThemisClient) -> None:
     with db.changes("users", since="start") as feed:
         listed, saved = next(feed), feed.position

@@ -494,6 +494,7 @@ async def test_a_cancelled_call_does_not_leave_its_response_to_the_next(server: 
 
 
 # asyncio itself complains about connections that a closed loop leaves behind; that is right, and not what is tested.
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
 def test_one_async_client_serves_one_loop_after_another(server: ScriptedServer) -> None:
     client, uuid = AsyncThemisClient(server.urls), new_uuid()

@@ -29,6 +29,7 @@ def test_the_second(themis_db, themis_node):
 """
 
 
+@pytest.mark.slow
 @needs_a_server
 def test_a_node_runs_in_a_folder_that_vanishes(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setenv("TMPDIR", str(tmp_path))
@@ -44,6 +45,7 @@ def test_a_node_runs_in_a_folder_that_vanishes(monkeypatch: pytest.MonkeyPatch, 
         assert not db.health(timeout=5).live
 
 
+@pytest.mark.slow
 @needs_a_server
 def test_one_line_brings_the_fixtures(tmp_path: Path) -> None:
     (tmp_path / "conftest.py").write_text('pytest_plugins = ["themis.testing.fixtures"]\n')

@@ -40,6 +40,7 @@ def play(handle: Any, steps: list[tuple[Any, ...]]) -> list[Any]:
     return [result if op == "get" else None for op, *args in steps for result in [getattr(handle, op)(*args)]]
 
 
+@pytest.mark.slow
 def test_a_transaction_does_what_the_same_plain_calls_do(db: ThemisClient) -> None:
     """The model is the server itself, with its own merge patch."""
     rng, failed = random.Random(1), 0
@@ -147,6 +148,7 @@ def test_no_run_begins_after_max_elapsed(db: ThemisClient) -> None:
     assert "after attempt 1; raise max_elapsed" in caught.value.__notes__[0]
 
 
+@pytest.mark.slow
 def test_misuse_is_refused_and_sends_nothing() -> None:
     async def coroutine(_: Any) -> None: ...
 

@@ -39,6 +39,7 @@ def db(endpoint: str, connect: Connect, namespace: str) -> Any:
     return connect([endpoint], namespace=namespace)
 
 
+@pytest.mark.slow
 def test_a_decomposed_name_is_the_same_key_on_every_route(db: Any, endpoint: str) -> None:
     db.create_collection("files", "document")
     db.query("INSERT {_key: @key, n: 1} INTO files", key=DECOMPOSED)
@@ -207,6 +208,7 @@ def test_a_hybrid_search_uses_declared_indexes_on_several_attributes(db: Any) ->
     assert found("title", "body") == {"near", "body"}
 
 
+@pytest.mark.slow
 def test_arrays_of_numpy_are_lists(db: Any) -> None:
     vectors, rows = np.eye(2, dtype=np.float32), db.collection("rows")
     keys = np.array(["x", "y"])

@@ -52,6 +52,7 @@ def test_it_needs_nothing_but_the_standard_library() -> None:
     assert "require" not in (HERE / "go.mod").read_text()
 
 
+@pytest.mark.slow
 def test_it_passes_the_vectors_it_has_functions_for(adapter: Path, tmp_path: Path) -> None:
     """URNs, the hash, the ring, entity tags."""
     found = judge(adapter, tmp_path / "report.json", "vectors/*")
@@ -60,6 +61,7 @@ def test_it_passes_the_vectors_it_has_functions_for(adapter: Path, tmp_path: Pat
     assert all(any(rule in case for case in passed) for rule in ("urn", "hash", "ring", "etag"))
 
 
+@pytest.mark.slow
 def test_it_passes_the_scenarios_of_the_features_it_has(adapter: Path, tmp_path: Path) -> None:
     """Each of the suites has cases for it, and it fails none."""
     found = judge(adapter, tmp_path / "report.json", *SCENARIOS)

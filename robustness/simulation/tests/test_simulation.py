@@ -35,6 +35,7 @@ def test_everything_holds(tally: RunStatistics) -> None:
     assert tally.seeds == SEEDS
 
 
+@pytest.mark.slow
 def test_the_seeds_are_worth_running(tally: RunStatistics) -> None:
     # A change that keeps clients from being answered, or faults from happening, would make every seed hold.
     assert tally.acknowledged > 30 * SEEDS
@@ -61,6 +62,7 @@ def test_moves_hold_on_five_nodes_under_every_placement(placement: str) -> None:
     assert tally.transactions > 2 * tally.seeds
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [3, 8, 28])
 def test_a_seed_runs_the_same_again(seed: int) -> None:
     first, second = run(seed, whole_trace=True), run(seed, whole_trace=True)
@@ -69,6 +71,7 @@ def test_a_seed_runs_the_same_again(seed: int) -> None:
     assert len(first.trace) > 300
 
 
+@pytest.mark.slow
 def test_a_seed_runs_the_same_in_another_process_with_other_hashes() -> None:
     seed = 31  # it has transactions
     program = f"from robustness.simulation.run import run; print(run({seed}, whole_trace=True).digest)"
@@ -99,6 +102,7 @@ def test_processes_share_the_seeds_and_keep_their_order() -> None:
     assert outcomes == list(run_many(5, 4, 1))
 
 
+@pytest.mark.slow
 def test_a_failing_seed_is_named_with_the_end_of_its_trace(capsys: pytest.CaptureFixture[str]) -> None:
     fault = next(mutant for mutant in load() if mutant.name == "fsync skipped")
 

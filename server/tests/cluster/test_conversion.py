@@ -40,7 +40,7 @@ def test_a_cluster_is_converted_node_by_node_under_load_and_fails_no_call(tmp_pa
 
 
 @pytest.mark.parametrize("is_upgraded_first", [False, True])
-@pytest.mark.parametrize("release", previous.RELEASES)
+@pytest.mark.parametrize("release", previous.TESTED)
 def test_the_data_of_an_earlier_release_is_converted_whole_and_then_refused_by_it(
     tmp_path: Path, release: str, is_upgraded_first: bool
 ) -> None:

@@ -56,7 +56,7 @@ def test_histories_of_writes_are_linearizable(endpoints: list[str], seed: int) -
     assert (verdict.result, verdict.problems, workload.errors) == ("pass", (), [])
 
 
-@pytest.mark.slow
+@pytest.mark.full
 def test_the_checker_finds_the_lost_updates_of_release_0_3(fleet: Fleet) -> None:
     before = previous.prepare("0.3")
     workload = Workload([fleet.start(name="before", program=before.program).endpoint], "before", 0)

@@ -218,6 +218,7 @@ def test_the_release_before_refuses_placement_and_scope(older: str) -> None:
         assert refused.value.code == "invalid_position"
 
 
+@pytest.mark.full
 def test_what_an_older_server_cannot_it_refuses_and_changes_nothing() -> None:
     program, key = previous.prepare(previous.FIRST).program, str(uuid4())
     with scratch_node.running("sdk-releases-first", program) as endpoint, ThemisClient([endpoint]) as db:

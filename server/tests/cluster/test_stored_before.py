@@ -155,6 +155,7 @@ def _has_reached(node: NodeState) -> bool:
     return '"cluster.release.reached"' in Path(node.log).read_text(errors="replace")
 
 
+@pytest.mark.full
 def test_one_node_killed_again_and_again_while_it_changes_over_has_everything(tmp_path: Path, first: str) -> None:
     with Cluster.formed(tmp_path / "cluster", nodes=1, shards=_SHARDS, program=first) as cluster:
         (node,) = cluster.nodes
@@ -204,7 +205,7 @@ def test_three_nodes_that_lose_power_while_they_change_over_have_everything(tmp_
         _all_go_by_newest_rules(cluster)
 
 
-@pytest.mark.parametrize("release", previous.RELEASES)
+@pytest.mark.parametrize("release", previous.TESTED)
 def test_a_cluster_that_was_stopped_as_a_whole_starts_as_the_new_release(tmp_path: Path, release: str) -> None:
     program = str(previous.prepare(release).program)
     with Cluster.formed(tmp_path / "cluster", shards=_SHARDS, program=program) as cluster:

@@ -51,6 +51,7 @@ def ring(name: str, size: int) -> Rows:
     return [{"_key": f"{name}{n}", "next": f"{name}{(n + 1) % size}"} for n in range(size)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["import", "put_many", "batch_put"])
 def test_the_first_row_gets_a_unique_value(way: str, themis: Themis, db: ThemisClient) -> None:
     table = db.collection(db.create_collection("t", "document").name)
@@ -119,6 +120,7 @@ def test_orphans_are_rejected_and_no_deferred_row_overwrites_a_later_one(themis:
     assert by_key(db.collection("t")) == by_key(good)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("step", ["put", "put_drafts", "complete_drafts"])
 def test_a_resumed_import_stores_its_deferred_rows(step: str, themis: Themis, db: ThemisClient) -> None:
     create(db, "t", "next")

@@ -83,6 +83,7 @@ def read_back(content: bytes, form: str, wishes: ImportOptions | None = None) ->
         return read(path, wishes=wishes)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("form", "manner"), MANNERS)
 @settings(max_examples=25 if is_sampled() else 300)
 @given(rows=ROWS)

@@ -72,6 +72,7 @@ def copied(themis: Themis, name: str, form: str) -> str:
     return f"{name}-copy"
 
 
+@pytest.mark.slow
 @FORMATS
 def test_tables_edges_and_vectors_keep_their_model(form: str, themis: Themis, db: ThemisClient) -> None:
     db.create_collection("invoices", "relational", description="Sent")
@@ -179,6 +180,7 @@ def test_rows_without_keys_are_named_by_the_primary_key(themis: Themis, db: Them
     assert [entity.name for entity in db.iterate("t")] == ["x%2Cy,1"]
 
 
+@pytest.mark.slow
 def test_an_import_that_stores_nothing_fails(themis: Themis, db: ThemisClient) -> None:
     db.create_collection("empty", "document")
     for form in WRITERS:

@@ -93,6 +93,7 @@ def test_the_first_searches_after_a_start_use_the_files_and_find_what_was_writte
 
 
 @pytest.mark.timeout(1200)  # it may have to compile that release
+@pytest.mark.full
 def test_text_indexes_of_release_0_3_are_rebuilt(fleet: Fleet) -> None:
     search = 'FOR t IN texts SEARCH PHRASE(t.body, @typed, "text_fr") RETURN t._key'
     old = fleet.start(program=previous.prepare("0.3").program)

@@ -98,6 +98,7 @@ def test_an_invalid_urn_is_rejected(text: str, wanted: ErrorCode) -> None:
     assert code(raised) == wanted
 
 
+@pytest.mark.slow
 @given(st.text(max_size=60))
 def test_any_urn_gives_a_declared_response(text: str) -> None:
     with pytest.raises(ThemisServerError) as raised:

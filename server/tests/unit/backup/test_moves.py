@@ -195,6 +195,7 @@ async def test_a_round_that_a_cutover_overtakes_is_repeated() -> None:
             await node.check(node.model, snapshot.consistency)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 async def test_increments_across_moves_restore_their_moments(seed: int, repository: Repository) -> None:
     async with _started(seed) as node:
@@ -234,6 +235,7 @@ async def test_an_increment_has_points_that_moved_to_a_shard_with_higher_version
         await target.check(node.model)
 
 
+@pytest.mark.slow
 async def test_backups_and_restores_succeed_beside_writers_and_moves(repository: Repository) -> None:
     async def keep_moving(node: Node) -> None:
         while True:

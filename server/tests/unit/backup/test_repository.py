@@ -42,6 +42,7 @@ def _files(folder: Path) -> dict[Path, bytes]:
     return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}
 
 
+@pytest.mark.slow
 async def test_verify_finds_a_flipped_bit_in_any_file_and_any_missing_file(
     repository: Repository, tmp_path: Path
 ) -> None:
@@ -65,6 +66,7 @@ async def test_verify_finds_a_flipped_bit_in_any_file_and_any_missing_file(
         path.write_bytes(data)
 
 
+@pytest.mark.slow
 async def test_every_bit_of_a_manifest_counts(repository: Repository, tmp_path: Path) -> None:
     async with InProcess() as node:
         manifest = await _next(node, repository)

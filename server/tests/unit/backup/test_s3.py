@@ -121,6 +121,7 @@ async def test_throttling_does_not_end_a_chain(bucket: Store) -> None:
         assert [one.is_full for one in (await schedule_state(node.store))[0].recent] == [False, True]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("denied", ["DELETE", "DELETE GET", "DELETE GET LIST"])
 async def test_a_schedule_needs_only_the_permission_to_write(denied: str, bucket: Store) -> None:
     bucket.denied = set(denied.split())

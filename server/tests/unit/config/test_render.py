@@ -4,6 +4,7 @@ import tomllib
 from pathlib import Path
 
 import msgspec
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -35,6 +36,7 @@ configs = st.fixed_dictionaries(
 ).map(lambda tables: msgspec.convert(tables, Config))
 
 
+@pytest.mark.slow
 @given(configs)
 def test_what_is_printed_is_toml_that_says_the_same(config: Config) -> None:
     tables = tomllib.loads(render_toml(config))

@@ -166,6 +166,7 @@ async def node(tmp_path: Path, derived_files: DerivedFiles) -> AsyncIterator[_No
     await node.indexes.close()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 async def test_every_search_sees_exactly_its_snapshot(node: _Node, seed: int) -> None:
     random = Random(seed)

@@ -194,6 +194,7 @@ def deliver_overwritten_puts(monkeypatch):
     monkeypatch.setattr(feed_reads, "_EVENTS_MAX", 3)  # a follower that lags
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("plant", [forget_names, resume_after_the_page, deliver_overwritten_puts])
 async def test_the_check_finds_a_planted_fault(plant, monkeypatch):
     plant(monkeypatch)

@@ -103,6 +103,7 @@ async def check_moves(nodes, seed, *, writes_per_move):
         await consumer.check(history)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("seed", "events_max"), [(0, 3), (1, 3), (2, 1024), (3, 1024)])
 async def test_live_listing_and_lagging_consumers_follow_random_moves(seed, events_max, monkeypatch):
     monkeypatch.setattr(feed_reads, "_EVENTS_MAX", events_max)

@@ -209,6 +209,7 @@ async def test_a_deep_cascade_works_up_to_its_limit(shop):
     assert list(await shop.rows("posts")) == ["0"]
 
 
+@pytest.mark.slow
 async def test_a_wide_cascade_works_up_to_the_limit_of_writes(shop):
     await orders_of_customers(shop, CASCADE)
     await shop.batch({f"orders/{uuid(n + 1)}": {"customer": "bob"} for n in range(transaction.WRITES_MAX)})

@@ -168,6 +168,7 @@ def cells_of(found: list[dict[str, Any]], fill: Any) -> Cells:
     }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 async def test_windows_have_what_pandas_computes_of_all_points(seed: int) -> None:
     random, (zone, day) = Random(seed), CHANGES[seed % len(CHANGES)]

@@ -114,10 +114,12 @@ async def totals_under_transfers() -> set[int]:
         return set(totals)
 
 
+@pytest.mark.slow
 async def test_a_bank_has_its_total_in_every_snapshot():
     assert await totals_under_transfers() == {800}
 
 
+@pytest.mark.slow
 async def test_it_would_not_if_committed_intents_were_ignored(monkeypatch: pytest.MonkeyPatch):
     async def nothing(*_: object) -> None:
         pass
@@ -126,6 +128,7 @@ async def test_it_would_not_if_committed_intents_were_ignored(monkeypatch: pytes
     assert await totals_under_transfers() != {800}
 
 
+@pytest.mark.slow
 async def test_nor_if_undecided_intents_counted(monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(snapshot_intents, "committed", lambda _, intents: tuple(intents))
     assert await totals_under_transfers() != {800}

@@ -432,6 +432,7 @@ async def churn(cluster, seed, *, contested):
     return violations
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(2))
 async def test_claims_equal_values_after_a_build_and_writes_from_all_nodes(seed, monkeypatch):
     monkeypatch.setattr(builder, "STEP_DOCUMENTS", 5)

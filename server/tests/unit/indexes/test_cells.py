@@ -26,6 +26,7 @@ def _is_found(entries: set[bytes], ranges: list[tuple[bytes, bytes]]) -> bool:
     return any(start <= entry + _UUID < end for entry in entries for start, end in ranges)
 
 
+@pytest.mark.slow
 @settings(max_examples=1000, deadline=None)
 @given(_PLACES, _PLACES, st.sampled_from([1, 100, 50_000, 2_000_000, 9_000_000, 30_000_000]))
 def test_all_points_within_a_distance_are_found(
@@ -38,6 +39,7 @@ def test_all_points_within_a_distance_are_found(
         assert _is_found(entries_of(list(other)), ranges)
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not prepared.IS_AVAILABLE, reason="s2geometry is not published for this machine")
 @settings(max_examples=1000, deadline=None)
 @given(_PLACES, st.lists(_NEAR, min_size=3, max_size=6), st.lists(_NEAR, min_size=1, max_size=4), st.floats(0.001, 20))
@@ -71,6 +73,7 @@ _FRACTIONS = st.floats(0.05, 0.95)
 _WIDTHS = st.builds(lambda sign, power: sign * 10**power, st.sampled_from([-1, 1]), st.floats(-16, 1))
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not prepared.IS_AVAILABLE, reason="s2geometry is not published for this machine")
 @settings(max_examples=1000, deadline=None)
 @given(_PLACES, st.tuples(_WIDTHS, st.floats(-60, 60)), _FRACTIONS, _WIDTHS)

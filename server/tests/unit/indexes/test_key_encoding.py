@@ -21,6 +21,7 @@ _VALUES = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(_VALUES, _VALUES)
 @example([1], [1, None])
 @example({"a": 1}, {"b": 1})
@@ -46,6 +47,7 @@ def test_only_numbers_that_no_double_tells_apart_share_their_bytes(one: Any, oth
         assert one.__class__ in (int, float) or one == other
 
 
+@pytest.mark.slow
 @given(_VALUES, _VALUES, _VALUES, _VALUES)
 @settings(max_examples=500)
 def test_the_second_field_decides_only_where_the_first_is_the_same(one: Any, two: Any, three: Any, four: Any) -> None:

@@ -391,6 +391,7 @@ def test_few_leaders_move_at_once_and_none_twice_in_a_row() -> None:
 # All of it together
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(12))
 def test_random_failures_never_cost_a_quorum_and_end_in_balance(seed: int) -> None:
     chance = random.Random(seed)

@@ -54,6 +54,7 @@ def pairs_bytes(tokens: packed_tokens.Tokens) -> int:
     return len(msgspec.json.encode(tokens))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "shards", "virtual_nodes"),
     [(3, 8, 150), (9, 100, 150), (100, 1000, 32), (100, 1000, 150), (100, 2048, 32)],

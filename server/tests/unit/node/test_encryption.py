@@ -244,6 +244,7 @@ def test_conversion_first_cuts_a_torn_log(tmp_path: Path, key: Encryption) -> No
         assert stores.log.multi_get([b"z1", b"z2"]) == [MARKER, None]
 
 
+@pytest.mark.slow
 def test_a_kill_at_any_step_of_a_conversion_loses_nothing(
     tmp_path: Path, key: Encryption, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -278,6 +279,7 @@ def test_a_kill_at_any_step_of_a_conversion_loses_nothing(
     assert outcomes == {"plaintext", "refused"}
 
 
+@pytest.mark.slow
 def test_a_conversion_that_fails_at_any_step_says_so_and_is_finished_by_the_next(
     tmp_path: Path, key: Encryption, monkeypatch: pytest.MonkeyPatch
 ) -> None:

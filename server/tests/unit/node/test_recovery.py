@@ -283,6 +283,7 @@ def test_a_plan_that_was_applied_is_applied_again_without_effect(survivor: Path,
     assert said == [f"Plan {plan.plan_id} was applied to node-1 before: there is nothing to do."]
 
 
+@pytest.mark.slow
 def test_a_crash_at_any_point_is_repaired_by_reapplying_the_plan(survivor: Path, plan: Plan, tmp_path: Path) -> None:
     file, crashes = tmp_path / "plan.json", tmp_path / "crashes"
     file.write_bytes(encode(plan))

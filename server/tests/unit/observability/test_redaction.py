@@ -74,6 +74,7 @@ def test_texts_without_secrets_stay_as_they_are(text: str) -> None:
     assert redact_text(text) == text
 
 
+@pytest.mark.slow
 @given(
     st.recursive(
         st.none() | st.booleans() | st.integers() | st.floats() | st.text() | st.binary(),

@@ -104,6 +104,7 @@ def test_a_result_can_be_taken_before_more_rows_come() -> None:
     assert (first, pushed.result(run)) == ([1], [1, 2])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 @settings(max_examples=40)
 @given(rows=ROWS, data=st.data())

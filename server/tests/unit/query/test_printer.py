@@ -13,6 +13,7 @@ from themis_server.query.printer import to_aql
 from themis_server.query.tree import Name, Node, Query, Update
 
 
+@pytest.mark.slow
 @settings(max_examples=150)
 @given(queries)
 def test_what_is_printed_reads_as_the_same_tree(query: Query) -> None:

@@ -72,6 +72,7 @@ async def test_cheap_documents_are_taken_a_thousand_at_a_time_by_every_index(bui
         assert len(taken) <= 4 * SHARDS
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("document_s", [0.000_01, 0.000_1])
 async def test_steps_over_costly_documents_are_as_long_as_any_also_after_cheap_ones(
     builder: _Builder, document_s: float
@@ -84,6 +85,7 @@ async def test_steps_over_costly_documents_are_as_long_as_any_also_after_cheap_o
     assert sum(taken) * document_s / len(taken) > 0.002
 
 
+@pytest.mark.slow
 async def test_a_step_stores_a_thousand_entries_however_fast_they_are_made(builder: _Builder) -> None:
     assert max(await builder.build("ten[*]", 0.000_001)) == 100
 

@@ -69,6 +69,7 @@ def _exactly(rows: Sequence[tuple[Any, ...]]) -> str:
     return repr(rows)  # 1, 1.0 and True are equal
 
 
+@pytest.mark.slow
 @given(st.lists(_document, min_size=1, max_size=5), st.sampled_from(SETS), st.sampled_from(["", "alice"]))
 def test_values_are_those_of_the_whole_document(documents: list[str], names: list[str], name: str) -> None:
     stored = [_stored(document, name) for document in documents]
@@ -178,6 +179,7 @@ except MemoryError:
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("reader", "form"), [("reader", "1000"), ("reader", "0.5"), ("reader", '"xyz"'), ("text_reader", "1")]
 )

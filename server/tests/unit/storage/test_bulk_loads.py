@@ -107,6 +107,7 @@ def test_others_write_while_a_load_is_taken_over(engine: Engine) -> None:
     assert dict(engine.scan(*ALL)) == {**REPLACED, b"a1": b"%d" % number}
 
 
+@pytest.mark.slow
 def test_an_interrupted_replacement_can_be_repeated(engine: Engine) -> None:
     put(engine, OLD)
     staged_load(engine)

@@ -80,6 +80,7 @@ def rocks(tmp_path: Path) -> RocksEngine:
     return RocksEngine(tmp_path / "db", Role.STATE, block_cache_bytes=1 << 20, write_buffer_bytes=1 << 20)
 
 
+@pytest.mark.slow
 @given(writes, st.lists(operation, max_size=12), key, key, st.none() | st.integers(0, 5))
 def test_a_scan_of_an_overlay_keeps_to_its_range_and_limit(
     written: list[list[tuple[str, bytes, bytes]]],

@@ -148,6 +148,7 @@ def test_a_state_that_may_have_a_hole_is_read_again(tmp_path: Path, reader: Read
     assert not reader.catch_up(8)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(10))
 def test_whatever_was_written_flushed_and_compacted_it_sees_the_same(tmp_path: Path, seed: int) -> None:
     random = Random(seed)

@@ -82,6 +82,7 @@ numbers = st.floats(width=64)
 times = st.integers(-(2**40), 2**40)
 
 
+@pytest.mark.slow
 @given(
     st.dictionaries(
         st.frozensets(

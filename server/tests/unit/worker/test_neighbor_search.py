@@ -116,6 +116,7 @@ def recall(data: Data, asked: Sequence[VectorQuery]) -> float:
     return float(np.mean([len(set(data.found(near)) & set(data.nearest(near))) / near.limit for near in asked]))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("metric", ["cosine", "product", "distance"])
 def test_the_requested_recall_is_reached(data: Data, metric: str) -> None:
     about = [VectorQuery("v", vector(), metric, 10, 0.9) for _ in range(40)]
@@ -123,6 +124,7 @@ def test_the_requested_recall_is_reached(data: Data, metric: str) -> None:
     assert recall(data, [near._replace(recall=1.0) for near in about]) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("part", [0.4, 0.02])
 def test_a_filtered_search_finds_all_that_match(data: Data, part: float) -> None:
     tests = [("n", lambda value: value is not None and value < 50 * part)]

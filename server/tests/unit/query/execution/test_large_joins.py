@@ -141,6 +141,7 @@ def test_a_join_by_key_keeps_what_is_used_later(tail: str, expected: Any, profil
     assert exact(spilled(text, filled(), tmp_path, profile=profile).rows) == rows
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("key", ["DOCUMENT('things', d._key).to", "FIRST(FOR i IN [1] RETURN d.to)", "NOOPT(d).to"])
 def test_the_key_of_a_join_may_be_the_last_use_of_a_variable(key: str) -> None:
     found = run_query(f"FOR d IN things FOR e IN things FILTER e._key == {key} RETURN e.n", filled())

@@ -68,6 +68,7 @@ _SMALL = st.sampled_from([None, 0, 1, 1.0, True, "a", "b", [1]])
 _UPSERTS = st.lists(st.tuples(_SMALL, _SMALL, _SMALL), max_size=14)
 
 
+@pytest.mark.slow
 @given(_UPSERTS, _UPSERTS, st.sampled_from([("a",), ("b", "a"), ("a", "c")]), st.booleans(), st.integers(0, 30))
 def test_an_upsert_by_an_index_does_what_it_does_without(
     before: list[Any], wanted: list[Any], fields: tuple[str, ...], sparse: bool, few: int

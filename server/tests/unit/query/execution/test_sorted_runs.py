@@ -123,6 +123,7 @@ def test_deep_nesting_is_an_error_in_a_key_and_is_kept_in_a_payload(tmp_path):
     assert found == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "statement",
     [

@@ -66,6 +66,7 @@ def _shape(random: Random, grid: _Grid, kind: str) -> tuple[dict[str, Any], set[
     return {"type": "GeometryCollection", "geometries": [part for part, _ in parts]}, together
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "grid", [_Grid(0, 0, 0.02), _Grid(11.5, 48.1, 1e-5), _Grid(179, -17, 0.01), _Grid(-70, 80, 0.1)], ids=str
 )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -24,6 +25,7 @@ _SHOWN = st.sampled_from(["v.first", "v", "1", "e.km", "e", "[v.first, e._to]", 
 _DIRECTIONS = st.sampled_from(["OUTBOUND", "INBOUND", "ANY"])
 
 
+@pytest.mark.slow
 @settings(max_examples=800, deadline=None)
 @given(_EDGES, _DIRECTIONS, _OPTIONS, _SHOWN, st.integers(0, 2), st.integers(0, 3), st.booleans())
 def test_a_traversal_finds_the_same(
@@ -40,6 +42,7 @@ def test_a_traversal_finds_the_same(
     _compare(text, edges, is_current=is_current)
 
 
+@pytest.mark.slow
 @settings(max_examples=400, deadline=None)
 @given(
     _EDGES,

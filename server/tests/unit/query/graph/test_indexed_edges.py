@@ -38,6 +38,7 @@ _SEARCHES = st.sampled_from(
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("few", [1000, 3])
 @settings(max_examples=200, deadline=None)
 @given(_EDGES, _SEARCHES, st.sampled_from(["OUTBOUND", "INBOUND", "ANY"]), st.integers(0, 12))

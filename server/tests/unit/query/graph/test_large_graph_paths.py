@@ -135,6 +135,7 @@ def test_no_path_is_lost_at_a_hub(kind: str, found: list[_Edge], way: str) -> No
     assert (sorted(first), others) == (expected, [first] * 3)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(8))
 def test_sides_that_pause_at_every_edge_find_the_cheapest_paths(seed: int) -> None:
     chance = random.Random(seed)

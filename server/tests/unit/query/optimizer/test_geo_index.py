@@ -70,6 +70,7 @@ def _store(documents: list[dict[str, Any]], *, sparse: bool = False) -> MemorySt
     return store
 
 
+@pytest.mark.slow
 @settings(max_examples=600, deadline=None)
 @given(_DOCUMENTS, _CONDITIONS, _SHAPES, st.sampled_from([0, 20_000, 150_000, 1e9, "x"]), st.booleans())
 def test_a_geo_index_changes_no_rows(
@@ -82,6 +83,7 @@ def test_a_geo_index_changes_no_rows(
     assert run_query(text, store, params).rows == run_query(text, store, params, rules=["-all"]).rows
 
 
+@pytest.mark.slow
 @settings(max_examples=600, deadline=None)
 @given(
     _DOCUMENTS,

@@ -71,6 +71,7 @@ def outcome(text: str, *rules: str, places: int = 1, has_columns: bool = False) 
     return sorted(msgspec.json.encode(row, order="sorted") for row in found.rows)
 
 
+@pytest.mark.slow
 @settings(max_examples=300, deadline=None)
 @given(joins())
 def test_joins_come_out_as_without_any_rule(text: str) -> None:
@@ -80,6 +81,7 @@ def test_joins_come_out_as_without_any_rule(text: str) -> None:
     assert outcome(text, places=3) == plain
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", _RULES)
 @settings(max_examples=60, deadline=None)
 @given(text=joins())

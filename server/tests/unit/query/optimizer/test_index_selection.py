@@ -55,6 +55,7 @@ _INDEXES = st.lists(
 )
 
 
+@pytest.mark.slow
 @settings(max_examples=500, deadline=None)
 @given(_DOCUMENTS, _CONDITIONS, _INDEXES, _SCALARS, _SCALARS)
 def test_an_index_changes_neither_rows_nor_their_order(
@@ -72,6 +73,7 @@ def test_an_index_changes_neither_rows_nor_their_order(
     assert found == run_query(text, store, params, rules=["-all"]).rows
 
 
+@pytest.mark.slow
 @settings(max_examples=500, deadline=None)
 @given(_DOCUMENTS, _CONDITIONS, _INDEXES, _SCALARS, _SCALARS, st.integers(0, 5), st.booleans(), st.booleans())
 def test_an_ordered_index_scan_gives_the_same_top_k(
@@ -147,6 +149,7 @@ def test_a_subquery_reads_only_its_top_k_each_time() -> None:
 _EDGY = st.sampled_from([None, True, 0, 1, 1.0, 1.5, 2**53, 2**53 + 1, "", "1", "a", "a" * 1021, "a" * 1030, [1], {}])
 
 
+@pytest.mark.slow
 @settings(max_examples=300, deadline=None)
 @given(
     st.lists(st.fixed_dictionaries({"a": _EDGY, "b": _EDGY, "c": st.lists(_EDGY, max_size=3)}), max_size=12),

@@ -30,6 +30,7 @@ def _store(rows: list[dict[str, Any]], *key: str) -> MemoryStore:
     return store
 
 
+@pytest.mark.slow
 @settings(max_examples=500, deadline=None)
 @given(
     st.lists(st.fixed_dictionaries({"a": _VALUES, "b": _VALUES}), max_size=12),

@@ -108,6 +108,7 @@ def test_rules_change_no_result(text: str) -> None:
     assert outcome(text, places=3, has_indexes=True) == plain
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", [rule.name for rule in RULES])
 @settings(max_examples=60, deadline=None)
 @given(text=queries())

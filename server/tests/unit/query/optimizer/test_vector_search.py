@@ -25,6 +25,7 @@ def store_of(documents: list[dict[str, Any]]) -> MemoryStore:
     return store
 
 
+@pytest.mark.slow
 @settings(max_examples=500, deadline=None)
 @given(
     _DOCUMENTS,

@@ -287,6 +287,7 @@ def opened(path: Path) -> tuple[RocksEngine, RocksEngine]:
     return log, RocksEngine(path / "data", Role.STATE, block_cache_bytes=1 << 20, write_buffer_bytes=1 << 20)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("unsynced_lost", [False, True])
 def test_rocksdb_after_a_crash_at_any_step(tmp_path: Path, unsynced_lost: bool) -> None:
     log, state = opened(tmp_path / "node")
