@@ -15,7 +15,6 @@ from themis_server.conversion.records import ConversionRecords
 from themis_server.derived.search_indexes import BuildStatus
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.former_keys import LOOKUP_MS
 from themis_server.maintenance.min_version import MinVersion
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection, collection_key, indexes_key, schema_key, stored_ids
@@ -151,7 +150,8 @@ class Converter:
     def _converted(self, original: Collection, conversion: Conversion) -> Converted:
         now_ms, earlier = self._clock.unix_ms(), original.record.converted or Converted(original.id, 0, ())
         former = [(number, until_ms) for number, until_ms in earlier.former if now_ms < until_ms]
-        return Converted(earlier.first_id, conversion.min_version, (*former, (original.id, now_ms + LOOKUP_MS)))
+        expires_ms = now_ms + self._gateway.transaction_service.limits.idempotency_retention_ms
+        return Converted(earlier.first_id, conversion.min_version, (*former, (original.id, expires_ms)))
 
     async def _discard(self, namespace: Namespace, conversion: Conversion) -> None:
         """It needs no shard, so writes can go on although one is unavailable."""

@@ -1,7 +1,7 @@
 """Keeps a retry from being applied a second time after a conversion.
 
-Idempotency records are scoped to a collection id and stay in their shards, so the new id has none. For a while, a write
-with a key therefore first looks for a record under the former id.
+Idempotency records are scoped to a collection id and stay in their shards, so the new id has none. Until they expire, a
+write with a key therefore first looks for a record under the former id.
 """
 
 from __future__ import annotations
@@ -17,8 +17,6 @@ from themis_server.metadata.catalog import Collection
 from themis_server.statemachine.command import CompareAndSwap, KeyReused, Mutate, Write, WriteOp
 from themis_server.storage.placement import PlacementKey, placement_key
 
-LOOKUP_MS: Final = 600_000
-"""Longer than clients retry. Each lookup is a log entry, so it does not last as long as the records."""
 _NO_FINGERPRINT: Final = bytes(16)
 _READ_ONLY: Final = CompareAndSwap(b"", b"")
 

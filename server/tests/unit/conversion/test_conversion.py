@@ -163,6 +163,20 @@ async def test_a_retry_from_before_a_conversion_is_not_applied_again(tenant, col
         assert (await tenant.rows(collection)).keys() <= PEOPLE.keys()
 
 
+async def test_a_key_from_before_a_conversion_is_refused_for_its_whole_retention(monkeypatch):
+    monkeypatch.setattr("server.tests.unit.inprocess.RETENTION_MS", 86_400_000)
+    async with InProcess(page_bytes_max=1 << 24) as node:
+        tenant = Tenant(node)
+        request = partial(tenant.write, WriteOp.PUT, "plain/k", {"n": 1}, "key")
+        await request()
+        await tenant.convert("colocated")
+
+        node.clock.set_unix_ms(node.clock.unix_ms() + 86_000_000)
+        await refused(request(), ErrorCode.OUTCOME_UNKNOWN)
+        node.clock.set_unix_ms(node.clock.unix_ms() + 500_000)
+        await request()
+
+
 async def test_a_late_write_of_a_deposed_copier_is_rejected(tenant, monkeypatch):
     loads, load = [], BulkLoader.load
     monkeypatch.setattr(BulkLoader, "load", lambda *arguments: (loads.append(arguments), load(*arguments))[1])
