@@ -169,7 +169,9 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("points of one request; the SDKs split larger calls", "SeriesToAppend/time/maxItems"),
         Limit("tags of a series", "timeseries.tags:TAGS_MAX"),
         Limit("size of those tags", "timeseries.tags:TAG_BYTES_MAX", "bytes"),
-        Limit("fields of a point", "timeseries.line_values:FIELDS_MAX"),
+        Limit(
+            "fields of a point in line protocol; in JSON only the body is limited", "timeseries.line_values:FIELDS_MAX"
+        ),
         Limit("lines times fields of the sparse series in a request", "timeseries.line_values:SPARSE_CELLS_MAX"),
         Limit("series that one query reads", "gateway.series.reader:SERIES_MAX"),
         Limit("stored points that one query reads", "gateway.series.reader:_BYTES_MAX", "bytes"),
