@@ -29,6 +29,7 @@ from themis_server.gateway.schemas import SchemaMonitor
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
+from themis_server.gateway.transactions.dropped_indexes import DroppedIndexConstraint
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceValidator
 from themis_server.gateway.transactions.global_indexes.constraint import GlobalIndexConstraint
@@ -90,6 +91,7 @@ class Gateway:
         self.schemas = SchemaMonitor(shards)
         self.unique = UniqueConstraint(AliasFinder(catalog_sync.catalog, shards))
         service.constraints += [self.unique, GlobalIndexConstraint()]  # they must see the changes of cascades
+        service.constraints.append(DroppedIndexConstraint(catalog_sync.catalog, shards))
         self.routed = RoutedReader(catalog_sync.catalog, shards, self.unique)
 
     def context(self, consistency: Consistency = STRONG, principal: Principal = NOBODY) -> RequestContext:

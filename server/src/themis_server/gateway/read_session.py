@@ -126,8 +126,6 @@ class ReadSession:
         self.provenance = Provenance(shards.routing.me)
         """Which replicas served the query, and the versions for the client's session token."""
         self.trace = RoutingTrace(self.provenance)
-        self.may_ask_leaders = requested.snapshot is None
-        """Whether a weaker level may still be served by strong reads, where those need fewer shards."""
 
     @property
     def is_strong(self) -> bool:

@@ -1,23 +1,22 @@
 """Serves routed lookups (`indexes.secondary.routes`). A result of None sends the query to the local indexes.
 
-Claims and copies are always read strongly: a session's version of a document's shard says nothing about theirs.
+Only strong queries use them. An absent row or a partial copy has no version in its document's shard, so a session
+could not keep later replica reads from going back behind it.
 """
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Mapping, Sequence
 
-from themis_server.errors import ThemisServerError
 from themis_server.gateway.claim_reads import ClaimReader
 from themis_server.gateway.copy_reads import CopyReader
+from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
 from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
 from themis_server.metadata.catalog import Catalog
 from themis_server.query.store import Collection
-from themis_server.shard.replica import BARRIER_WAIT_S
 
 
 class RoutedReader:
@@ -33,8 +32,10 @@ class RoutedReader:
         collection = self._catalog.by_id.get(collection_id)
         if collection is None or route not in collection.routes or self._unique.is_recovering:
             return 0
-        if not reads.is_strong and (reads.has_local_replicas or not reads.may_ask_leaders):
-            return 0  # local replicas serve a weaker read without any message
+        if not reads.is_strong or reads.context.consistency.level_at_floor is not None:
+            return 0
+        if not is_enabled(Feature.GLOBAL_INDEXES, self._shards.routing.topology.current):
+            return 0  # older nodes write without waiting for the drop marks of an index
         for index in collection.unique if route.is_unique else collection.global_indexes:
             if index.number == route.index.number:
                 return index.claims if route.is_unique else index.copies
@@ -50,20 +51,6 @@ class RoutedReader:
         """Serve lookups of one route together; fewer, if their documents are too large."""
         if not (hidden := self.hidden_id(reads, collection.id, lookups[0].route)):
             return dict.fromkeys(lookups)
-        if reads.is_strong:
-            return await self._read(reads, collection, hidden, lookups)
-        try:
-            async with asyncio.timeout(BARRIER_WAIT_S):
-                found = await self._read(reads.latest(), collection, hidden, lookups)
-        except (TimeoutError, ThemisServerError):  # its own level needs no leader
-            reads.may_ask_leaders = False
-            return dict.fromkeys(lookups)
-        reads.advance(reads.provenance)
-        return found
-
-    async def _read(
-        self, reads: ReadSession, collection: Collection, hidden: int, lookups: Sequence[RoutedLookup]
-    ) -> Mapping[RoutedLookup, RoutedMatches | None]:
         if not lookups[0].route.is_unique:
             return await CopyReader(reads, collection, hidden).many(lookups)
         claims = ClaimReader(self._shards, reads, collection, hidden)

@@ -101,6 +101,8 @@ class Catalog:
         self.by_id: dict[int, Collection] = {}
         self.indexes: dict[int, Indexes] = {}
         """By collection id, for the collections that have indexes."""
+        self.dropping_indexes: dict[int, int] = {}
+        """The ids of dropped claims and copies that a shard may still serve, each with that of its collection."""
         self.schemas: dict[int, Schema] = {}
         self.graphs = graph_registry()
         self.queries = query_registry()
@@ -144,6 +146,7 @@ class Catalog:
         self.graphs, self.queries = graph_registry(), query_registry()
         self.access.clear()
         self.converting.clear()
+        self.dropping_indexes.clear()
         self.quotas.clear()  # others hold this object
         for key, value in listing.values.items():
             self._apply(key, value.data, value.revision)
@@ -233,6 +236,10 @@ class Catalog:
             self._apply_staged(int(number), namespace, data, revision)
         elif key.startswith(_INDEXES):
             self._apply_indexes(int(key.removeprefix(_INDEXES)), data, revision)
+        elif key.startswith(_DROPPING):
+            self.dropping_indexes.pop(hidden := int(key.removeprefix(_DROPPING)), None)
+            if data and (owner := msgspec.json.decode(data).get("index_of")):
+                self.dropping_indexes[hidden] = owner
         elif key.startswith(SCHEMAS):
             self._apply_schema(int(key.removeprefix(SCHEMAS)), data, revision)
         elif key.startswith(access.ROOT):
@@ -553,9 +560,9 @@ class Catalog:
         await self.wait_for_revision(revision)
 
 
-def begin_removal(collection_id: int) -> Put:
-    """Return the put that records a collection id as dropped until `Catalog.end_drop`."""
-    return Put(f"{_DROPPING}{collection_id}", b"{}")
+def begin_removal(collection_id: int, index_of: int = 0) -> Put:
+    """Return the put that records a collection id as dropped until `Catalog.end_drop`; see `dropping_indexes`."""
+    return Put(f"{_DROPPING}{collection_id}", msgspec.json.encode({"index_of": index_of} if index_of else {}))
 
 
 def stored_ids(collections: Iterable[Collection]) -> list[int]:

@@ -197,8 +197,11 @@ async def _replace(
 ) -> None:
     record = catalog.indexes[collection.id].record
     replaced = [new if index.number == old.number else index for index in record.indexes]
-    puts = [_put(collection, IndexesRecord(record.next_number, tuple(filter(None, replaced))))]
-    puts += [begin_removal(number) for number in old.hidden_ids if new is None or number not in new.hidden_ids]
+    removed = [number for number in old.hidden_ids if new is None or number not in new.hidden_ids]
+    puts = [begin_removal(number, collection.id if old.routes else 0) for number in removed]
+    stored = _put(collection, IndexesRecord(record.next_number, tuple(filter(None, replaced))))
+    # A node may see part of a revision. It must not miss the removals of a drop, or pass a build's fence too early.
+    puts = [*puts, stored] if new is None else [stored, *puts]
     await catalog.commit(_unchanged(catalog, collection), puts, extras)
 
 

@@ -2,7 +2,7 @@
 
 import asyncio
 import random
-from itertools import cycle
+from itertools import cycle, product
 
 import pytest
 
@@ -59,7 +59,6 @@ async def test_equality_and_upsert_on_a_unique_index_read_at_most_two_shards(tmp
         for n, value in [*enumerate(emails, 1), (3, 1.0), (10, {"a": [1.0, None], "b": None})]:
             await client.expect(BY_EMAIL, {"v": value}, [n], 2)
         await client.expect(BY_EMAIL, {"v": "1"}, [], 1)
-        await client.expect(BY_EMAIL, {"v": "a"}, [1], 2, consistency=Consistency(Level.EVENTUAL))
         for text, rows in [
             ("FOR u IN users FILTER u.at.no == 2 && u.org == 1 RETURN u.n", [5]),
             ("FOR u IN users FILTER -4 IN u.tags RETURN u.n", [4]),
@@ -85,6 +84,25 @@ async def test_equality_and_upsert_on_a_unique_index_read_at_most_two_shards(tmp
             "UPSERT {_from: 'users/a', _to: 'users/b'} INSERT {} UPDATE {} IN users RETURN OLD.n", {}, [20], 2
         )
         assert (await client.run("FOR u IN users FILTER u.at.no == null && u.org == null RETURN u.n"))[0] == [20]
+
+
+async def test_the_session_of_a_replica_read_covers_absent_rows_and_partial_copies(tmp_path):
+    async with five_nodes(tmp_path) as (cluster, nodes):
+        node, reader = nodes[0].node, nodes[4]
+        await declare(node, "email", name="email", unique=True, is_global=False)
+        await declare(node, "owner", stored=("n",))
+        await build(*cluster.nodes.values())
+        await nodes[0].run("FOR n IN 1..40 INSERT {_key: CONCAT('u', n), n, email: n, owner: n} IN users")
+        written = session.parse(nodes[0].session)
+        assert len(written) == SHARDS
+
+        by_owner = "FOR u IN users FILTER u.owner == @v RETURN u.n"
+        for level, text, value in product((Level.EVENTUAL, Level.BOUNDED), (BY_EMAIL, by_owner), (1, 0)):
+            consistency = Consistency(level, 5000, written)
+            result = await reader.run(text, {"v": value}, consistency=consistency, prefer_inline=True)
+            seen = session.parse(reader.session)
+            assert result["results"] == [1] * value
+            assert all(seen.get(shard, 0) >= version for shard, version in written.items())
 
 
 async def test_a_unique_value_is_found_although_it_moves_after_each_read_of_its_claim(tmp_path, monkeypatch):

@@ -24,7 +24,7 @@ from server.tests.unit.gateway.test_unique import (
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster, put
 from server.tests.unit.maintenance.test_constraint_recovery import lose, marked, started
-from themis_server.errors import ErrorCode
+from themis_server.errors import ErrorCode, outcome_unknown
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.read_session import ReadSession, query_collection
@@ -323,6 +323,38 @@ async def test_a_node_that_has_not_heard_of_a_dropped_index_does_not_trust_it(is
         await node.changes.remove_dropped(await indexes.drop(node.catalog, users(node), "g", NO_EXTRAS))
 
         assert await look_up(stale, 1) is None
+
+
+@pytest.mark.parametrize("is_global", [True, False])
+async def test_no_write_is_acknowledged_before_every_shard_knows_of_a_dropped_index(monkeypatch, is_global):
+    async def unavailable(_):
+        raise outcome_unknown("a shard did not respond")
+
+    async with InProcessCluster() as cluster:
+        node, stale, _ = nodes = list(cluster.nodes.values())
+        await declare(node, "owner", unique=not is_global, is_global=is_global)
+        await build(*nodes)
+        hold_back(stale)
+        await indexes.drop(node.catalog, users(node), "g", NO_EXTRAS)
+
+        with monkeypatch.context() as patch:
+            patch.setattr(node.shards, "drop_collections", unavailable)
+            await refused(write(node, 1, owner=1), ErrorCode.NOT_READY)
+        assert (await look_up(stale, 1)).pairs == []
+        await write(node, 1, owner=1)
+        assert await look_up(stale, 1) is None
+
+        await node.changes.finish_drops()
+        await cluster.until(lambda: not node.gateway.transaction_service.covers(users(node)))
+
+
+async def test_claims_are_not_read_during_a_rolling_upgrade(monkeypatch):
+    async with InProcess() as node:
+        await declare(node, "owner", unique=True, is_global=False)
+        await build(node)
+        assert (await look_up(node, 1)).pairs == []
+        monkeypatch.setattr(node.topology, "current", replace(node.topology.current, release="0.4"))
+        assert await look_up(node, 1) is None
 
 
 async def test_a_colocated_collection_keeps_the_scope_without_copies():
