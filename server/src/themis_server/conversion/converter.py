@@ -18,7 +18,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.maintenance.min_version import MinVersion
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection, collection_key, indexes_key, schema_key, stored_ids
-from themis_server.metadata.catalog_records import Conversion, Converted, IndexRecord, Namespace
+from themis_server.metadata.catalog_records import Conversion, ConversionHistory, IndexRecord, Namespace
 from themis_server.metadata.store import Delete, Put
 
 _QUERIES_S: Final = 10.0
@@ -147,11 +147,11 @@ class Converter:
         await self._drain.wait(namespace.name)
         await self._records.store(namespace, replace(conversion, state="done"))
 
-    def _converted(self, original: Collection, conversion: Conversion) -> Converted:
-        now_ms, earlier = self._clock.unix_ms(), original.record.converted or Converted(original.id, 0, ())
+    def _converted(self, original: Collection, conversion: Conversion) -> ConversionHistory:
+        now_ms, earlier = self._clock.unix_ms(), original.record.converted or ConversionHistory(original.id, 0, ())
         former = [(number, until_ms) for number, until_ms in earlier.former if now_ms < until_ms]
         expires_ms = now_ms + self._gateway.transaction_service.limits.idempotency_retention_ms
-        return Converted(earlier.first_id, conversion.min_version, (*former, (original.id, expires_ms)))
+        return ConversionHistory(earlier.first_id, conversion.min_version, (*former, (original.id, expires_ms)))
 
     async def _discard(self, namespace: Namespace, conversion: Conversion) -> None:
         """It needs no shard, so writes can go on although one is unavailable."""

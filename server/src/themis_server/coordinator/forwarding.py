@@ -22,7 +22,7 @@ from typing import Any, Final, TypeVar
 import msgspec
 
 from themis_server.coordinator.cluster_queries import Handler
-from themis_server.coordinator.query_manager import AwaitWorker, FirstResponse, QueryManager
+from themis_server.coordinator.query_manager import FirstResponse, QueryManager, WorkerWaiter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, outcome_unknown, shutting_down
 from themis_server.gateway import session
@@ -64,13 +64,13 @@ class _Failure(msgspec.Struct, frozen=True, array_like=True, tag=2):
     fields: dict[str, Any]
 
 
-class _Pending(msgspec.Struct, frozen=True, array_like=True, tag=3):
+class _PendingReply(msgspec.Struct, frozen=True, array_like=True, tag=3):
     ticket: bytes
 
 
 _encode: Final = msgspec.msgpack.Encoder().encode
 _decode_request: Final = msgspec.msgpack.Decoder(_Request).decode
-_decode_response: Final = msgspec.msgpack.Decoder(_Result | _Failure | _Pending).decode
+_decode_response: Final = msgspec.msgpack.Decoder(_Result | _Failure | _PendingReply).decode
 
 
 class QueryForwarder:
@@ -82,7 +82,7 @@ class QueryForwarder:
         self._routing = gateway.routing
         self._calls = calls
 
-    async def run(self, request: QueryRequest, await_worker: AwaitWorker | None = None) -> FirstResponse:
+    async def run(self, request: QueryRequest, await_worker: WorkerWaiter | None = None) -> FirstResponse:
         """Like `QueryManager.run`. The cursor in the response may be that of another node."""
         slot = self._gateway.slot_for(request.principal, request.namespace)
         if slot is not None and (nodes := self._better_nodes(request, slot)):
@@ -125,8 +125,8 @@ class QueryForwarder:
                 if (method == AWAIT or error.code == ErrorCode.OUTCOME_UNKNOWN) and _may_write(request):
                     raise outcome_unknown(f"{error.detail}; the query may or may not have written") from None
                 return None
-            response: _Result | _Failure | _Pending = _decode_response(answer)
-            if not isinstance(response, _Pending):
+            response: _Result | _Failure | _PendingReply = _decode_response(answer)
+            if not isinstance(response, _PendingReply):
                 return response
             method, payload = AWAIT, response.ticket
 
@@ -204,4 +204,4 @@ class ForwardedQueries:
         ticket = secrets.token_bytes()
         expiry = asyncio.get_running_loop().call_later(_GRACE_S, lambda: self._pending.pop(ticket)[0].abandon())
         self._pending[ticket] = execution, expiry
-        return _encode(_Pending(ticket))
+        return _encode(_PendingReply(ticket))

@@ -25,7 +25,7 @@ from themis_server.coordinator.inline_store import (
     ROUTED_LOOKUPS_MAX,
     InlineSources,
     InlineStore,
-    LookupRequired,
+    LookupRequiredError,
     NeedsFetch,
     Prefetched,
     ViewOutdated,
@@ -209,7 +209,7 @@ class InlineExecutor:
         while True:
             try:
                 return self._attempt(request, reads, prefetched, looked_up, history)
-            except LookupRequired as required:
+            except LookupRequiredError as required:
                 collection, lookup = required.collection, required.lookup
             # With local replicas, one barrier for the node costs less than a request each for claim and holder.
             history.needs_barrier |= lookup.route.is_unique and reads.has_local_replicas

@@ -69,7 +69,7 @@ class NeedsFetch(Exception):
         self.uuids = uuids
 
 
-class LookupRequired(Exception):
+class LookupRequiredError(Exception):
     """The query makes a routed lookup that cannot be served without waiting."""
 
     def __init__(self, collection: Collection, lookup: RoutedLookup) -> None:
@@ -110,7 +110,7 @@ class _View:
 class InlineStore:
     """A `query.store.WritingStore` for one attempt, apart from the commit.
 
-    Raises `NeedsWorker`, `NeedsFetch`, `LookupRequired`, `BarrierRequired` and `ViewOutdated`.
+    Raises `NeedsWorker`, `NeedsFetch`, `LookupRequiredError`, `BarrierRequired` and `ViewOutdated`.
     """
 
     fragment_count = 1
@@ -320,7 +320,7 @@ class InlineStore:
             read = partial(self._fetch_now, collection)
             if found := follow_claim(lookup, hidden, collection.id, collection.namespace, read):
                 return found
-        raise LookupRequired(collection, lookup)
+        raise LookupRequiredError(collection, lookup)
 
     def _shows_whole_transactions(self, view: _View) -> bool:
         """Whether no unique value can be between two documents in a view. In a cluster, shards lag differently."""

@@ -82,7 +82,7 @@ class FirstResponse(msgspec.Struct, frozen=True, gc=False):
     """Where its rows come from, which grows as it runs; None if no worker ran it."""
 
 
-class AwaitWorker(Protocol):
+class WorkerWaiter(Protocol):
     """Awaits the part of a query that may take long."""
 
     async def __call__(self, work: Coroutine[Any, Any, T], /) -> T:
@@ -145,7 +145,7 @@ class QueryManager:
     # Client operations
 
     async def run(
-        self, request: QueryRequest, await_worker: AwaitWorker | None = None, rounds: int = 0
+        self, request: QueryRequest, await_worker: WorkerWaiter | None = None, rounds: int = 0
     ) -> FirstResponse:
         """Run a query and return its first batch; raises `ThemisServerError`.
 

@@ -96,7 +96,7 @@ class Namespace(NamedTuple):
     revision: int
 
 
-class Converted(msgspec.Struct, frozen=True):
+class ConversionHistory(msgspec.Struct, frozen=True):
     """What a collection keeps of the conversions that gave it new ids."""
 
     first_id: int
@@ -119,7 +119,7 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """While a restore fills the collection: the name that it will get (see `backup.restore`)."""
     replaces: int = 0
     """While a conversion fills it: the id of the original. No name resolves to it yet."""
-    converted: Converted | None = None
+    converted: ConversionHistory | None = None
 
 
 class Uniqueness(StrEnum):

@@ -20,11 +20,11 @@ _BACKOFF_MAX_S: Final = 0.05
 _MS_PER_S: Final = 1000
 
 
-class ItemsFailed(Exception):
+class ItemsFailedError(Exception):
     """An attempt found items that fail. The next one begins at once, and leaves them out or reports them."""
 
 
-Problem = Retry | ItemsFailed | ThemisServerError
+Problem = Retry | ItemsFailedError | ThemisServerError
 
 
 class Attempts:
@@ -68,9 +68,9 @@ class Attempts:
                 finally:
                     if not is_kept:
                         await self._driver.release(self.current.coordinator)
-            except (Retry, ItemsFailed, ThemisServerError) as problem:
+            except (Retry, ItemsFailedError, ThemisServerError) as problem:
                 await recover(problem)
-                if not isinstance(problem, ItemsFailed):
+                if not isinstance(problem, ItemsFailedError):
                     await self._back_off(problem)
             self.current, self._began_s = self.current.successor(self._lease_ms), self._now_s()
 

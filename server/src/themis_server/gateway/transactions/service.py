@@ -29,7 +29,7 @@ from themis_server.gateway.retry import ATTEMPTS_MAX, Retrier, is_rejection
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, Attempts, ItemsFailed, Problem
+from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, Attempts, ItemsFailedError, Problem
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.transaction import (
@@ -230,7 +230,7 @@ class TransactionService:
                 entities = [(handle.collection, write.uuid) for handle, write in request.items]
                 await self._former_keys.require_unused(key, entities, self._now_ms(), options.part)
             if (report := await self._attempt(attempts, request, provenance)) is None:
-                raise ItemsFailed
+                raise ItemsFailedError
             return report
 
         try:
@@ -245,7 +245,7 @@ class TransactionService:
     async def _recover(self, attempts: Attempts, request: _Request, problem: Problem) -> None:
         """Prepare the next attempt of a request, or raise its final error."""
         options = request.options
-        if not isinstance(problem, ItemsFailed):
+        if not isinstance(problem, ItemsFailedError):
             error = _contention() if isinstance(problem, Retry) else problem
             if error.code == ErrorCode.OUTCOME_UNKNOWN:
                 request.doubt = error
