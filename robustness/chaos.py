@@ -28,9 +28,11 @@ from robustness.faults.moves import Moves
 from robustness.faults.registry import all_faults, missing
 from robustness.history import Recorder, now
 from robustness.model_based.coverage import Coverage
+from robustness.model_based.data import NAMESPACE as MODEL_NAMESPACE
 from robustness.model_based.nodes import SharedNodes
 from robustness.model_based.run import LENGTHS, Options
 from robustness.network import Network
+from robustness.placement import PLACEMENTS, create_namespace
 from robustness.proxy.control import LinkProxy
 from robustness.report import Report
 from robustness.suites import RoundSetup, Suite, moves
@@ -38,6 +40,7 @@ from robustness.suites.keys import KeySuite
 from robustness.suites.transactions import TransactionSuite
 from robustness.timeline import Timeline, watch
 from robustness.undo import Undo
+from robustness.workloads.callers import NAMESPACE
 from tools import node_keys, ports, tree
 from tools.cluster import access, forming, state
 from tools.cluster.state import ClusterError
@@ -105,6 +108,7 @@ def parser() -> argparse.ArgumentParser:
         "--nodes", metavar="N", type=int, default=3, help="nodes of the cluster that is made (default: 3)"
     )
     made.add_argument("--shards", metavar="N", type=int, default=6, help="its shards (default: 6)")
+    made.add_argument("--placement", choices=PLACEMENTS, help="of the namespaces under load (default: the cluster's)")
     made.add_argument("--encrypted", action="store_true", help="encrypt its nodes at rest")
     made.add_argument("--enforced", action="store_true", help="enforce access control; the clients get a token")
     made.add_argument("--data", metavar="DIR", type=Path, help="work on the cluster in DIR instead, which must run")
@@ -126,19 +130,24 @@ def _names(text: str) -> list[str]:
 
 def _run_faults(options: argparse.Namespace) -> Report:
     with Undo() as undo, _cluster(options, undo) as cluster:
+        if options.placement:
+            create_namespace(cluster, NAMESPACE, options.placement)
         return asyncio.run(_chaos(options, cluster, undo))
 
 
 def _run_moves(options: argparse.Namespace) -> Report:
     tree.CACHE.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="probes-", dir=tree.CACHE) as probes, Undo() as undo:
-        coverage = Coverage(Path(probes), options.nodes)
+        coverage = Coverage(Path(probes), options.nodes, options.placement or "hashed")
 
         def adjusted(plan: forming.Plan) -> forming.Plan:
             program, settings = str(coverage.instrumented_server(None)), {**moves.SETTINGS, **plan.settings}
             return replace(plan, hosts="one", base_port=ports.block(), program=program, settings=settings)
 
         with _cluster(options, undo, adjusted) as cluster:
+            if options.placement:
+                for namespace in (NAMESPACE, MODEL_NAMESPACE):
+                    create_namespace(cluster, namespace, options.placement)
             return asyncio.run(_moves(options, cluster, undo, coverage))
 
 

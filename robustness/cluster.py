@@ -197,6 +197,7 @@ class Cluster:
         nodes: By node id, in the order of the file.
         disposable: Whether the data may be lost when this program crashes: only what it has set up for itself.
         network: The namespaces that the nodes stand in, if they do.
+        tenants: The placement key of each colocated namespace under load. Faults aim at the shard of the first.
     """
 
     def __init__(self, state: ClusterState, undo: Undo, *, disposable: bool = False) -> None:
@@ -204,6 +205,7 @@ class Cluster:
         self._state = state
         self.disposable = disposable
         self.network: Network | None = None
+        self.tenants: dict[str, str] = {}
         self.nodes = {node.id: Node(node, undo) for node in state.nodes}
         if disposable:
             for node in self.nodes.values():
@@ -235,8 +237,8 @@ class Cluster:
                     return found
         return None
 
-    def table(self) -> TokenTable:
-        """Return the token table; raises `TimeoutError` if no node tells it."""
+    def table(self, namespace: str) -> TokenTable:
+        """Return a table that maps the uuids of a namespace to shards; raises `TimeoutError` if no node answers."""
         found: list[dict[str, Any]] = []
 
         def told() -> bool:
@@ -246,7 +248,22 @@ class Cluster:
             return topology is not None
 
         processes.wait_for(told, "a node to tell the topology", 20)
-        return TokenTable.from_wire(found[0]["tokens"])
+        table = TokenTable.from_wire(found[0]["tokens"])
+        return TokenTable([(0, table.shard_for_uuid(self.tenants[namespace]))]) if namespace in self.tenants else table
+
+    def tenant_replicas(self) -> list[Node]:
+        """Return the nodes with the first tenant's shard, its leader first; raises `TimeoutError` if it gets none."""
+        (shard_id,) = self.table(next(iter(self.tenants))).shard_ids()
+        found: list[str] = []
+
+        def has_leader() -> bool:
+            for shard in (self.topology() or {}).get("shards", ()):
+                if shard["shard_id"] == shard_id and shard.get("leader"):
+                    found.extend([shard["leader"], *[replica["node_id"] for replica in shard["replicas"]]])
+            return bool(found)
+
+        processes.wait_for(has_leader, f"a leader of {shard_id}", 60)
+        return [self.nodes[node_id] for node_id in dict.fromkeys(found)]
 
     def leaders(self, asked: Sequence[str] = ()) -> dict[str, str | None]:
         """Return the leader of each shard, by shard id, as one of the nodes `asked` (default: any) sees it."""
@@ -267,7 +284,9 @@ class Cluster:
         return led
 
     def busiest(self) -> Node:
-        """Return the node that leads most shards."""
+        """Return the node that leads the tenant's shard, or else most shards."""
+        if self.tenants:
+            return self.tenant_replicas()[0]
         led = self.led_by(self.leaders())
         return self.nodes[max(led, key=lambda node_id: len(led[node_id]))]
 

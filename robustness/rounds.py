@@ -24,6 +24,7 @@ from robustness.suites import RoundSetup, Suite
 from robustness.suites.keys import KeySuite
 from robustness.timeline import FaultInterval, Timeline
 from robustness.workloads import loads
+from robustness.workloads.callers import NAMESPACE
 
 RECOVERY: Final = "recovery"
 _POLL_S: Final = 0.05
@@ -116,7 +117,7 @@ async def run(
     """
     recorder.round = name
     cluster = stage.cluster
-    table = await blocking(cluster.table)
+    table = await blocking(cluster.table, NAMESPACE)
     seed = f"{stage.chance.random()}"
     work = suite(RoundSetup(cluster, table, recorder, name, seed, pace.pause_s, pace.minimum, pace.operations))
     stage.probe = work.probe

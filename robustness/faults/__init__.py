@@ -64,11 +64,14 @@ class FaultContext:
         self.victims += [node.id for node in victims if node.id not in self.victims]
 
     async def leader(self) -> Node:
-        """Return the node that leads most shards."""
+        """Return the node that leads the tenant's shard, or else most shards."""
         return await asyncio.to_thread(self.cluster.busiest)
 
     async def follower(self) -> Node:
-        """Return a node other than that."""
+        """Return a node other than that; with a tenant, one that has its shard."""
+        if self.cluster.tenants:
+            replicas = await asyncio.to_thread(self.cluster.tenant_replicas)
+            return self.chance.choice(replicas[1:] or replicas)
         leader = await self.leader()
         others = [node for node in self.cluster.nodes.values() if node.id != leader.id]
         return self.chance.choice(others) if others else leader

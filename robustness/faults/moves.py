@@ -11,7 +11,6 @@ import re
 import time
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from random import Random
 from typing import Any, Final
 
 from robustness.cluster import Node
@@ -22,6 +21,8 @@ from robustness.model_based.nodes import SharedNodes
 _REBALANCE: Final = "/api/admin/rebalance"
 _CYCLE: Final = ("split", "rollback", "rollback", "rebalance", "merge", "rollback", "merge")
 """Ends with as many shards as it began with."""
+_TENANT_MOVE: Final = "tenant move"
+_TENANT_CYCLE: Final = (_TENANT_MOVE, _TENANT_MOVE, "rollback", *_CYCLE)
 _LAST: Final = "cleaning up"
 _PHASES: Final = {"starting": 0, "copying": 1, "verifying": 2, "cutover": 3, "purging": 4, _LAST: 4}
 _AIMS: Final = ("starting", "copying", "copying", "verifying", "cutover", "cutover", "cutover", _LAST, _LAST)
@@ -64,15 +65,17 @@ class Moves:
         """Do nothing: the ranges may stay where they are."""
 
     def _run(self, stage: FaultContext) -> None:
-        for kind in itertools.cycle(_CYCLE):
+        tenants = itertools.cycle(stage.cluster.tenants)
+        for kind in itertools.cycle(_TENANT_CYCLE if stage.cluster.tenants else _CYCLE):
             if self.counts["kills" if self._crashes else "moves"] >= self._count or self._nodes.is_abandoned:
                 return
             began_s = time.monotonic()
-            job = self._follow(self._begin(kind, stage.chance), stage)
+            job = self._follow(self._begin(kind, stage, next(tenants, None)), stage)
             self.counts.update({"moves": len(job["moves"]), f"moves by {kind}": len(job["moves"])})
             stage.note(f"{kind} ({job['mode']}), moves: {len(job['moves'])}, {time.monotonic() - began_s:.1f} s")
 
-    def _begin(self, kind: str, chance: Random) -> Any:
+    def _begin(self, kind: str, stage: FaultContext, tenant: str | None) -> Any:
+        chance = stage.chance
         mode = "gradual" if chance.random() < _GRADUAL_SHARE else "fast"
         pace = {"mode": mode, "max_bytes_per_s": chance.choice((0, _SLOW_BYTES_PER_S))}
         if kind == "rollback" and self._ask("GET", _REBALANCE)["moves"]:
@@ -81,6 +84,11 @@ class Moves:
             return self._ask("POST", _REBALANCE, pace)
         shards = [shard for shard in self._ask("GET", "/api/admin/topology")["shards"] if shard["token_ranges"]]
         source, target = chance.sample(sorted(shard["shard_id"] for shard in shards), 2)
+        if tenant is not None:
+            (home,) = stage.cluster.table(tenant).shard_ids()
+            source, target = home, source if target == home else target
+        if kind == _TENANT_MOVE:
+            return self._ask("POST", f"/api/admin/namespaces/{tenant}/move", pace | {"shard": target})
         body = pace | {"target": target} if kind == "merge" else pace
         return self._ask("POST", f"/api/admin/shards/{source}/{kind}", body)
 

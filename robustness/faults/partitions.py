@@ -37,12 +37,22 @@ class Partition:
         leader = await stage.leader()
         others = [node for node in stage.cluster.nodes.values() if node.id != leader.id]
         stage.chance.shuffle(others)
+        if stage.cluster.tenants:
+            others = _dividing(others, await blocking(stage.cluster.tenant_replicas))
         stage.note(await self.cut(stage, stage.network, leader, others), leader)
 
     async def stop(self, stage: FaultContext) -> None:
         """Heal."""
         assert stage.network is not None
         await blocking(stage.network.heal)
+
+
+def _dividing(others: list[Node], replicas: Sequence[Node]) -> list[Node]:
+    """Order the nodes so that `_majority` and `_bridge` each cut one of a shard's two followers from its leader."""
+    followers = [node for node in others if node in replicas]
+    ordered = [*followers[:1], *[node for node in others if node not in replicas]]
+    middle = (len(others) + 1) // 2
+    return [*ordered[:middle], *followers[1:], *ordered[middle:]]
 
 
 async def _minority(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:

@@ -16,7 +16,25 @@ from pathlib import Path
 from typing import Any, Final, Literal, NamedTuple
 
 from robustness.model_based import thresholds
+from robustness.placement import Placement
 from tools import tree
+
+Trait = Literal["hashed", "local", "split", "complete", "partial", "forwarded"]
+"""A property of a run that some paths need; see `_traits`."""
+_REPLICAS: Final = 3
+
+
+def _traits(nodes: int, placement: Placement) -> Mapping[Trait, bool]:
+    is_hashed = placement == "hashed"
+    is_split, is_partial = is_hashed and nodes > 1, is_hashed and nodes > _REPLICAS
+    return {
+        "hashed": is_hashed,
+        "local": not is_split,  # one node leads all shards of a query
+        "split": is_split,
+        "complete": not is_partial,  # the node of a query has replicas of them all
+        "partial": is_partial,
+        "forwarded": not is_hashed and nodes > 1,
+    }
 
 
 class FastPath(NamedTuple):
@@ -25,45 +43,55 @@ class FastPath(NamedTuple):
     Attributes:
         evidence: The function, the metric or the rule that shows it.
         family: The family of queries that is run again while it was not reached.
-        nodes: On how many nodes it exists; None: on any number.
+        needs: In which runs it exists; None: in all.
     """
 
     name: str
     kind: Literal["probe", "metric", "rule"]
     evidence: str
     family: str
-    nodes: Literal["one", "several"] | None = None
+    needs: Trait | None = None
 
 
-def _probe(name: str, function: str, family: str, nodes: Literal["one", "several"] | None = None) -> FastPath:
-    return FastPath(name, "probe", f"themis_server.{function}", family, nodes)
+def _probe(name: str, function: str, family: str, needs: Trait | None = None) -> FastPath:
+    return FastPath(name, "probe", f"themis_server.{function}", family, needs)
 
 
-def _rule(name: str, family: str, nodes: Literal["one", "several"] | None = None) -> FastPath:
-    return FastPath(f"rule {name}", "rule", name, family, nodes)
+def _rule(name: str, family: str, needs: Trait | None = None) -> FastPath:
+    return FastPath(f"rule {name}", "rule", name, family, needs)
 
 
 PATHS: Final = (
     FastPath("inline execution", "metric", 'themis_queries_total{end="brief"}', "by_key"),
     FastPath("result cache", "metric", 'themis_queries_total{end="remembered"}', "grouping"),
     FastPath("entity cache", "metric", "themis_entity_cache_hits_total", "by_key"),
-    _probe("inline key look-up", "coordinator.inline_store:InlineStore.fetch", "by_key", "one"),
-    _probe("inline index look-up", "coordinator.inline_store:InlineStore.index_scan", "by_value", "one"),
-    _probe("inline index look-up", "gateway.read_session:ReadSession.may_read_local", "by_value"),
-    _probe("inline top-k", "coordinator.inline_store:InlineStore.ordered_index_scan", "top_by_index", "one"),
+    _probe("inline key look-up", "coordinator.inline_store:InlineStore.fetch", "by_key", "local"),
+    _probe("inline index look-up", "coordinator.inline_store:InlineStore.index_scan", "by_value", "local"),
+    _probe("inline index look-up", "gateway.read_session:ReadSession.may_read_local", "by_value", "complete"),
+    _probe("inline top-k", "coordinator.inline_store:InlineStore.ordered_index_scan", "top_by_index", "local"),
     _probe("index look-up", "worker.secondary_indexes:IndexReader.lookup", "by_index"),
     _probe("covering index", "worker.secondary_indexes:IndexReader.lookup_covered", "covered"),
     _probe("top-k by index", "worker.secondary_indexes:IndexReader.scan_ordered", "top_by_index"),
     _probe("hash join", "query.execution.hash_join:HashTable.__call__", "join"),
     _probe("column file", "worker.columns:MergedColumns.batches", "columns"),
-    _probe("distributed fragments", "query.execution.gather:gather_rows", "scan", "several"),
+    _probe("distributed fragments", "query.execution.gather:gather_rows", "scan", "split"),
+    _probe("query forwarding", "coordinator.forwarding:QueryForwarder._forward", "by_key", "forwarded"),
+    _probe("inline scatter-gather", "coordinator.inline_scatter:evaluate_in_rounds", "by_value", "partial"),
+    _probe("remote index read", "query.scatter.store:ScatterStore.index_scan", "by_index", "partial"),
+    _probe("remote top-k", "shard.probe_reader:ProbeReader._first", "top_by_index", "partial"),
+    _probe("distributed search", "query.scatter.searches:ClusterSearch._search", "best_texts", "partial"),
     _probe("edges by scan", "query.graph.edges:ScannedEdges.neighbors", "traversal"),
     _probe("edges by index", "query.graph.indexed_edges:IndexedEdges.neighbors", "traversal"),
-    _probe("adjacency cache", "query.graph.cached_edges:CachedEdges.neighbors", "long_traversal"),
-    _probe("breadth-first search by arrays", "query.graph.frontier_search:FrontierSearch.search", "long_reachable"),
+    _probe("adjacency cache", "query.graph.cached_edges:CachedEdges.neighbors", "long_traversal", "complete"),
+    _probe(
+        "breadth-first search by arrays",
+        "query.graph.frontier_search:FrontierSearch.search",
+        "long_reachable",
+        "complete",
+    ),
     _probe("vector file", "worker.neighbor_search:NeighborSearch.pages", "nearest"),
-    _probe("inline vector search", "coordinator.inline_vectors:InlineVectorSearch.nearest", "nearest", "one"),
-    _probe("inline vector_search", "coordinator.inline_store:InlineStore.vector_search", "vector_search", "one"),
+    _probe("inline vector search", "coordinator.inline_vectors:InlineVectorSearch.nearest", "nearest", "local"),
+    _probe("inline vector_search", "coordinator.inline_store:InlineStore.vector_search", "vector_search", "local"),
     _probe("text file", "worker.fulltext:MergedTextIndex.pages", "text_search"),
     _probe("text file, best first", "worker.fulltext:MergedTextIndex._ranked", "best_texts"),
     _probe("geo index", "query.execution.geo_search:geo_radius_scan", "within_distance"),
@@ -79,15 +107,15 @@ PATHS: Final = (
     _rule("first-by-index", "top_by_index"),
     _rule("follow-by-index", "traversal"),
     _rule("join-by-value", "join"),
-    _rule("largest-first", "join", "one"),
+    _rule("largest-first", "join", "local"),
     _rule("look-up-by-index", "by_index"),
     _rule("look-up-by-key", "by_key"),
     _rule("look-up-by-place", "within_distance"),
     _rule("match-before-joining", "join"),
     _rule("nearest-first", "nearest"),
     _rule("nearest-places-first", "nearest_places"),
-    _rule("route-by-index", "by_value"),
-    _rule("run-at-the-data", "scan", "several"),
+    _rule("route-by-index", "by_value", "hashed"),
+    _rule("run-at-the-data", "scan", "split"),
     _rule("search-by-words", "text_search"),
     _rule("sort-by-index", "all_by_index"),
     _rule("sort-for-limit", "top_by_index"),
@@ -150,10 +178,10 @@ ALL_FAULTS: Final = {**PLANTED_FAULTS, **PLANTED_WRITE_FAULTS, **PLANTED_LARGE_F
 class Coverage:
     """Collects the evidence of one run."""
 
-    def __init__(self, directory: Path, nodes: int) -> None:
+    def __init__(self, directory: Path, nodes: int, placement: Placement = "hashed") -> None:
         self._directory = directory
         self._hits = directory / "hits"
-        self._paths = [path for path in PATHS if path.nodes in (None, "one" if nodes == 1 else "several")]
+        self._paths = [path for path in PATHS if path.needs is None or _traits(nodes, placement)[path.needs]]
         self._seen: set[str] = set()
 
     def instrumented_server(

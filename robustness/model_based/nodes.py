@@ -10,6 +10,8 @@ from typing import Final, Literal
 
 from robustness.cluster import Cluster, Node
 from robustness.model_based.coverage import Coverage
+from robustness.model_based.data import NAMESPACE
+from robustness.placement import Placement, create_namespace, verify_placement
 from robustness.probe import ask
 from robustness.undo import Undo
 from tools import ports
@@ -44,6 +46,10 @@ class Nodes:
         for node in self.all:
             if node is not self._down:
                 self._coverage.add_metrics(ask(node.endpoint, "/metrics", _METRICS_TIMEOUT_S)[1].decode())
+
+    def victim(self, number: int) -> int:
+        """Return the node for a fault: that of a random number, but in a colocated namespace its leader."""
+        return self.all.index(self._cluster.busiest()) if self._cluster.tenants else number
 
     def take_down(self, number: int, fault: Fault) -> None:
         """Kill, pause or stop a node."""
@@ -96,9 +102,9 @@ class SharedNodes(Nodes):
 
 @contextlib.contextmanager
 def started(
-    directory: Path, count: int, program: Path, coverage: Coverage, settings: Mapping[str, str]
+    directory: Path, count: int, program: Path, coverage: Coverage, settings: Mapping[str, str], placement: Placement
 ) -> Iterator[Nodes]:
-    """Form a cluster, and kill its nodes afterwards."""
+    """Form a cluster; afterwards verify the placement of the namespace, and kill the nodes."""
     plan = forming.Plan(
         directory=directory,
         nodes=count,
@@ -108,4 +114,8 @@ def started(
         program=str(program),
     )
     with Undo() as undo:
-        yield Nodes(Cluster(forming.form(plan, lambda _: None), undo, disposable=True), coverage)
+        cluster = Cluster(forming.form(plan, lambda _: None), undo, disposable=True)
+        if placement != "hashed":  # Otherwise the first write creates it, as in every release.
+            create_namespace(cluster, NAMESPACE, placement)
+        yield Nodes(cluster, coverage)
+        verify_placement(cluster, NAMESPACE, placement)

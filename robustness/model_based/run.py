@@ -31,6 +31,7 @@ from robustness.model_based.scenario import Scenario, Step
 from robustness.model_based.session import Mismatch, Session
 from robustness.model_based.transactions import Transactions
 from robustness.model_based.writes import Write, put_many
+from robustness.placement import Placement
 from tools import tree
 
 _BATCH: Final = 5000
@@ -68,11 +69,13 @@ class Options:
     program: Path | None = None
     planted: str | None = None
     low_thresholds: bool = False
+    placement: Placement = "hashed"
 
     @property
     def command(self) -> str:
         """The command that replays it."""
         text = f"python -m robustness.model_based --seed {self.seed} --nodes {self.nodes} --length {self.length}"
+        text += f" --placement {self.placement}" * (self.placement != "hashed")
         text += " --low-thresholds" * self.low_thresholds
         return (
             text + f" --program {self.program}" * bool(self.program) + f" --plant {self.planted}" * bool(self.planted)
@@ -312,7 +315,9 @@ class Run:
 
     def _interrupt_write(self, fault: Fault, random: Random) -> None:
         """Take a node down while two writes are on their way, of which the second meets constraints."""
-        victim = self.session.node if random.random() < 0.6 else random.randrange(len(self._nodes.all))
+        victim = self._nodes.victim(
+            self.session.node if random.random() < 0.6 else random.randrange(len(self._nodes.all))
+        )
         delay_s, pause_s = random.uniform(0, 0.01), random.uniform(0.5, 2.5) if fault == "pause" else 0
         collection = random.choice((ITEMS, NOTES))
         keys = [collection.any_key(random) for _ in range(1000)]
@@ -333,7 +338,7 @@ class Run:
     def _outage(self, fault: Fault, random: Random) -> None:
         """Go on without a node, which then comes back with caches and files that are out of date."""
         self._nodes.read_metrics()
-        self._take_down(random.randrange(len(self._nodes.all)), fault)
+        self._take_down(self._nodes.victim(random.randrange(len(self._nodes.all))), fault)
         self._recreate(random)
         for _ in range(4):
             self._write(random)
@@ -347,7 +352,7 @@ class Run:
         """Stop and start a node, if possible while it builds a unique index."""
 
         def restart() -> None:
-            self._take_down(random.randrange(len(self._nodes.all)), "stop")
+            self._take_down(self._nodes.victim(random.randrange(len(self._nodes.all))), "stop")
             self._nodes.heal()
 
         self._nodes.read_metrics()
@@ -385,13 +390,15 @@ def run(options: Options) -> str:
     """Run the tester on a new cluster and return its report; raises `Failure`."""
     tree.CACHE.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="model-based-", dir=tree.CACHE) as name:
-        coverage = Coverage(Path(name), options.nodes)
+        coverage = Coverage(Path(name), options.nodes, options.placement)
         program = coverage.instrumented_server(options.planted, options.program, low_thresholds=options.low_thresholds)
         is_covered = not (options.program or options.low_thresholds) and bool(LENGTHS[options.length].large_families)
         needs_outcomes = is_covered and (options.nodes == 1 or options.length == "long")  # Too slow for CI otherwise.
         settings = {"raft.lease_reads": str(options.seed % 2 == 1).lower()}
         settings |= thresholds.SETTINGS if options.low_thresholds else {}
-        with cluster.started(Path(name) / "cluster", options.nodes, program, coverage, settings) as nodes:
+        with cluster.started(
+            Path(name) / "cluster", options.nodes, program, coverage, settings, options.placement
+        ) as nodes:
             steps = Run(options, nodes, coverage)
             try:
                 steps.rounds()

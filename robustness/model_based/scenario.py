@@ -109,8 +109,7 @@ class Scenario:
 
     def _write_in_order(self, random: Random) -> None:
         write = self._writes(USERS, random).sequential_transaction()
-        release = self._session.demand(Request("GET", "/version")).body["server"].split(".")
-        if write.steps and (int(release[0]), int(release[1])) >= (0, 5):
+        if write.steps and self._session.release >= (0, 5):
             self._write_and_compare(write)
 
     def _aimed(self, kind: str, outcome: str, random: Random, drafts: int = 20) -> Write:

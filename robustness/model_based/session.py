@@ -6,6 +6,7 @@ import json
 import time
 from collections import Counter, deque
 from collections.abc import Callable, Mapping, Sequence
+from functools import cached_property
 from http import HTTPStatus
 from random import Random
 from typing import Any, Final
@@ -61,6 +62,12 @@ class Session:
         self._coverage = coverage
         self._collections = {collection.name: collection for collection in collections}
         self._replayable: deque[tuple[Write, Response]] = deque(maxlen=_REPLAYABLE_MAX)
+
+    @cached_property
+    def release(self) -> tuple[int, int]:
+        """The major and minor version of the nodes."""
+        major, minor, *_ = self.demand(Request("GET", "/version")).body["server"].split(".")
+        return int(major), int(minor)
 
     def note(self, outcome: str) -> None:
         """Add to the coverage something that the nodes have done as the model has."""
@@ -282,7 +289,7 @@ class Session:
     def create_index(self, collection: Collection, index: Index) -> None:
         """Begin to build an index."""
         body: dict[str, Any] = {"name": index.name, "fields": index.fields, "type": index.type, "sparse": index.sparse}
-        body |= {"scope": "global"} if index.is_global else {}
+        body |= {"scope": "global"} if index.is_global and self.release >= (0, 5) else {}
         request = Request("POST", _indexes(collection), body | ({"stored": index.stored} if index.stored else {}))
         self.demand(request, HTTPStatus.ACCEPTED, HTTPStatus.CONFLICT)
         self.counts["index builds"] += 1

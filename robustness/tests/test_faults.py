@@ -154,3 +154,20 @@ def test_all_faults_are_listed(capsys: pytest.CaptureFixture[str]) -> None:
     assert chaos.main(["--list"]) == 0
     told = capsys.readouterr().out
     assert all(name in told for name in all_faults())
+
+
+@pytest.mark.parametrize("stage", [5, 7], indirect=True)
+@pytest.mark.parametrize("name", ["partition-majority", "partition-bridge"])
+async def test_faults_hit_the_shard_of_a_tenant(stage: FaultContext, name: str) -> None:
+    cluster, followers = stage.cluster, {"node-2", "node-5"}
+    replicas = [{"node_id": one} for one in ("node-2", "node-4", "node-5")]
+    shards = [{"shard_id": "other", "leader": "node-1"}, {"shard_id": "home", "leader": "node-4", "replicas": replicas}]
+    del cluster.busiest
+    cluster.topology = lambda: {"tokens": [["0" * 16, "other"], ["f" * 16, "home"]], "shards": shards}  # type: ignore[method-assign]
+    cluster.tenants["acme"] = "c010ca7e-0000-0000-0000-000000000000"
+    assert (await stage.leader()).id == "node-4"
+    for _ in range(10):
+        assert (await stage.follower()).id in followers
+        await all_faults()[name].start(stage)
+        assert len(_reached(stage, "node-4") & followers) == 1
+        await all_faults()[name].stop(stage)
