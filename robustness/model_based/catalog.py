@@ -136,6 +136,13 @@ class Catalog:
         self._session.wait_for_indexes(collection)  # Until then a parent cannot be deleted.
 
     def _settled(self, path: str) -> tuple[Request, Any]:
-        request = Request("GET", path)
-        wait_for(lambda: self._session.demand(request).body["state"] not in _UNSETTLED, path, PATIENCE_S)
-        return request, self._session.demand(request).body
+        """Return the first settled description. A later one may be unsettled, because a new leader validates again."""
+        request, found = Request("GET", path), dict[str, Any]()
+
+        def is_settled() -> bool:
+            nonlocal found
+            found = self._session.demand(request).body
+            return found["state"] not in _UNSETTLED
+
+        wait_for(is_settled, path, PATIENCE_S)
+        return request, found
