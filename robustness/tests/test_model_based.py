@@ -13,6 +13,7 @@ SEED = 1
 
 @pytest.mark.timeout(1500)
 @pytest.mark.parametrize("nodes", [1, 3])
+@pytest.mark.full
 def test_nodes_agree_with_the_model_on_every_fast_path(nodes: int) -> None:
     report = run(Options(SEED, nodes, "short" if matrices.is_sampled() else "long"))
     print(report)

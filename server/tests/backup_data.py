@@ -131,7 +131,8 @@ def _dump(client: httpx.Client) -> dict[str, Any]:
         for collection in send(client, "GET", f"{root}/collections")["items"]:
             path = f"{root}/collections/{collection['name']}"
             found[path] = {name: value for name, value in collection.items() if name not in _PASSING}
-            found[f"{path}/indexes"] = send(client, "GET", f"{path}/indexes")["items"]
+            indexes = send(client, "GET", f"{path}/indexes")["items"]
+            found[f"{path}/indexes"] = [{"scope": "local", **index} for index in indexes]  # release 0.4 omits it
             if (schema := client.get(f"{path}/schema")).is_success:
                 found[f"{path}/schema"] = schema.json()
             found[f"{path}/entities"] = {

@@ -16,7 +16,6 @@ from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.urn import split_urn
 from themis_server.api.handlers.catalog import CatalogHandlers
 from themis_server.api.response import Response
-from themis_server.clock import SystemClock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import BACKGROUND
 from themis_server.statemachine.command import WriteOp
@@ -32,7 +31,7 @@ async def run_operation(
         content.feed_data(json.dumps(body).encode())
         content.feed_eof()
     headers = {"Content-Type": "application/json", **({} if key is None else {"Idempotency-Key": key})}
-    served = CatalogHandlers(node.gateway, node.changes, SystemClock(), auto_create_collections=True, strict_json=False)
+    served = CatalogHandlers(node.gateway, node.changes, node.clock, auto_create_collections=True, strict_json=False)
     return await served.handlers()[operation](call(operation, *parameters, headers=headers, content=content))
 
 

@@ -296,7 +296,7 @@ _COVERED = {
     "CollectionRecord": "id model options created_ms points_expired_ms staged_for replaces converted",
     # A backup leaves these two out; see unit/conversion.
     "Conversion": "state slot started_ms ended_ms entities error min_version obsolete",
-    "Converted": "first_id min_version former",
+    "ConversionHistory": "first_id min_version former",
     "CollectionOptions": "description cache_max_age_s change_feed points_retention_days",
     "IndexesRecord": "next_number indexes",
     "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure "

@@ -107,6 +107,7 @@ class _Data:
         self.writes_finished = lambda: asyncio.sleep(0)
         self.fragment_count = 1
         self.has_all_shards = True
+        self.scatters = False
         self.is_building = self.is_building_columns = self.wants_build = False
         self.closed = False
 
