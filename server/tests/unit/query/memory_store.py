@@ -239,6 +239,9 @@ class MemoryStore:
         ]
         return iter(pages if self.few else [*pages[:2], None])
 
+    def routed_lookup(self, collection, lookup) -> None:
+        """It has no shards to route to."""
+
     def vector_search(
         self, collection: Collection, query: VectorQuery
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
