@@ -252,6 +252,22 @@
   cases:
   - integration/access/test_isolation.py::test_a_namespace_is_created_only_by_an_admin_of_all
 
+- name: reader-dry-runs
+  about: "A reader's transaction on a new collection is evaluated."
+  file: themis_server/gateway/resolve.py
+  find: "await self._access.require(context.principal, _ROLES[Action.CREATE_OR_WRITE], namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_isolation.py::test_a_transaction_is_evaluated_only_if_its_caller_may_create_its_collections
+
+- name: dry-run-in-new-namespace
+  about: "Anybody's transaction on a new namespace is evaluated."
+  file: themis_server/gateway/resolve.py
+  find: "await self.require_namespace(context.principal, namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_isolation.py::test_a_transaction_is_evaluated_only_if_its_caller_may_create_its_collections
+
 - name: anybody-creates-namespaces
   about: "Creating a namespace on the way needs no role."
   file: themis_server/gateway/resolve.py

@@ -311,7 +311,7 @@ cases:
   about: Reads on replicas see it from then on.
   steps:
   - {call: transaction, args: {steps: [{op: delete, model: document, collection: accounts, uuid: a}]}, any: true}
-  - {call: session_token, value: {token: {$$regex: "^shard_[0-9]+:[0-9]+"}}}
+  - {call: session_token, value: {token: {$$regex: "^(_epoch:[0-9]+,)?shard_[0-9]+:[0-9]+"}}}
 
 - name: limits-are-refused-before-the-commit
   about: The write that passes a limit fails, and no commit is sent.

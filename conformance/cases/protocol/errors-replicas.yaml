@@ -56,5 +56,5 @@ cases:
   request: {method: PUT, path: "/entity/${quoted.a}", json: {n: 1}}
   response:
     status: 201
-    headers: {Themis-Node: {$$regex: "^[A-Za-z0-9_]"}, Themis-Role: leader, Themis-Session: {$$regex: "^[A-Za-z0-9_][A-Za-z0-9_.-]*:[1-9][0-9]*$"}}
+    headers: {Themis-Node: {$$regex: "^[A-Za-z0-9_]"}, Themis-Role: leader, Themis-Session: {$$regex: "^(_epoch:[0-9]+,)?[A-Za-z0-9_][A-Za-z0-9_.-]*:[1-9][0-9]*$"}}
     json: {urn: "${urn.a}", version: {$$gte: 1, example: 1000}}

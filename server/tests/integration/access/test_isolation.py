@@ -259,6 +259,14 @@ def test_a_namespace_is_created_only_by_an_admin_of_all(tenants: Tenants) -> Non
     assert outcome(tenants.root("GET", "/namespaces/later")) == "namespace_not_found"
 
 
+@pytest.mark.parametrize(("grant", "code"), [("reader shop", "forbidden"), ("admin later", "namespace_not_found")])
+def test_a_transaction_is_evaluated_only_if_its_caller_may_create_its_collections(tenants, grant, code):
+    check = {"op": "check", "urn": urn(grant.split()[1], 1, "uncreated"), "if_match": 0}
+    conflicting = {"op": "put", "urn": urn("rival", 99), "doc": {}, "if_match": 7}
+    caller = tenants.root.new_user("writer rival", grant)
+    assert outcome(caller("POST", "/transactions", {"operations": [check, conflicting]})) == code
+
+
 def test_a_writer_creates_only_the_collection_that_its_first_write_would(tenants: Tenants) -> None:
     tenants.root.ok("POST", "/namespaces", {"name": "closed", "options": {"auto_create_collections": False}})
     writer, plain = tenants.root.new_user("writer shop", "writer closed"), {"name": "made", "model": "document"}
