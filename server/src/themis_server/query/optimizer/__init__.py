@@ -5,7 +5,12 @@ and fragmentation after them. The examples in the rules' docstrings are EXPLAIN 
 
     predicate_pushdown   moves filters towards the scans
     key_lookup           primary key lookups
-    index_selection      range scans, unions, ordered scans and counts of secondary indexes
+    index_fields         the index field that an expression reads
+    constraints          what predicates imply about fields
+    index_ranges         the index ranges that constraints select
+    index_selection      chooses among those ranges
+    ordered_scans        ordered index scans for sorts with a limit
+    index_counts         index-only counts
     index_order          sorts that stream from an index
     index_routing        lookups in unique and global indexes that read few shards
     geo_index            geospatial index scans
@@ -36,12 +41,14 @@ from themis_server.query.optimizer.fulltext_search import select_fulltext_search
 from themis_server.query.optimizer.geo_index import select_geo_index, select_geo_nearest
 from themis_server.query.optimizer.group_projection import project_groups
 from themis_server.query.optimizer.hash_join import add_semi_joins, filter_build_side, select_hash_join
+from themis_server.query.optimizer.index_counts import select_index_count
 from themis_server.query.optimizer.index_order import select_index_order
 from themis_server.query.optimizer.index_routing import route_index_lookups
-from themis_server.query.optimizer.index_selection import select_index, select_index_count, select_ordered_index
+from themis_server.query.optimizer.index_selection import select_index
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST
 from themis_server.query.optimizer.key_lookup import select_key_lookup
 from themis_server.query.optimizer.modify_by_key import modify_by_key
+from themis_server.query.optimizer.ordered_scans import select_ordered_index
 from themis_server.query.optimizer.predicate_pushdown import push_down_predicates
 from themis_server.query.optimizer.sort_reduction import remove_constant_sort_keys, use_top_k_sort
 from themis_server.query.optimizer.subquery_caching import cache_subqueries

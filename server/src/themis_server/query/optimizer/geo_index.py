@@ -8,7 +8,8 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.query.functions.geo import ELLIPSOIDS
-from themis_server.query.optimizer.index_selection import attribute_path, is_independent
+from themis_server.query.optimizer.constraints import is_independent
+from themis_server.query.optimizer.index_fields import attribute_path
 from themis_server.query.optimizer.scans import following_conditions, rewrite_scans
 from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.steps import Compute, Filter, GeoRange, Scan, Sort, Step, Variable

@@ -5,7 +5,7 @@ from __future__ import annotations
 import msgspec
 
 from themis_server.indexes.secondary.entries import Field, parse_field
-from themis_server.query.optimizer.index_selection import attribute_path
+from themis_server.query.optimizer.index_fields import attribute_path
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.planner.analysis import is_pure
 from themis_server.query.planner.steps import Collect, IndexOrder, Limit, Modify, Scan, Sort, Step, Window

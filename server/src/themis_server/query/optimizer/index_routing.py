@@ -7,7 +7,7 @@ import msgspec
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.codegen.projection import variable_uses
-from themis_server.query.optimizer.index_selection import route_of
+from themis_server.query.optimizer.index_ranges import route_of
 from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.planner.steps import EdgeSource, GraphSearch, IndexRange, Scan
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from themis_server.query.optimizer.index_selection import open_bounds
+from themis_server.query.optimizer.index_ranges import open_bounds
 from themis_server.query.planner.analysis import conjuncts, is_pure
 from themis_server.query.planner.inline_checks import can_inline
 from themis_server.query.planner.steps import (
