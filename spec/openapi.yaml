@@ -7455,6 +7455,27 @@ components:
           description: Warnings from planning.
           items: {$ref: '#/components/schemas/QueryWarning'}
         routing: {description: 'The expected routing. Keys that depend on the data are assumed to be in different shards.', $ref: '#/components/schemas/QueryRouting'}
+        suggested_indexes:
+          type: array
+          description: Indexes that the query would use instead of scanning; absent if there are none.
+          items: {$ref: '#/components/schemas/IndexSuggestion'}
+    IndexSuggestion:
+      type: object
+      description: A persistent index that would serve a query.
+      required: [collection, fields]
+      properties:
+        collection: {description: The collection to index., $ref: '#/components/schemas/Name'}
+        fields:
+          type: array
+          description: The fields of the index, in order.
+          items: {type: string, description: An attribute path or an expression.}
+    UnusedIndex:
+      type: object
+      description: An index that a step of a plan does not use.
+      required: [index, reason]
+      properties:
+        index: {type: string, description: Its name.}
+        reason: {type: string, description: 'Why not, as a phrase that follows its name.'}
     QueryStep:
       type: object
       description: A step of a plan.
@@ -7469,6 +7490,14 @@ components:
         rows: {description: 'The actual number of rows, if profiled.', $ref: '#/components/schemas/Count'}
         time_s: {type: number, description: 'Its time in seconds, including the steps below it, if profiled.', minimum: 0}
         full_scan: {type: boolean, description: 'True if the plan scans a whole collection, using no key or index; otherwise absent.'}
+        unused_indexes:
+          type: array
+          description: The indexes of its collection that it does not use; absent if there are none.
+          items: {$ref: '#/components/schemas/UnusedIndex'}
+        runtime_changes:
+          type: array
+          description: What ran instead of the planned strategy, on any node, if profiled; absent if it ran as planned.
+          items: {type: string, description: A change and its cause.}
     QueryCollection:
       type: object
       description: A collection that a query uses.

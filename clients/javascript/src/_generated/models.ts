@@ -2476,6 +2476,15 @@ export interface QueryStats {
   readonly routing?: QueryRouting;
 }
 
+/** An index that a step of a plan does not use. */
+export interface UnusedIndex {
+  /** Its name. */
+  readonly index: string;
+
+  /** Why not, as a phrase that follows its name. */
+  readonly reason: string;
+}
+
 /** A step of a plan. */
 export interface QueryStep {
   /** Its number, from 1. */
@@ -2507,6 +2516,18 @@ export interface QueryStep {
    * absent.
    */
   readonly full_scan?: boolean;
+
+  /**
+   * The indexes of its collection that it does not use; absent if there are
+   * none.
+   */
+  readonly unused_indexes?: readonly UnusedIndex[];
+
+  /**
+   * What ran instead of the planned strategy, on any node, if profiled; absent
+   * if it ran as planned.
+   */
+  readonly runtime_changes?: readonly string[];
 }
 
 /** A collection that a query uses. */
@@ -2516,6 +2537,15 @@ export interface QueryCollection {
 
   /** How the query accesses it. */
   readonly access: string;
+}
+
+/** A persistent index that would serve a query. */
+export interface IndexSuggestion {
+  /** The collection to index. */
+  readonly collection: string;
+
+  /** The fields of the index, in order. */
+  readonly fields: readonly string[];
 }
 
 /** A query's execution plan. */
@@ -2543,6 +2573,12 @@ export interface QueryPlan {
    * different shards.
    */
   readonly routing?: QueryRouting;
+
+  /**
+   * Indexes that the query would use instead of scanning; absent if there are
+   * none.
+   */
+  readonly suggested_indexes?: readonly IndexSuggestion[];
 }
 
 /** A query's warnings, statistics and profile so far. */

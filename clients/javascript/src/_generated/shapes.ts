@@ -75,6 +75,7 @@ import type {
   IndexCopies,
   IndexList,
   IndexOnNode,
+  IndexSuggestion,
   IndexVerified,
   ItemError,
   JoinToken,
@@ -140,6 +141,7 @@ import type {
   TransactionResponse,
   TransactionResult,
   UnreachableNode,
+  UnusedIndex,
   User,
   UserList,
   VectorMatch,
@@ -511,6 +513,11 @@ export const isQueryStats: Shape<QueryStats> = record<QueryStats>({
   routing: optional(isQueryRouting),
 });
 
+export const isUnusedIndex: Shape<UnusedIndex> = record<UnusedIndex>({
+  index: text,
+  reason: text,
+});
+
 export const isQueryStep: Shape<QueryStep> = record<QueryStep>({
   id: integer,
   depth: integer,
@@ -521,11 +528,18 @@ export const isQueryStep: Shape<QueryStep> = record<QueryStep>({
   rows: optional(integer),
   time_s: optional(number),
   full_scan: optional(flag),
+  unused_indexes: optional(list(isUnusedIndex)),
+  runtime_changes: optional(list(text)),
 });
 
 export const isQueryCollection: Shape<QueryCollection> = record<QueryCollection>({
   name: text,
   access: text,
+});
+
+export const isIndexSuggestion: Shape<IndexSuggestion> = record<IndexSuggestion>({
+  collection: text,
+  fields: list(text),
 });
 
 export const isQueryPlan: Shape<QueryPlan> = record<QueryPlan>({
@@ -535,6 +549,7 @@ export const isQueryPlan: Shape<QueryPlan> = record<QueryPlan>({
   collections: list(isQueryCollection),
   warnings: list(isQueryWarning),
   routing: optional(isQueryRouting),
+  suggested_indexes: optional(list(isIndexSuggestion)),
 });
 
 export const isQueryExtra: Shape<QueryExtra> = record<QueryExtra>({

@@ -119,6 +119,7 @@ __all__ = [
     "IndexList",
     "IndexOnNode",
     "IndexScope",
+    "IndexSuggestion",
     "IndexType",
     "IndexVerified",
     "InfluxdbHealth",
@@ -247,6 +248,7 @@ __all__ = [
     "TransactionResult",
     "UnencryptedFile",
     "UnreachableNode",
+    "UnusedIndex",
     "User",
     "UserCreate",
     "UserList",
@@ -2265,7 +2267,17 @@ class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """What it has contacted so far."""
 
 
-class QueryStep(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+class UnusedIndex(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """An index that a step of a plan does not use."""
+
+    index: str
+    """Its name."""
+
+    reason: str
+    """Why not, as a phrase that follows its name."""
+
+
+class QueryStep(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A step of a plan."""
 
     id: int
@@ -2295,6 +2307,12 @@ class QueryStep(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, g
     full_scan: bool | None = None
     """True if the plan scans a whole collection, using no key or index; otherwise absent."""
 
+    unused_indexes: list[UnusedIndex] | None = None
+    """The indexes of its collection that it does not use; absent if there are none."""
+
+    runtime_changes: list[str] | None = None
+    """What ran instead of the planned strategy, on any node, if profiled; absent if it ran as planned."""
+
 
 class QueryCollection(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """A collection that a query uses."""
@@ -2304,6 +2322,16 @@ class QueryCollection(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     access: Literal["read", "write"]
     """How the query accesses it."""
+
+
+class IndexSuggestion(msgspec.Struct, kw_only=True, frozen=True):
+    """A persistent index that would serve a query."""
+
+    collection: str
+    """The collection to index."""
+
+    fields: list[str]
+    """The fields of the index, in order."""
 
 
 class QueryPlan(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -2326,6 +2354,9 @@ class QueryPlan(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     routing: QueryRouting | None = None
     """The expected routing. Keys that depend on the data are assumed to be in different shards."""
+
+    suggested_indexes: list[IndexSuggestion] | None = None
+    """Indexes that the query would use instead of scanning; absent if there are none."""
 
 
 class QueryExtra(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):

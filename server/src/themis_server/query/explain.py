@@ -41,6 +41,7 @@ from themis_server.query.planner.steps import (
     Window,
 )
 from themis_server.query.planner.upsert_index import upsert_index
+from themis_server.query.planner.used_indexes import is_full_scan
 from themis_server.query.printer import to_aql
 from themis_server.query.routing import PredictedRouting
 from themis_server.query.store import Collection
@@ -111,15 +112,6 @@ def _plural(count: int, noun: str) -> str:
     return f"{count:,} {noun}{'' if count == 1 else 's'}"
 
 
-def _is_full_scan(step: Step) -> bool:
-    """Whether a step reads an entire collection, even if only once to build a hash table."""
-    if isinstance(step, GraphSearch):
-        return any(source.from_index is None and source.to_index is None for source in step.edge_sources)
-    return isinstance(step, Scan) and all(
-        method is None for method in (step.key, step.index_range, step.order, step.knn, step.fulltext)
-    )
-
-
 def _flatten(block: Block, depth: int) -> Iterator[tuple[Step, int]]:
     """Yield the steps of a plan with their nesting depth."""
     for step in block.steps:
@@ -173,7 +165,7 @@ class _Explainer:
             rows = min(rows, _ROWS_MAX)
             operation, text = self._describe(step)
             found.append(
-                ExplainedStep(0, depth, operation, text, note, max(round(rows), 0), full_scan=_is_full_scan(step))
+                ExplainedStep(0, depth, operation, text, note, max(round(rows), 0), full_scan=is_full_scan(step))
             )
             if isinstance(step, Loop | Gather):
                 depth += 1

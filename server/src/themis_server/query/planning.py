@@ -159,6 +159,11 @@ def plan_query(statement: Statement, run: Run) -> Plan:
     return plan
 
 
+def build_plan(statement: Statement, run: Run) -> Plan:
+    """Like `plan_query`, without the cache."""
+    return _build_plan(statement, run)[0]
+
+
 def _from_template(variant: tuple[Any, ...], run: Run) -> Plan | None:
     store = run.store
     for template in _templates.get(variant) or ():

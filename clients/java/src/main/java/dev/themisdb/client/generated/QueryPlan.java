@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param warnings warnings from planning
  * @param routing the expected routing. Keys that depend on the data are assumed to be in different
  *     shards; null if absent
+ * @param suggestedIndexes indexes that the query would use instead of scanning; absent if there are
+ *     none; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -29,7 +31,8 @@ public record QueryPlan(
     @JsonProperty(value = "rules", required = true) List<String> rules,
     @JsonProperty(value = "collections", required = true) List<QueryCollection> collections,
     @JsonProperty(value = "warnings", required = true) List<QueryWarning> warnings,
-    @Nullable QueryRouting routing) {
+    @Nullable QueryRouting routing,
+    @JsonProperty("suggested_indexes") @Nullable List<IndexSuggestion> suggestedIndexes) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -41,6 +44,8 @@ public record QueryPlan(
    * @param warnings warnings from planning
    * @param routing the expected routing. Keys that depend on the data are assumed to be in
    *     different shards; null if absent
+   * @param suggestedIndexes indexes that the query would use instead of scanning; absent if there
+   *     are none; null if absent
    */
   public QueryPlan {
     Objects.requireNonNull(text, "text");
@@ -48,6 +53,7 @@ public record QueryPlan(
     rules = List.copyOf(rules);
     collections = List.copyOf(collections);
     warnings = List.copyOf(warnings);
+    suggestedIndexes = suggestedIndexes == null ? null : List.copyOf(suggestedIndexes);
   }
 
   /**
@@ -66,7 +72,7 @@ public record QueryPlan(
       List<String> rules,
       List<QueryCollection> collections,
       List<QueryWarning> warnings) {
-    this(text, steps, rules, collections, warnings, null);
+    this(text, steps, rules, collections, warnings, null, null);
   }
 
   /**

@@ -5,6 +5,7 @@ package dev.themisdb.client.generated;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param timeS its time in seconds, including the steps below it, if profiled; null if absent
  * @param fullScan true if the plan scans a whole collection, using no key or index; otherwise
  *     absent; null if absent
+ * @param unusedIndexes the indexes of its collection that it does not use; absent if there are
+ *     none; null if absent
+ * @param runtimeChanges what ran instead of the planned strategy, on any node, if profiled; absent
+ *     if it ran as planned; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -33,7 +38,9 @@ public record QueryStep(
     @JsonProperty("rows_estimated") @Nullable Long rowsEstimated,
     @Nullable Long rows,
     @JsonProperty("time_s") @Nullable Double timeS,
-    @JsonProperty("full_scan") @Nullable Boolean fullScan) {
+    @JsonProperty("full_scan") @Nullable Boolean fullScan,
+    @JsonProperty("unused_indexes") @Nullable List<UnusedIndex> unusedIndexes,
+    @JsonProperty("runtime_changes") @Nullable List<String> runtimeChanges) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -47,11 +54,17 @@ public record QueryStep(
    * @param timeS its time in seconds, including the steps below it, if profiled; null if absent
    * @param fullScan true if the plan scans a whole collection, using no key or index; otherwise
    *     absent; null if absent
+   * @param unusedIndexes the indexes of its collection that it does not use; absent if there are
+   *     none; null if absent
+   * @param runtimeChanges what ran instead of the planned strategy, on any node, if profiled;
+   *     absent if it ran as planned; null if absent
    */
   public QueryStep {
     Objects.requireNonNull(operation, "operation");
     Objects.requireNonNull(text, "text");
     Objects.requireNonNull(note, "note");
+    unusedIndexes = unusedIndexes == null ? null : List.copyOf(unusedIndexes);
+    runtimeChanges = runtimeChanges == null ? null : List.copyOf(runtimeChanges);
   }
 
   /**
@@ -75,6 +88,33 @@ public record QueryStep(
       @Nullable Long rowsEstimated,
       @Nullable Long rows,
       @Nullable Double timeS) {
-    this(id, depth, operation, text, note, rowsEstimated, rows, timeS, null);
+    this(id, depth, operation, text, note, rowsEstimated, rows, timeS, null, null, null);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param id its number, from 1
+   * @param depth how deep it is nested
+   * @param operation its AQL operation
+   * @param text its arguments, as AQL
+   * @param note its execution strategy; may be empty
+   * @param rowsEstimated the estimated number of rows, if known; null if absent
+   * @param rows the actual number of rows, if profiled; null if absent
+   * @param timeS its time in seconds, including the steps below it, if profiled; null if absent
+   * @param fullScan true if the plan scans a whole collection, using no key or index; otherwise
+   *     absent; null if absent
+   */
+  public QueryStep(
+      int id,
+      int depth,
+      String operation,
+      String text,
+      String note,
+      @Nullable Long rowsEstimated,
+      @Nullable Long rows,
+      @Nullable Double timeS,
+      @Nullable Boolean fullScan) {
+    this(id, depth, operation, text, note, rowsEstimated, rows, timeS, fullScan, null, null);
   }
 }
