@@ -7,7 +7,7 @@ known that much later. The main loop is a `SimulatedLoop`.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from robustness.simulation.agent import Agent
@@ -33,6 +33,7 @@ from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.command import Result
 from themis_server.statemachine.data import DataMachine
+from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import Machine, MachineState
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
@@ -86,6 +87,11 @@ class CheckedMachine:
     def move_phase(self) -> Phase:
         """Of the wrapped machine."""
         return self.machine.move_phase
+
+    @property
+    def index_dependencies(self) -> Mapping[int, VersionVector]:
+        """Of the wrapped machine."""
+        return self.machine.index_dependencies
 
     @property
     def intents(self) -> tuple[Intent, ...]:

@@ -75,4 +75,5 @@ class ClaimReader:
         shard_id = self._shards.routing.topology.shard_map.owner(placement_key(collection, uuid))
         entity = await self._shards.read_one(shard_id, collection.to_bytes(4) + uuid, reads.consistency(shard_id))
         reads.observe(entity.served)
+        reads.provenance.add_dependencies(entity.dependencies)
         return entity

@@ -16,7 +16,6 @@ from themis_server.gateway.read_session import ReadSession
 from themis_server.indexes.secondary.copies import original_of
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches, value_digests
-from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.query.scatter.probes import IndexProbe, Matches, Status
 from themis_server.query.store import Collection
 from themis_server.storage.placement import placement_key
@@ -93,16 +92,14 @@ class CopyReader:
     async def _matches(self, lookup: RoutedLookup, parts: Sequence[Matches]) -> RoutedMatches | None:
         if any([part.status or not all(part.values) for part in parts]):
             return None
-        shard_map, session, rows = self._reads.shard_map, self._reads.provenance.session, []
+        shard_map, rows = self._reads.shard_map, []
         for count, copy in enumerate([copy for part in parts for copy in part.values], 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
-            uuid, stored, group, version = original_of(copy)
+            uuid, stored, version = original_of(copy)
             rows.append((shard_map.groups[shard_map.owner(placement_key(self._collection.id, uuid))], uuid, stored))
             if not version:
                 self._partial.add(uuid)
-            elif group in shard_map.ranges_since and version > session.get(shard_id := shard_name(group), 0):
-                session[shard_id] = version  # so that the client's next read of the document is not older
         pairs = [(uuid, stored) for _, uuid, stored in sorted(rows)]
         return RoutedMatches(pairs, parts[0].horizon is not None, parts[0].count if lookup.needs == "count" else 0)
 

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import msgspec
 
+from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.shard.read_guard import ROLES
+from themis_server.statemachine.index_dependencies import VersionVector
 
 
 class ServedBy(msgspec.Struct, frozen=True, gc=False):
@@ -49,6 +51,12 @@ class Provenance:
             self.session[served.shard_id] = served.version
         for other in served.others:
             self.add(other)
+
+    def add_dependencies(self, vector: VersionVector) -> None:
+        """Record versions of shards that were not read, but whose writes the response reflects."""
+        for group, version in vector:
+            if version > self.session.get(shard_id := shard_name(group), 0):
+                self.session[shard_id] = version
 
     def add_write(self, node_id: str, shard_id: str, version: int) -> None:
         """Record a leader's response to a write."""

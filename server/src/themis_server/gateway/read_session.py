@@ -216,6 +216,8 @@ class ReadSession:
                 return None
             if self._check_local(replica, need, before) is not None:
                 return None
+            if dependencies := replica.view.index_dependencies.get(collection.id):
+                self.provenance.add_dependencies(dependencies)
             found.append(stored)
         return found
 
@@ -408,7 +410,9 @@ class ReadSession:
         """Run probes in some shards, with one request to each node; raises `ThemisServerError`."""
         consistency = self.consistency(*shard_ids)
         read = ScatterRead(self.shard_map, shard_ids, consistency, self._is_strong, self.observe, self.trace)
-        return await self._scatter.probe(read, probes, bytes_max)
+        results = await self._scatter.probe(read, probes, bytes_max)
+        self.provenance.add_dependencies(tuple([one for found in results for one in found.dependencies]))
+        return results
 
     async def index_lookup(
         self, collection: int, groups: Sequence[int], index: int, spans: Sequence[Span], count_max: int
@@ -491,6 +495,7 @@ class ReadSession:
         for result in fetched.values():
             if result.served is not None:
                 self.observe(result.served)
+                self.provenance.add_dependencies(result.dependencies)
         found = {shard: iter(result.values) for shard, result in fetched.items()}
         values: list[bytes | None] = []
         nothing = object()

@@ -1,7 +1,7 @@
 """Serves routed lookups (`indexes.secondary.routes`). A result of None sends the query to the local indexes.
 
-Only strong queries use them. An absent row or a partial copy has no version in its document's shard, so a session
-could not keep later replica reads from going back behind it.
+Only strong queries use them. A session that has seen a document has no version for the shard of its claim or copy, so a
+replica of that shard could hide the document again.
 """
 
 from __future__ import annotations

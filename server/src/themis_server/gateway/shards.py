@@ -37,6 +37,7 @@ from themis_server.shard.read_guard import (
     Level,
     ReadGrant,
     ReadRequirement,
+    dependencies_of,
     requirement_for,
 )
 from themis_server.shard.replica import Replica
@@ -75,6 +76,7 @@ from themis_server.statemachine.command import (
     TransactionCommand,
     encode_command,
 )
+from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.move_commands import MoveCommand, MoveResult
 from themis_server.storage.engine import CorruptionError
 from themis_server.storage.ownership import FIRST_EPOCH
@@ -93,6 +95,7 @@ class Entity(NamedTuple):
     stored: bytes | None
     served: ServedBy
     dropped: bool
+    dependencies: VersionVector = ()
 
 
 @dataclass
@@ -102,6 +105,7 @@ class ShardValues:
     values: list[bytes | None] = field(default_factory=list)
     served: ServedBy | None = None
     dropped: set[int] = field(default_factory=set)
+    dependencies: VersionVector = ()
     error: ThemisServerError | None = None
 
 
@@ -165,7 +169,7 @@ class Shards:
             except Rejected:
                 return await self.read_remote(shard_id, place, consistency)
             dropped = stored is None and replica.is_dropped(int.from_bytes(place[:4]))
-            return Entity(stored, self._served(shard_id, served), dropped)
+            return Entity(stored, self._served(shard_id, served), dropped, dependencies_of(replica.view, place))
         return await self.read_remote(shard_id, place, consistency)
 
     async def read_remote(self, shard_id: str, place: bytes, consistency: Consistency) -> Entity:
@@ -183,7 +187,7 @@ class Shards:
             return await self._dispatch_read(self._owner(place), place, STRONG)
         read = response_of(job)
         dropped = int.from_bytes(place[:4]) in read.dropped
-        return Entity(read.values[0], served_by(job, read), dropped)
+        return Entity(read.values[0], served_by(job, read), dropped, read.dependencies)
 
     async def read_many(
         self, wanted: Mapping[str, bytes], consistency: Consistency, bytes_max: int, *, probes: bool = False
@@ -231,6 +235,7 @@ class Shards:
                     read = response_of(job)
                     result.values += read.values
                     result.dropped.update(read.dropped)
+                    result.dependencies += read.dependencies
                     result.served = merge_served(result.served, served_by(job, read))
                     bytes_left -= sum([len(value) for value in read.values if value is not None])
                     rest = job.part.entity_keys[len(read.values) * ENTITY_KEY_BYTES :]
@@ -248,6 +253,7 @@ class Shards:
             wanted.setdefault(owner, []).append(key)
         fetched = await self.read_many({owner: b"".join(keys) for owner, keys in wanted.items()}, STRONG, bytes_max)
         result.dropped.update(*[part.dropped for part in fetched.values()])
+        result.dependencies += tuple([one for part in fetched.values() for one in part.dependencies])
         if served := [part.served for part in (result, *fetched.values()) if part.served is not None]:
             result.served = rerouting.served_by_all(served)
         values, known = {owner: deque(part.values) for owner, part in fetched.items()}, len(result.values)

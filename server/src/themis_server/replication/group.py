@@ -497,6 +497,7 @@ class Group:
         """Publish the greatest version that the upcoming state write can contain, before it becomes visible."""
         self.view.version_ahead = self.machine.state.last_version
         self.view.ownership_ahead = self.machine.ownership
+        self.view.index_dependencies = self.machine.index_dependencies
         self.view.claim = None
 
     def publish_leadership(self) -> None:

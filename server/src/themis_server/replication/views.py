@@ -7,11 +7,13 @@ first and checks `lease_until_s` afterwards. A replica has one view object for i
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from math import inf
 
 import msgspec
 
 from themis_server.replication.membership import NO_MEMBERS, Members
+from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.move_commands import Phase
 from themis_server.storage.ownership import UNASSIGNED, ShardOwnership
@@ -34,6 +36,7 @@ class GroupView:
         "fresh_at_s",
         "group",
         "has_lost_entries",
+        "index_dependencies",
         "installs",
         "intents",
         "interim_members",
@@ -82,6 +85,8 @@ class GroupView:
         """The hash ranges that the shard owns."""
         self.ownership_ahead: ShardOwnership = UNASSIGNED
         """Replaced before a state write that changes them becomes visible, like `version_ahead`."""
+        self.index_dependencies: Mapping[int, VersionVector] = {}
+        """Also replaced ahead of the state."""
         self.move_phase = Phase.IDLE
         self.rules = 0
         """The active rules version (see `statemachine.rules`)."""

@@ -28,6 +28,7 @@ from themis_server.statemachine.command import (
     Write,
     WriteOp,
 )
+from themis_server.statemachine.index_dependencies import decode_vector
 from themis_server.statemachine.move_commands import (
     AdoptRanges,
     BeginMove,
@@ -56,7 +57,13 @@ _SAFE_DEPTH: Final = 200
 """orjson may be unable to encode documents that nest deeper."""
 _OPS: Final = {int(op) for op in WriteOp}
 _WITH_DOCUMENT: Final = (WriteOp.PUT, WriteOp.PATCH)
-_KEY_BYTES: Final = {move_rows.ENTITY: 21, move_rows.POINTS: 33, move_rows.RECORD: 17, move_rows.FENCE: 6}
+_KEY_BYTES: Final = {
+    move_rows.ENTITY: 21,
+    move_rows.POINTS: 33,
+    move_rows.RECORD: 17,
+    move_rows.FENCE: 6,
+    move_rows.DEPENDENCIES: 6,
+}
 """The lengths of the keys of imported rows; the other kinds have five bytes."""
 
 _decode_mutate = msgspec.msgpack.Decoder(Mutate).decode
@@ -150,6 +157,8 @@ def _is_valid_row(key: bytes, value: bytes | None) -> bool:
         point_rows.check(value)
     elif kind == move_rows.INDEXES:
         layouts.decode(value)
+    elif kind == move_rows.DEPENDENCIES:
+        decode_vector(value)
     elif kind == move_rows.RECORD:
         idempotency.placements_of(value)
     return kind not in (move_rows.SCHEMA, move_rows.FENCE) or len(value) == _REVISION_BYTES

@@ -18,7 +18,7 @@ from themis_server.shard import feed_reads, points
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.command_checks import check_change, check_move, checked_mutate, checked_step
 from themis_server.shard.errors import Reason, Rejected, damaged
-from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement
+from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement, dependencies_of
 from themis_server.shard.replica import Replica, barrier_timeout_s
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.scatter import ScatterServer, owned_pages, read_parts
@@ -60,6 +60,7 @@ from themis_server.statemachine.command import (
     KeyReused,
     StepResult,
 )
+from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.move_commands import MoveResult
 from themis_server.storage.engine import CorruptionError, ViewLost
 from themis_server.storage.ownership import FIRST_EPOCH
@@ -81,6 +82,7 @@ class _ReadingPart(_Part, Protocol):
 
 
 StoredPage = tuple[list[tuple[bytes, bytes]], bool, bool]
+_Values = tuple[list[bytes | None], tuple[int, ...], VersionVector]
 _Counts = tuple[
     bool,
     list[CollectionStats],
@@ -139,8 +141,9 @@ class LocalHost:
         """Read entities."""
         room = max(request.bytes_max // max(len(request.parts), 1), 1)
 
-        def make_reader(replica: Replica, part: ReadPart) -> Callable[[], tuple[list[bytes | None], tuple[int, ...]]]:
-            return lambda: _read_up_to(replica, part.entity_keys, room)
+        def make_reader(replica: Replica, part: ReadPart) -> Callable[[], _Values]:
+            wanted = part.entity_keys
+            return lambda: (*_read_up_to(replica, wanted, room), dependencies_of(replica.view, wanted))
 
         return await self._each_read(
             request, make_reader, lambda data, served: ReadResult(served.role, served.lag_ms, served.version, *data)

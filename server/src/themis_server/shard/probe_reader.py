@@ -7,6 +7,8 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import compress
 from typing import Final
 
+from msgspec.structs import replace
+
 from themis_server.indexes.secondary.entries import ScanOrder
 from themis_server.indexes.secondary.lookup import (
     MATCHES_ALWAYS_ALLOWED,
@@ -28,8 +30,10 @@ from themis_server.query.scatter.probes import (
     Status,
     ValueProbe,
 )
+from themis_server.statemachine.index_dependencies import decode_vector
 from themis_server.storage import keys
 from themis_server.storage.pages import STEP, PagedReader, Pair, values_within
+from themis_server.storage.placement import is_prefix_placed
 from themis_server.worker.secondary_indexes import IndexReader
 
 Selector = Callable[[Selection, Sequence[Pair]], Sequence[bool] | None]
@@ -63,6 +67,8 @@ class ProbeReader:
         self._bytes_max = bytes_max
         self._select = select
         self._complete: set[tuple[int, int]] = set()
+        self._has_dependencies: set[int] = set()
+        """The global indexes whose version vector an earlier result has."""
 
     def read(self, probe: ShardProbe) -> Matches:
         """Return the result of a probe."""
@@ -70,6 +76,14 @@ class ProbeReader:
             return self._scan(probe)
         if isinstance(probe, ValueProbe):
             return self._values(probe)
+        found = self._index(probe)
+        if not is_prefix_placed(probe.collection) or probe.collection in self._has_dependencies or found.status:
+            return found
+        self._has_dependencies.add(probe.collection)
+        rows = self._rows.multi_get([keys.index_dependencies(group, probe.collection) for group in self._groups])
+        return replace(found, dependencies=tuple([one for row in rows if row for one in decode_vector(row)]))
+
+    def _index(self, probe: IndexProbe) -> Matches:
         for index, spans in probe.ranges:
             if (probe.collection, index) not in self._complete:
                 if not is_complete(self._rows, self._groups, probe.collection, index):

@@ -30,6 +30,7 @@ import msgspec
 
 from themis_server.replication.membership import Members
 from themis_server.replication.views import LeaderClaim
+from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.move_commands import Phase
 from themis_server.storage.ownership import FIRST_EPOCH, UNASSIGNED, ShardOwnership
@@ -147,6 +148,11 @@ class View(Protocol):
     @property
     def version_ahead(self) -> int:
         """The greatest version that a read of the state can have seen."""
+        ...
+
+    @property
+    def index_dependencies(self) -> Mapping[int, VersionVector]:
+        """The version vectors of claims and copies that a read of the state can have seen."""
         ...
 
     @property
@@ -288,6 +294,12 @@ def blocking_intents(intents: Sequence[Intent], need: ReadRequirement) -> list[I
     if need.collections is None:
         return found
     return [intent for intent in found if not intent.collections.isdisjoint(need.collections)]
+
+
+def dependencies_of(view: View, entity_keys: bytes) -> VersionVector:
+    """Return what a read of claims depends on, once it is done; empty for other entities. Claims are read alone."""
+    known = view.index_dependencies
+    return known.get(int.from_bytes(entity_keys[:4]), ()) if known else ()
 
 
 def is_state_intact(view: View, installs: int) -> bool:

@@ -17,6 +17,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import Span
 from themis_server.query.scatter.probes import Matches
 from themis_server.shard.errors import Reason, Rejected
+from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.storage.ownership import FIRST_EPOCH
 
 ENTITY_KEY_BYTES: Final = 20
@@ -252,6 +253,7 @@ class ReadResult(msgspec.Struct, array_like=True, frozen=True, tag="r"):
     values: list[bytes | None]
     dropped: tuple[int, ...] = ()
     """The dropped collections among those of missing entities: the caller's catalog may be stale."""
+    dependencies: VersionVector = ()
 
 
 class PageResult(msgspec.Struct, array_like=True, frozen=True, tag="p"):

@@ -295,6 +295,8 @@ class Commit(msgspec.Struct, array_like=True, frozen=True, tag="C"):
     intents: tuple[tuple[int, int], ...] = ()
     """The transaction's intents, as (shard, version)."""
     receipt: Receipt | None = None
+    participants: tuple[tuple[int, int], ...] = ()
+    """As in `Resolve`."""
 
 
 class Resolve(msgspec.Struct, array_like=True, frozen=True, tag="R"):
@@ -302,6 +304,8 @@ class Resolve(msgspec.Struct, array_like=True, frozen=True, tag="R"):
 
     transaction: bytes
     committed: tuple[int, ...] = ()
+    participants: tuple[tuple[int, int], ...] = ()
+    """The transaction's versions in all its shards, if this one needs them (see `index_dependencies`)."""
 
 
 class Push(msgspec.Struct, array_like=True, frozen=True, tag="U"):

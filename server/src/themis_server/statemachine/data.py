@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from functools import partial
 from typing import NamedTuple
 
@@ -58,6 +58,7 @@ from themis_server.statemachine.command import (
 from themis_server.statemachine.entities import EntityWriter
 from themis_server.statemachine.events import EventWriter
 from themis_server.statemachine.idempotency import Record
+from themis_server.statemachine.index_dependencies import IndexDependencies, VersionVector
 from themis_server.statemachine.indexes import BackfillProgress, IndexMaintainer
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import load_state, save_state
@@ -107,10 +108,18 @@ class DataMachine:
         self._indexes = IndexMaintainer(shard, reader, legacy_geo=self.state.rules < rules.GEO_SHAPES)
         self._points = PointWriter(shard)
         self._schemas = SchemaRevisions(shard, reader)
+        self._dependencies = IndexDependencies(shard, reader, self._dropped)
         self._entities = EntityWriter(shard, self.state, self._dropped)
         self._entities.listeners = self._create_listeners()
         self._transactions = Participant(
-            shard, reader, self.state, self._entities, self._owned, self._schemas, self._store_receipt
+            shard,
+            reader,
+            self.state,
+            self._entities,
+            self._owned,
+            self._schemas,
+            self._dependencies,
+            self._store_receipt,
         )
         parts = ShardParts(
             self.state,
@@ -119,12 +128,18 @@ class DataMachine:
             self._indexes,
             self._points,
             self._schemas,
+            self._dependencies,
             self._owned,
             self._dropped,
             self._drop,
             self._import_record,
         )
         self._moves = MoveParticipant(shard, reader, parts)
+
+    @property
+    def index_dependencies(self) -> Mapping[int, VersionVector]:
+        """The version vectors of claims and copies, by their collection id."""
+        return self._dependencies.by_collection
 
     @property
     def intents(self) -> tuple[Intent, ...]:
@@ -426,6 +441,7 @@ class DataMachine:
         for listener in self._entities.listeners:
             listener.drop(collection, version, overlay)
         self._schemas.drop(collection, overlay)
+        self._dependencies.drop(collection, overlay)
         self._moves.drop(collection, overlay)
         self._dropped.add(collection)
         return MutateResult((), version=version)

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Protocol
 
 import msgspec
 
 from themis_server.statemachine import rules
 from themis_server.statemachine.command import Result
+from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.move_commands import Phase
 from themis_server.storage import keys
@@ -64,6 +66,11 @@ class Machine(Protocol):
     @property
     def move_phase(self) -> Phase:
         """The phase of its latest move."""
+        ...
+
+    @property
+    def index_dependencies(self) -> Mapping[int, VersionVector]:
+        """The version vectors of claims and copies, by their collection id."""
         ...
 
     @property

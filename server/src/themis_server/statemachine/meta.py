@@ -5,6 +5,7 @@ Modeled on etcd: every change increments the store's revision, and each key reco
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import NamedTuple
 
 import msgspec
@@ -21,6 +22,7 @@ from themis_server.statemachine.command import (
     UnreadableEntry,
     decode_entry,
 )
+from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import load_state, save_state
 from themis_server.statemachine.move_commands import Phase
@@ -115,6 +117,11 @@ class MetadataMachine:
     def move_phase(self) -> Phase:
         """Always idle."""
         return Phase.IDLE
+
+    @property
+    def index_dependencies(self) -> Mapping[int, VersionVector]:
+        """Always empty: the metadata has no indexes."""
+        return {}
 
     @property
     def intents(self) -> tuple[Intent, ...]:

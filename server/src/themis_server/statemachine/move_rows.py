@@ -2,6 +2,7 @@
 
     D         drop marks                                             all of them, before any data
     O U Q     indexes, schema revisions, write fences                likewise, unless colocated outside the range
+    Q         version vectors of claims and copies                   all of them; the target merges them with its own
     E         entities                                               by key; the target derives the index entries
     W         points and their tombstones                            by series; a row of many series is filtered
     I         idempotency records                                    if any of their entities is in the range
@@ -27,8 +28,9 @@ from themis_server.storage.placement import entity_placement, placement_key
 from themis_server.timeseries import rows as point_rows
 
 DROPPED, INDEXES, SCHEMA, FENCE, ENTITY, POINTS, RECORD = b"D", b"O", b"U", b"QC", b"E", b"W", b"I"
+DEPENDENCIES: Final = b"QD"
 DATA: Final = (ENTITY, POINTS)
-ALL: Final = (DROPPED, INDEXES, SCHEMA, FENCE, *DATA, RECORD)
+ALL: Final = (DROPPED, INDEXES, SCHEMA, FENCE, DEPENDENCIES, *DATA, RECORD)
 """The prefixes of the rows' keys, in the order of a copy."""
 SERIES: Final = slice(-24, -8)
 """Of the key of a row of points."""

@@ -20,6 +20,7 @@ from themis_server.statemachine.changes import EntityChange
 from themis_server.statemachine.collection_stats import StatsMaintainer
 from themis_server.statemachine.command import SetIndexes, SetSchema, SetWriteFence, Write, WriteOp
 from themis_server.statemachine.entities import EntityWriter
+from themis_server.statemachine.index_dependencies import IndexDependencies, decode_vector
 from themis_server.statemachine.indexes import IndexMaintainer
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import MachineState
@@ -64,6 +65,7 @@ class ShardParts(NamedTuple):
     indexes: IndexMaintainer
     points: PointWriter
     schemas: SchemaRevisions
+    dependencies: IndexDependencies
     owned: OwnedRanges
     dropped: Collection[int]
     drop: Callable[[int, int, Overlay], object]
@@ -178,7 +180,8 @@ class MoveParticipant:
                 changed.append(key)
                 move_rows.count(tallies, [(key, after)])
                 move_rows.count(tallies, [(key, before)], -1)
-        if changed:
+        # Writes outside the range change the version vectors too, also after it is sealed.
+        if any([not key.startswith(move_rows.DEPENDENCIES) for key in changed]):
             for number, key in enumerate(sorted(changed), self.record.logged):
                 effects.put(keys.move_log(self._shard, number), key)
             move_rows.store_tallies(effects, self._shard, tallies)
@@ -248,6 +251,8 @@ class MoveParticipant:
             parts.indexes.set(SetIndexes(collection, layout.revision, layout.namespace, indexes), overlay)
         elif key.startswith(move_rows.SCHEMA):
             parts.schemas.set(SetSchema(collection, int.from_bytes(value)), overlay)
+        elif key.startswith(move_rows.DEPENDENCIES):
+            parts.dependencies.merge(collection, decode_vector(value), overlay)
         else:
             parts.schemas.set_fence(SetWriteFence(collection, int.from_bytes(value)), overlay)
 

@@ -28,6 +28,7 @@ need them.
 4  release 0.5
    - collections placed by prefix or by slot (see `storage.placement`); every write to one is checked for ownership
    - write fences also apply to points
+   - claims and copies have a version vector (see `index_dependencies`)
 """
 
 from __future__ import annotations
@@ -46,6 +47,7 @@ TRANSACTIONS: Final = 3
 MOVES: Final = 3
 PLACEMENT: Final = 4
 FENCED_POINTS: Final = 4
+INDEX_DEPENDENCIES: Final = 4
 NEWEST: Final = 4
 SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5"}
 """The release that all nodes must run before each rules version is activated."""

@@ -38,6 +38,7 @@ from themis_server.statemachine.command import (
     started_us,
 )
 from themis_server.statemachine.entities import EntityWriter
+from themis_server.statemachine.index_dependencies import IndexDependencies
 from themis_server.statemachine.intents import Intent, LockTable, StoredIntent, TransactionRecord
 from themis_server.statemachine.machine import MachineState
 from themis_server.statemachine.move_commands import Fenced, Phase
@@ -82,6 +83,7 @@ class Participant:
         entities: EntityWriter,
         owned: OwnedRanges,
         schemas: SchemaRevisions,
+        dependencies: IndexDependencies,
         store_receipt: StoreReceipt,
     ) -> None:
         self._shard = shard
@@ -89,6 +91,7 @@ class Participant:
         self._entities = entities
         self._owned = owned
         self._schemas = schemas
+        self._dependencies = dependencies
         self._store_receipt = store_receipt
         self._horizon = load_horizon(reader, shard)
         self.intents: tuple[Intent, ...] = tuple(
@@ -141,8 +144,11 @@ class Participant:
             if intent.transaction != command.transaction:
                 continue
             if intent.version in command.committed:
-                for write, after in self._load(intent, overlay).changes:
+                changes = self._load(intent, overlay).changes
+                for write, after in changes:
                     self._entities.store_prepared(write, after, proposed, overlay)
+                if command.participants and self._state.rules >= rules.INDEX_DEPENDENCIES:
+                    self._dependencies.record([write for write, _ in changes], command.participants, overlay)
             overlay.delete(keys.intent(self._shard, intent.version))
             self._locks.release(intent.transaction, intent.locks)
         self._entities.flush(overlay)
@@ -182,6 +188,9 @@ class Participant:
         for change in changes:
             self._entities.store(change, overlay)
         self._entities.flush(overlay)
+        if state.rules >= rules.INDEX_DEPENDENCIES:  # with this shard's version, because the claims may move
+            participants = (*command.participants, (self._shard, state.last_version))
+            self._dependencies.record(command.write_set.writes, participants, overlay)
         if receipt is not None:
             reported = tuple([outcomes[entry] if isinstance(entry, int) else entry for entry in receipt.outcomes])
             self._store_receipt(receipt, reported, now_ms, overlay)

@@ -27,6 +27,7 @@
                                               of many series in arrival order; bucket 0 holds the version up to which
                                               the points of a deleted series are deleted
       'Q' shard:2 'C' collection:4            the catalog revision that writers of the collection must have seen
+      'Q' shard:2 'D' collection:4            the versions of other shards that claims or copies depend on
       'Q' shard:2 'H'                         the horizon of transaction records
       'Q' shard:2 'I' version:8               a transaction's write intents and locks
       'Q' shard:2 'T' transaction:16          the record of a transaction whose home this shard is
@@ -175,6 +176,16 @@ def write_fence(shard: int, collection: int) -> bytes:
 def write_fences_range(shard: int) -> tuple[bytes, bytes]:
     """[start, end) of a shard's write fences."""
     return _GROUP.pack(b"Q", shard) + b"C", _GROUP.pack(b"Q", shard) + b"D"
+
+
+def index_dependencies(shard: int, collection: int) -> bytes:
+    """Key of the version vector of a collection of claims or copies."""
+    return index_dependencies_range(shard)[0] + collection.to_bytes(4)
+
+
+def index_dependencies_range(shard: int) -> tuple[bytes, bytes]:
+    """[start, end) of a shard's version vectors."""
+    return _GROUP.pack(b"Q", shard) + b"D", _GROUP.pack(b"Q", shard) + b"E"
 
 
 def intent(shard: int, version: int) -> bytes:

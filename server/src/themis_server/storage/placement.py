@@ -40,6 +40,11 @@ def prefix_placed(counter_id: int) -> int:
     return HASHED_IDS + counter_id
 
 
+def is_prefix_placed(collection: int) -> bool:
+    """Whether an id is one of `prefix_placed`."""
+    return HASHED_IDS <= collection < _COLOCATED
+
+
 def colocated_id(slot: int, serial: int) -> int:
     """Return the id of a collection whose entities are all in the shard of a slot."""
     return _COLOCATED + slot * SERIALS + serial

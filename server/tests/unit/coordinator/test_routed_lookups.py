@@ -14,6 +14,7 @@ from server.tests.unit.moving import moving
 from themis_server._generated.names import uuid_of_name
 from themis_server.gateway import session
 from themis_server.gateway.claim_reads import ClaimReader
+from themis_server.gateway.context import BACKGROUND
 from themis_server.shard.read_guard import Consistency, Level
 
 BY_EMAIL = "FOR u IN users FILTER u.email == @v RETURN u.n"
@@ -103,6 +104,31 @@ async def test_the_session_of_a_replica_read_covers_absent_rows_and_partial_copi
             seen = session.parse(reader.session)
             assert result["results"] == [1] * value
             assert all(seen.get(shard, 0) >= version for shard, version in written.items())
+
+
+@pytest.mark.parametrize("field", ["email", "owner"])
+async def test_the_session_of_a_strong_lookup_includes_the_deletes_that_it_shows(tmp_path, field):
+    async with five_nodes(tmp_path) as (cluster, nodes), moving(*cluster.nodes.values()) as moves:
+        node, numbers = nodes[0].node, range(1, 9)
+        await declare(node, "email", name="email", unique=True, is_global=False)
+        await declare(node, "owner", stored=("n",))
+        await build(*cluster.nodes.values())
+        await batch(node, [(n, {"n": n, "email": n, "owner": n}) for n in numbers])
+        deleted = {}
+        for n in numbers:
+            written = await node.entities.write(BACKGROUND, DELETE, prefix("users"), uuid(n), b"", None, None)
+            deleted[n] = node.router.shard_of(uuid(n)), written.version
+
+        async def check_sessions():
+            text = f"FOR v IN @values FOR u IN users FILTER u.{field} == v RETURN u.n"
+            for (n, (shard, version)), reader, absent in product(deleted.items(), nodes, ([], [0])):
+                result = await reader.run(text, {"values": [n, *absent]}, prefer_inline=True)
+                assert (result["results"], routing_of(result)[1] <= 1 + len(absent)) == ([], True)
+                assert session.parse(reader.session).get(shard, 0) >= version > 0
+
+        await check_sessions()
+        await moves.move(1, 2)
+        await check_sessions()
 
 
 async def test_a_unique_value_is_found_although_it_moves_after_each_read_of_its_claim(tmp_path, monkeypatch):

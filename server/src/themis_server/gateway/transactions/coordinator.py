@@ -28,6 +28,7 @@ from themis_server.statemachine.command import (
     TransactionCommand,
     WriteSet,
 )
+from themis_server.statemachine.index_dependencies import VersionVector, adds_dependency
 from themis_server.statemachine.intents import Intent
 
 T = TypeVar("T")
@@ -63,12 +64,16 @@ class Coordinator:
         self._participants: set[int] = set()
         """Every shard that may hold an intent."""
         self._intents: list[tuple[int, int]] = []
+        self._dependents: set[int] = set()
+        """The shards that need `_versions`, the transaction's version in each shard."""
+        self._versions: VersionVector = ()
 
     def prepare(self, write_sets: Mapping[int, WriteSet], *, exclusive: bool = False) -> Exchange[Mapping[int, Reply]]:
         """Prepare in some shards and return their replies. Unless all are `PREPARED`, the transaction is aborted."""
         assert self.phase is Phase.ACTIVE
         holds_locks = bool(self._participants) or len(write_sets) > 1
         self._participants.update(write_sets)
+        self._dependents.update([shard for shard, some in write_sets.items() if any(map(adds_dependency, some.writes))])
         self._steps += 1
         replies = yield {
             shard: Prepare(
@@ -76,9 +81,10 @@ class Coordinator:
             )
             for shard, writes in write_sets.items()
         }
-        for reply in replies.values():
+        for shard, reply in replies.items():
             if isinstance(reply, StepResult) and reply.status == StepStatus.PREPARED:
                 self._intents += reply.intents
+                self._versions += ((shard, reply.version),)
             else:
                 self.phase = Phase.ABORTED
         return replies
@@ -88,7 +94,9 @@ class Coordinator:
         assert self.phase is Phase.ACTIVE
         self.phase = Phase.IN_DOUBT
         transaction = self.transaction if self._participants else b""
-        replies = yield {self.home: Commit(transaction, self.priority, write_set, tuple(self._intents), receipt)}
+        versions = self._versions if any(map(adds_dependency, write_set.writes)) else ()
+        command = Commit(transaction, self.priority, write_set, tuple(self._intents), receipt, versions)
+        replies = yield {self.home: command}
         reply = replies[self.home]
         if transaction and isinstance(reply, ThemisServerError) and reply.code in _UNDECIDED:
             reply = yield from self._abort_unless_committed(reply)
@@ -96,6 +104,8 @@ class Coordinator:
             return reply
         is_committed = isinstance(reply, StepResult) and reply.status == StepStatus.COMMITTED
         self.phase = Phase.COMMITTED if is_committed else Phase.ABORTED
+        if isinstance(reply, StepResult):
+            self._versions += ((self.home, reply.version),)
         return reply
 
     def _abort_unless_committed(self, error: ThemisServerError) -> Exchange[Reply]:
@@ -116,7 +126,10 @@ class Coordinator:
         if self.phase is Phase.IN_DOUBT:
             return {}
         committed = self._intents if self.phase is Phase.COMMITTED else []
-        return {shard: _resolve(self.transaction, shard, committed) for shard in participants}
+        return {
+            shard: _resolve(self.transaction, shard, committed, self._versions if shard in self._dependents else ())
+            for shard in participants
+        }
 
     @property
     def has_participants(self) -> bool:
@@ -141,7 +154,8 @@ def recover(shard: int, intent: Intent, *, abort: bool) -> Exchange[bool]:
     if decision.status not in (StepStatus.COMMITTED, StepStatus.ABORTED, StepStatus.EXPIRED):
         return False
     committed = decision.intents if decision.status == StepStatus.COMMITTED else ()
-    resolved = (yield {shard: _resolve(intent.transaction, shard, committed)})[shard]
+    versions = (*committed, (intent.home, decision.version))  # a session that has an intent waits for it
+    resolved = (yield {shard: _resolve(intent.transaction, shard, committed, versions)})[shard]
     return isinstance(resolved, StepResult)
 
 
@@ -154,5 +168,7 @@ def abort_orphan(shard: int, intent: Intent) -> Exchange[bool]:
     return isinstance(resolved, StepResult)
 
 
-def _resolve(transaction: bytes, shard: int, committed: Iterable[tuple[int, int]]) -> Resolve:
-    return Resolve(transaction, tuple([version for owner, version in committed if owner == shard]))
+def _resolve(
+    transaction: bytes, shard: int, committed: Iterable[tuple[int, int]], versions: VersionVector = ()
+) -> Resolve:
+    return Resolve(transaction, tuple([version for owner, version in committed if owner == shard]), versions)

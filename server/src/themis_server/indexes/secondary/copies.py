@@ -2,7 +2,7 @@
 
     uuid        4 bytes of that value's digest, which select the shard, and 12 of a digest of the document's uuid
     name        that of the document
-    document    {"_id":"<the document's uuid, its version, and a Raft group that has had that version, in hex>", ...}
+    document    {"_id":"<the document's uuid and version in hex>", ...}
 
 No index can have the field `_id`, so a copy has the same entry in a local index as its document. A partial copy has
 only the indexed and `stored` attributes, and version 0. A document whose first field is null has no copy: all of those
@@ -29,9 +29,8 @@ WHOLE_BYTES_MAX: Final = 64 << 10
 _UUID_BYTES: Final = 16
 _UUID_AT: Final = len(b'{"_id":"')
 _VERSION_AT: Final = _UUID_AT + 2 * _UUID_BYTES
-_GROUP_AT: Final = _VERSION_AT + 16
-_GROUP_END: Final = _GROUP_AT + 4
-_MEMBERS_AT: Final = _GROUP_END + len(b'",')
+_VERSION_END: Final = _VERSION_AT + 16
+_MEMBERS_AT: Final = _VERSION_END + len(b'",')
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 
 
@@ -44,10 +43,10 @@ class Copy(NamedTuple):
     attributes: bytes
     is_whole: bool
 
-    def encode(self, group: int, version: int) -> bytes:
-        """Return its JSON, given the document's shard and version."""
+    def encode(self, version: int) -> bytes:
+        """Return its JSON, given the document's version."""
         members = self.attributes[self.attributes.index(b"{") + 1 :]
-        return b'{"_id":"%b%016x%04x",%b' % (hexlify(self.source), version if self.is_whole else 0, group, members)
+        return b'{"_id":"%b%016x",%b' % (hexlify(self.source), version if self.is_whole else 0, members)
 
 
 class CopyExtractor:
@@ -73,10 +72,9 @@ class CopyExtractor:
         return Copy(own, uuid, msgspec.json.encode(kept), False)
 
 
-def original_of(stored: bytes) -> tuple[bytes, bytes, int, int]:
-    """Return the uuid, stored form, group and version of a document, given the stored form of its copy."""
+def original_of(stored: bytes) -> tuple[bytes, bytes, int]:
+    """Return the uuid, stored form and version of a document, given the stored form of its copy."""
     _, name, at = values.parse_header(stored)
-    version = int(stored[at + _VERSION_AT : at + _GROUP_AT], 16)
-    group = int(stored[at + _GROUP_AT : at + _GROUP_END], 16)
+    version = int(stored[at + _VERSION_AT : at + _VERSION_END], 16)
     uuid = unhexlify(stored[at + _UUID_AT : at + _VERSION_AT])
-    return uuid, values.pack(version, b"{" + stored[at + _MEMBERS_AT :], name), group, version
+    return uuid, values.pack(version, b"{" + stored[at + _MEMBERS_AT :], name), version

@@ -99,6 +99,8 @@ class Matches(msgspec.Struct, frozen=True, array_like=True):
     """How many documents the selection dropped."""
     routed: RoutedMatches | None = None
     """The whole result of a `RoutedProbe`."""
+    dependencies: tuple[tuple[int, int], ...] = ()
+    """For the copies of a global index: their version vector (see `statemachine.index_dependencies`)."""
 
     @property
     def documents(self) -> Sequence[bytes]:
@@ -125,6 +127,7 @@ def merge_matches(probe: ShardProbe, parts: Sequence[Matches]) -> Matches:
         list(chain.from_iterable([part.values for part in parts])),
         (max if descends else min)(horizons, default=None),
         sum([part.rejected for part in parts]),
+        dependencies=tuple([one for part in parts for one in part.dependencies]),
     )
 
 

@@ -116,9 +116,7 @@ class GlobalIndexBuilder:
             if found is None:
                 check = conditional_write(WriteOp.CHECK, collection.id.to_bytes(4) + copy.source, stored)
                 transaction.stage(check)
-                write = put_copy(
-                    index, copy, values.name_of(stored), transaction.group_of(check), values.version_of(stored)
-                )
+                write = put_copy(index, copy, values.name_of(stored), values.version_of(stored))
                 transaction.derived.append(DerivedWrite(write))
         transaction.stage(conditional_write(WriteOp.PUT, prefix + CURSOR_UUID, stored_cursor, cursor))
         return cursor.is_finished

@@ -51,7 +51,7 @@ def _writes(transaction: Transaction, index: IndexRecord, entity_key: bytes, cha
     def complete(outcomes: Mapping[bytes, Outcome]) -> Write:
         final = new if placeholders is None else copy_of(source.uuid, placeholders.fill(source, outcomes).document)
         assert final is not None, "a version is not null"
-        return put_copy(index, final, name, transaction.group_of(source), outcomes[entity_key].version)
+        return put_copy(index, final, name, outcomes[entity_key].version)
 
     if new.is_whole or placeholders is not None:
         writes.append(DerivedWrite(put_copy(index, new, name), complete))
@@ -60,6 +60,6 @@ def _writes(transaction: Transaction, index: IndexRecord, entity_key: bytes, cha
     return writes
 
 
-def put_copy(index: IndexRecord, copy: Copy, name: str, group: int = 0, version: int = 0) -> Write:
-    """Return the write of a copy, given its document's name, shard and version."""
-    return Write(WriteOp.PUT, index.copies, copy.uuid, copy.encode(group, version), emit_event=False, name=name)
+def put_copy(index: IndexRecord, copy: Copy, name: str, version: int = 0) -> Write:
+    """Return the write of a copy, given its document's name and version."""
+    return Write(WriteOp.PUT, index.copies, copy.uuid, copy.encode(version), emit_event=False, name=name)

@@ -6,7 +6,7 @@ from typing import Final, NamedTuple
 
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.gateway.transactions.index_builds import CURSOR_UUID
-from themis_server.indexes.secondary.copies import Copy, CopyExtractor, original_of
+from themis_server.indexes.secondary.copies import Copy, CopyExtractor
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.storage import values
@@ -45,4 +45,4 @@ async def verify_copies(snapshot: Snapshot, collection: Collection, index: Index
 
 def _agrees(copy: Copy, stored: bytes, actual: bytes) -> bool:
     version, name, _ = values.parse_header(stored)
-    return values.document_of(actual) == copy.encode(original_of(actual)[2], version) and values.name_of(actual) == name
+    return values.document_of(actual) == copy.encode(version) and values.name_of(actual) == name

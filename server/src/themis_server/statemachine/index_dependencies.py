@@ -1,0 +1,62 @@
+"""The causal dependencies of a shard's claims and copies: a version vector for each unique and global index.
+
+A routed lookup learns of changes to documents whose shards it does not read; for one, that a document is gone. Adding
+the vector to the client's session keeps later replica reads of those shards from going back behind the lookup.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable, Mapping
+from typing import Final, TypeAlias
+
+import msgspec
+
+from themis_server.statemachine.command import Write, WriteOp
+from themis_server.storage import keys
+from themis_server.storage.engine import Overlay, Reader
+from themis_server.storage.placement import slot_of
+
+VersionVector: TypeAlias = tuple[tuple[int, int], ...]
+"""Raft groups, each with a version."""
+
+decode_vector: Final = msgspec.msgpack.Decoder(VersionVector).decode
+_MUST_NOT_EXIST: Final = (0,)
+
+
+class IndexDependencies:
+    """The version vectors of one shard."""
+
+    def __init__(self, shard: int, reader: Reader, dropped: Container[int]) -> None:
+        self._shard = shard
+        self._dropped = dropped
+        self.by_collection: Mapping[int, VersionVector] = {
+            int.from_bytes(key[-4:]): decode_vector(stored)
+            for key, stored in reader.scan(*keys.index_dependencies_range(shard))
+        }
+        """By the collection id of the claims or copies. Replaced on every change, so that it can be published."""
+
+    def record(self, writes: Iterable[Write], participants: VersionVector, overlay: Overlay) -> None:
+        """Record that a transaction with these versions in its shards has made some writes in this one."""
+        for collection in sorted({write.collection for write in writes if adds_dependency(write)}):
+            if collection not in self._dropped:
+                self.merge(collection, participants, overlay)
+
+    def merge(self, collection: int, other: VersionVector, overlay: Overlay) -> None:
+        """Raise the vector of an index to at least another."""
+        highest = dict(sorted([*self.by_collection.get(collection, ()), *other]))
+        vector = tuple(highest.items())
+        self.by_collection = {**self.by_collection, collection: vector}
+        overlay.put(keys.index_dependencies(self._shard, collection), msgspec.msgpack.encode(vector))
+
+    def drop(self, collection: int, overlay: Overlay) -> None:
+        """Delete the vector of a dropped index."""
+        if collection in self.by_collection:
+            self.by_collection = {number: one for number, one in self.by_collection.items() if number != collection}
+            overlay.delete(keys.index_dependencies(self._shard, collection))
+
+
+def adds_dependency(write: Write) -> bool:
+    """Whether a write may change a claim or a copy in a way that a lookup sees without reading the document's shard."""
+    if write.emit_event or write.op == WriteOp.CHECK or slot_of(write.collection) is not None:
+        return False
+    return write.expect != _MUST_NOT_EXIST  # the lookup of a new claim reads its holder
