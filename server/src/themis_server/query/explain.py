@@ -234,7 +234,7 @@ class _Explainer:
             selectivity = min(sum(map(_range_selectivity, ranges)), 1)
             indexes = dict.fromkeys([one.index for one in ranges])
             names = " and ".join([f"{one.name} ({', '.join(one.fields)})" for one in indexes])
-            if step.index_range.counted is not None:
+            if step.index_range.counted:
                 return rows * max(count * selectivity, min(count, 1)), f"index-only count using {names}{route}"
             note = f"index {'union' if step.index_range.union else 'range scan'} using {names}{route}{columns}"
             if columns and not projection.entity and len(indexes) == 1 and index.covers(projection.fields):
@@ -355,7 +355,7 @@ def _route_note(route: IndexRoute | None, *, is_covered: bool = False) -> str:
 
 
 def _range_selectivity(within: IndexRange) -> float:
-    return _INDEX_SELECTIVITY ** len(within.equal) * (_SELECTIVITY["<"] if within.low or within.high else 1)
+    return _INDEX_SELECTIVITY ** len(within.equal) * (_SELECTIVITY["<"] if within.restrictions else 1)
 
 
 def _is_served(condition: Node, scan: Scan) -> bool:
@@ -371,7 +371,11 @@ def _is_served(condition: Node, scan: Scan) -> bool:
     elif isinstance(within, GeoRange):
         values = list(nodes(within.shape))
     elif within is not None:
-        values = [value for one in (within, *within.union) for value in (*one.equal, one.low, one.high)]
+        values = [
+            value
+            for one in (within, *within.union)
+            for value in (*one.equal, *[each.value for each in one.restrictions])
+        ]
     return not set(map(id, values)).isdisjoint(map(id, nodes(condition)))
 
 

@@ -203,7 +203,7 @@ class ScanOrder(NamedTuple):
 
 
 class IndexCondition(NamedTuple):
-    """An index lookup: equality on the leading fields, and optional inclusive bounds on the next."""
+    """An index lookup: equality on the leading fields, and optional bounds on the next."""
 
     equal: Sequence[Sequence[Any]]
     """The allowed values of each leading field."""
@@ -211,6 +211,8 @@ class IndexCondition(NamedTuple):
     high: Any = None
     has_low: bool = False
     has_high: bool = False
+    is_open: tuple[bool, bool] = (False, False)
+    """Whether the low and the high bound themselves are excluded."""
 
 
 def spans(index: Index, condition: IndexCondition) -> list[Span] | None:
@@ -221,36 +223,33 @@ def spans(index: Index, condition: IndexCondition) -> list[Span] | None:
         if value.__class__ in (str, int):
             entry = encode_sortable(value)
             return [EntrySpan(entry, after_prefix(entry))]
+    if not all(equal):
+        return []
     if prod(map(len, condition.equal)) > _SPANS_MAX or (index.sparse and _matches_nulls(index, condition)):
         return None
     found = [OVERFLOW_SPAN] if any(_STAR in field for field in index.fields) else []
-    for prefix in _prefixes(condition):
-        start = prefix + ordering_prefix(encode_sortable(condition.low)) if condition.has_low else prefix
-        last = prefix + ordering_prefix(encode_sortable(condition.high)) if condition.has_high else prefix
-        found.append(Span(start, after_prefix(last) if last else b"\xff"))
-    return found
+    return found + _bounded(condition)
 
 
-def exact_spans(index: Index, condition: IndexCondition, *, is_open: tuple[bool, bool]) -> list[Span] | None:
-    """Return disjoint ranges with exactly the matching entries, apart from `OVERFLOW_SPAN`; None if there are none.
-
-    `is_open` tells whether the low and the high bound themselves are excluded.
-    """
+def exact_spans(index: Index, condition: IndexCondition) -> list[Span] | None:
+    """Return disjoint ranges with exactly the matching entries, apart from `OVERFLOW_SPAN`; None if there are none."""
     values = chain(*condition.equal, (condition.low, condition.high))
     if prod(map(len, condition.equal)) > _SPANS_MAX or not all(map(is_exact_scalar, values)):
         return None
-    if index.sparse and _matches_nulls(index, condition):
-        return None
+    return None if index.sparse and _matches_nulls(index, condition) else _bounded(condition)
+
+
+def _bounded(condition: IndexCondition) -> list[Span]:
+    """A bound with a lossy encoding is always included."""
+    low = ordering_prefix(encode_sortable(condition.low)) if condition.has_low else b""
+    high = ordering_prefix(encode_sortable(condition.high)) if condition.has_high else b""
+    if condition.is_open[0] and is_exact_scalar(condition.low):
+        low = after_prefix(low)
+    ends_before = condition.is_open[1] and is_exact_scalar(condition.high)
     found = []
     for prefix in _prefixes(condition):
-        start, end = prefix, after_prefix(prefix) if prefix else b"\xff"
-        if condition.has_low:
-            start = prefix + encode_sortable(condition.low)
-            start = after_prefix(start) if is_open[0] else start
-        if condition.has_high:
-            end = prefix + encode_sortable(condition.high)
-            end = end if is_open[1] else after_prefix(end)
-        found.append(Span(start, end))
+        last = prefix + high
+        found.append(Span(prefix + low, last if ends_before else after_prefix(last) if last else b"\xff"))
     return found
 
 
@@ -271,6 +270,7 @@ def geo_spans(boxes: Iterable[cells.Box]) -> list[Span]:
 def _matches_nulls(index: Index, condition: IndexCondition) -> bool:
     """Whether the lookup can match documents that a sparse index omits."""
     has_range = condition.has_low or condition.has_high
-    if len(condition.equal) + has_range < len(index.fields) or (has_range and condition.low is None):
+    starts_at_null = has_range and condition.low is None and not condition.is_open[0]
+    if len(condition.equal) + has_range < len(index.fields) or starts_at_null:
         return True
     return any(value is None for values in condition.equal for value in values)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from themis_server.query.planner.steps import GeoRange, IndexRange, Scan
+from themis_server.query.codegen.expressions import ExpressionWriter
+from themis_server.query.planner.steps import GeoRange, IndexRange, Restriction, Scan
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
@@ -52,27 +53,38 @@ def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, co
     if index_range.limit is not None:
         blocks.sort_buffer = write.name("r")
         blocks.wrapper.prologue(f"{blocks.sort_buffer} = []")
-        arguments = f"{blocks.sort_buffer}, {index_range.limit}, {_index_arguments(blocks, index_range)}"
+        arguments = f"{blocks.sort_buffer}, {index_range.limit}, {emit_lookups(write, index_range)}"
         return f"{found}.scan_ordered({arguments}, {index_range.sorted_fields}, descends={index_range.descending})"
-    candidates = [
-        ", ".join([f"({write.constant(one.index)}, {_index_arguments(blocks, one)})" for one in (first, *first.union)])
-        for first in (index_range, *index_range.alternatives)
-    ]
-    scan = f"{found}.scan([{', '.join([f'[{union}]' for union in candidates])}])"
-    if index_range.counted is None or not blocks.entity(step)[0].is_projected:
+    candidates = [emit_lookups(write, one) for one in (index_range, *index_range.alternatives)]
+    scan = f"{found}.scan([{', '.join(candidates)}])"
+    if not index_range.counted or not blocks.entity(step)[0].is_projected:
         return scan
     blocks.counters[step.variable.id] = found
-    return f"{found}.count({_index_arguments(blocks, index_range)}, {index_range.counted}) or {scan}"
+    return f"{found}.count({emit_lookups(write, index_range)}) or {scan}"
 
 
-def _index_arguments(blocks: BlockWriter, index_range: IndexRange) -> str:
-    """Generate the arguments of an index scan: the prefix values and two bounds."""
-    write = blocks.write
-    equal = [
+def emit_lookups(write: ExpressionWriter, within: IndexRange) -> str:
+    """Generate the list of the `Lookup`s of a range and its union."""
+    found = " + ".join([_lookups(write, one) for one in (within, *within.union)])
+    if within.unless is None:
+        return found
+    return f"([unusable_lookup({write.constant(within.index)})] if {write.truth(within.unless)} else {found})"
+
+
+def _lookups(write: ExpressionWriter, within: IndexRange) -> str:
+    index, restrictions = write.constant(within.index), within.restrictions
+    equal = ", ".join(
         f"members({write.value(value)})" if is_list else f"[{write.value(value)}]"
-        for value, is_list in zip(index_range.equal, index_range.is_list, strict=True)
-    ]
-    low, high = [
-        "None" if bound is None else f"({write.value(bound)},)" for bound in (index_range.low, index_range.high)
-    ]
-    return f"[{', '.join(equal)}], {low}, {high}"
+        for value, is_list in zip(within.equal, within.is_list, strict=True)
+    )
+    sides = {one.operator[0]: one for one in restrictions if one.operator[0] in "<>"}
+    if len(sides) == len(restrictions):  # there is nothing to intersect
+        found = f"[({index}, [{equal}], {_bound(write, sides.get('>'))}, {_bound(write, sides.get('<'))})]"
+    else:
+        values = ", ".join([f"({one.operator!r}, {write.value(one.value)}, {one.warns})" for one in restrictions])
+        found = f"lookups({index}, [{equal}], [{values}])"
+    return found if within.when is None else f"({found} if {write.truth(within.when)} else [empty_lookup({index})])"
+
+
+def _bound(write: ExpressionWriter, one: Restriction | None) -> str:
+    return "None" if one is None else f"Bound({write.value(one.value)}, {'=' not in one.operator}, {one.warns})"

@@ -15,17 +15,15 @@ from msgspec.structs import replace
 from themis_server.indexes.secondary.entries import (
     OVERFLOW_SPAN,
     Index,
-    IndexCondition,
     ScanOrder,
     Span,
-    exact_spans,
     parse_field,
-    spans,
     value_at,
 )
 from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.indexes.secondary.routes import IndexRoute, Needs
 from themis_server.query.execution.documents import FieldReader
+from themis_server.query.execution.intervals import Bound, Lookup, spans_of
 from themis_server.query.execution.numeric_strings import check_ordering, excluded_mismatch, mismatches
 from themis_server.query.execution.routed_scan import ordered_batches, routed
 from themis_server.query.execution.scan import Read, scan_pages
@@ -52,9 +50,6 @@ _SELECTIVE_MATCHES_MAX: Final = 1000
 """A routed lookup with more matches gives way to alternative indexes."""
 _SELECTION_BYTES_MAX: Final = 16 << 10
 _NO_SELECTION: Final = nullcontext()
-
-Lookup = tuple[Index, Sequence[Sequence[Any]], tuple[Any] | None, tuple[Any] | None]
-"""An index, the allowed values of its leading fields, and inclusive bounds on the next."""
 
 
 class IndexScanner:
@@ -144,15 +139,16 @@ class IndexScanner:
         return None
 
     def _scan_routed(self, candidates: Sequence[Sequence[Lookup]]) -> list[Pair] | None:
-        (first,) = candidates[0]
-        if (lookup := routed(self._route, first[1], _spans(*first), self._needs)) is None:
+        union = candidates[0]
+        ranges = (_ranges(union) or {}).get(self._index.number)
+        if (lookup := routed(self._route, union[0][1], ranges, self._needs)) is None:
             return None
         if len(candidates) > 1:
             lookup = replace(lookup, matches_max=_SELECTIVE_MATCHES_MAX)
         found = self._run.store.routed_lookup(self._collection, lookup)
         if found is None and lookup.route.is_unique:  # that does not depend on the value
             self._route = None
-        return found.pairs if found is not None and self._check_types(*first) else None
+        return found.pairs if found is not None and all(starmap(self._check_types, union)) else None
 
     def _count_entries(self, equal: Sequence[Sequence[Any]], ranges: Sequence[Span]) -> int | None:
         store, lookup = self._run.store, routed(self._route, equal, ranges, "count")
@@ -174,34 +170,27 @@ class IndexScanner:
         covered = isinstance(read, FieldReader) and first.covers(read.names)
         return store.index_scan(self._collection, first.number, ranges[first.number], fraction, covered=covered)
 
-    def count(
-        self,
-        equal: Sequence[Sequence[Any]],
-        low: tuple[Any] | None,
-        high: tuple[Any] | None,
-        is_open: tuple[bool, bool],
-    ) -> Iterator[Any] | None:
-        """Return a row of nulls for each match, without reading documents; None if they must be read."""
+    def count(self, lookups: Sequence[Lookup]) -> Iterator[Any] | None:
+        """Return a row of nulls for each match of disjoint lookups; None if the documents must be read."""
         assert isinstance(self._read, FieldReader)
-        index, self.is_counting = self._index, False
-        ranges = exact_spans(index, _condition(equal, low, high), is_open=is_open)
-        if ranges is None or self._is_over_budget():
+        index, equal, self.is_counting = self._index, lookups[0][1], False
+        exact = [spans_of(*lookup, is_exact=True) for lookup in lookups]
+        if None in exact or self._is_over_budget():
             return None
+        ranges = [span for some in exact for span in some or ()]
         # Only their documents tell whether these entries match, or deserve a warning.
         doubtful = [OVERFLOW_SPAN] if any(parse_field(field).each for field in index.fields) else []
-        for mismatch in mismatches(low, high):
-            doubtful += _spans(index, equal, (mismatch.low,), (mismatch.high,)) or ()
+        for mismatch in mismatches(lookups[0][2], lookups[-1][3]):
+            doubtful += spans_of(index, equal, Bound(mismatch.low), Bound(mismatch.high)) or ()
         if doubtful:
-            self._in_one_round(lambda other: other.count(equal, low, high, is_open))
+            self._in_one_round(lambda other: other.count(lookups))
         count_entries = partial(self._count_entries, equal)
         if (doubtful and count_entries(doubtful) != 0) or (count := count_entries(ranges)) is None:
             return None
         self.is_counting = True
         return repeat((None,) * len(self._read.names), count)
 
-    def _check_types(
-        self, index: Index, equal: Sequence[Sequence[Any]], low: tuple[Any] | None, high: tuple[Any] | None
-    ) -> bool:
+    def _check_types(self, index: Index, equal: Sequence[Sequence[Any]], low: Bound | None, high: Bound | None) -> bool:
         """Give the warning that a full scan would give for mistyped values, such as string prices and `price < 100`.
 
         Each field is probed once per query. Returns False if there are so many candidates that a full scan is needed.
@@ -210,7 +199,7 @@ class IndexScanner:
         mismatch = None if field in self._checked else excluded_mismatch(low, high)
         if mismatch is None:
             return True
-        ranges = _spans(index, equal, (mismatch.low,), (mismatch.high,))
+        ranges = spans_of(index, equal, Bound(mismatch.low), Bound(mismatch.high))
         pages = None if ranges is None else self._sample(index, equal, ranges)
         if pages is None:
             return False
@@ -225,19 +214,18 @@ class IndexScanner:
         self,
         rows: Sequence[Any],
         count: int,
-        equal: Sequence[Sequence[Any]],
-        low: tuple[Any] | None,
-        high: tuple[Any] | None,
+        lookups: Sequence[Lookup],
         fields: int,
         *,
         descends: bool,
     ) -> Iterator[Any] | None:
         """Return documents in the order of `fields` index fields until `rows` has `count` entries; None: scan."""
-        ranges = _spans(self._index, equal, low, high)
-        if ranges is None or self._is_over_budget():
+        (_, equal, low, _), high = lookups[0], lookups[-1][3]
+        ranges = spans_of(self._index, equal, low, high)
+        if not ranges or self._is_over_budget():
             return None
         if low or high:
-            self._in_one_round(lambda other: other.scan_ordered((), count, equal, low, high, fields, descends=descends))
+            self._in_one_round(lambda other: other.scan_ordered((), count, lookups, fields, descends=descends))
         run, collection = self._run, self._collection
         fixed_bytes = sum([len(encode_sortable(value)) for (value,) in equal])
         # The range includes a bound that the filter may exclude.
@@ -265,22 +253,12 @@ class IndexScanner:
         return self._probes > self._probes_max
 
 
-def _spans(
-    index: Index, equal: Sequence[Sequence[Any]], low: tuple[Any] | None, high: tuple[Any] | None
-) -> list[Span] | None:
-    return spans(index, _condition(equal, low, high))
-
-
-def _condition(equal: Sequence[Sequence[Any]], low: tuple[Any] | None, high: tuple[Any] | None) -> IndexCondition:
-    return IndexCondition(equal, low and low[0], high and high[0], low is not None, high is not None)
-
-
 def _ranges(union: Sequence[Lookup]) -> dict[int, list[Span]] | None:
-    """Return the spans of some lookups by index number; None if one cannot be served."""
+    """Return the spans of some lookups by index number; None if one cannot be served, or has no bounds."""
     ranges: dict[int, list[Span]] = {}
     for lookup in union:
-        found = _spans(*lookup)
-        if found is None:
+        found = spans_of(*lookup)
+        if found is None or not any(lookup[1:]):
             return None
         ranges.setdefault(lookup[0].number, []).extend(found)
     return ranges

@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from typing import Any, Final, NamedTuple
 
 from themis_server.query.errors import Number
+from themis_server.query.execution.intervals import Bound
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.casts import is_numeric_text
@@ -57,16 +58,16 @@ class TypeMismatch(NamedTuple):
     high: Any
 
 
-def mismatches(*bounds: tuple[Any] | None) -> list[TypeMismatch]:
+def mismatches(*bounds: Bound | None) -> list[TypeMismatch]:
     """Return the values to warn of when they are compared with any of some bounds."""
     found = [excluded_mismatch(bound, bound) for bound in bounds]
     return list({one.low: one for one in found if one is not None}.values())
 
 
-def excluded_mismatch(low: tuple[Any] | None, high: tuple[Any] | None) -> TypeMismatch | None:
+def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | None:
     """Return the values to warn of that an index range with these bounds leaves out."""
-    if high is not None and high[0].__class__ in NUMBERS:
-        return TypeMismatch(high[0], *_NUMERIC_STRINGS)
-    if low is not None and low[0].__class__ is str and is_numeric_text(low[0]):
-        return TypeMismatch(low[0], *_ALL_NUMBERS)
+    if high is not None and high.warns and high.value.__class__ in NUMBERS:
+        return TypeMismatch(high.value, *_NUMERIC_STRINGS)
+    if low is not None and low.warns and low.value.__class__ is str and is_numeric_text(low.value):
+        return TypeMismatch(low.value, *_ALL_NUMBERS)
     return None

@@ -6,7 +6,7 @@ import msgspec
 
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.optimizer.index_ranges import (
-    open_bounds,
+    is_exact,
 )
 from themis_server.query.optimizer.scans import Steps, following_conditions, rewrite_scans
 from themis_server.query.planner.analysis import conjuncts, is_infallible, used_variables
@@ -52,7 +52,7 @@ def select_index_count(steps: Steps, is_nested: bool) -> Steps:
         if any(isinstance(step, Limit) or scan.variable.id in used_variables(step) for step in later):
             return scan
         used = [one for one in following_conditions(steps, at) if scan.variable.id in used_variables(one)]
-        counted = open_bounds(within, [part for one in used for part in conjuncts(one)], scan.variable)
+        counted = is_exact(within, [part for one in used for part in conjuncts(one)], scan.variable)
         return msgspec.structs.replace(scan, index_range=msgspec.structs.replace(within, counted=counted))
 
     return rewrite_scans(tuple([map_children(step, _count_subqueries) for step in steps]), rewrite)

@@ -2,28 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
-import msgspec
+from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.indexes.secondary.routes import IndexRoute, best_route
 from themis_server.query.optimizer.constraints import (
-    Constraint,
-    constraints_of,
-    field_constraints,
+    DISJUNCTS_MAX,
+    ID,
+    KEY,
+    Conjunction,
+    Disjunction,
+    PredicateAnalyzer,
+    Term,
 )
-from themis_server.query.planner.analysis import conjuncts
-from themis_server.query.planner.steps import (
-    IndexRange,
-    Scan,
-    Variable,
-)
-from themis_server.query.tree import Binary, Node
+from themis_server.query.optimizer.key_lookup import key_term
+from themis_server.query.optimizer.predicates import joined
+from themis_server.query.planner.steps import IndexRange, Restriction, Scan, Variable
+from themis_server.query.tree import Node
 from themis_server.storage.references import EDGE_ENDPOINTS
 
-_UNION_MAX: Final = 32
+_ELEMENTS_MAX: Final = 4
+"""Of the elements that an array must have, this many are candidates."""
 
 
 def ordered_indexes(scan: Scan) -> list[Index]:
@@ -31,83 +33,152 @@ def ordered_indexes(scan: Scan) -> list[Index]:
     return [index for index in scan.collection.indexes if not index.is_geo]
 
 
-def matching_ranges(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]:
-    """Return the range of each index that a conjunction narrows, best first."""
-    constraints = field_constraints(conditions, scan.variable)
-    found = [_match_index(index, constraints) for index in ordered_indexes(scan)]
-    return sorted([one for one in found if one is not None], key=range_rank, reverse=True)
+def candidate_ranges(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]:
+    """Return the ranges, and unions of ranges, that each contain all matches of a conjunction."""
+    indexes, found = ordered_indexes(scan), list[IndexRange | None]()
+    for index in indexes:
+        implied = _implied(scan, conditions, [index])
+        found += [_range_in(index, one) for one in (implied, *_other_elements(implied))]
+    if len(indexes) > 1:
+        parts = [_implied(scan, [condition], indexes) for condition in conditions]
+        shared = tuple([term for part in parts if len(part) == 1 for term in part[0]])
+        found += [_index_union(indexes, part, shared) for part in parts if len(part) > 1]
+    return list(dict.fromkeys(filter(None, found)))
 
 
-def match_union(scan: Scan, condition: Node, conditions: Sequence[Node]) -> IndexRange | None:
-    """Return a range for each operand of a disjunction; None unless each operand narrows an index."""
-    operands, ranges = list(_disjuncts(condition)), []
-    if not 1 < len(operands) <= _UNION_MAX:
-        return None
-    shared = matching_ranges(scan, conditions)
-    for operand in operands:
-        found = next(
-            (one for one in matching_ranges(scan, [*conjuncts(operand), *conditions]) if one not in shared), None
-        )
-        if found is None:
-            return None
-        ranges.append(found)
-    weakest, *others = sorted(ranges, key=range_rank)  # the first stands for the union when ranges are compared
-    return msgspec.structs.replace(weakest, union=tuple(others))
+def range_of(index: Index, scan: Scan, conditions: Sequence[Node]) -> IndexRange | None:
+    """Return the tightest range or union of ranges in one index; None if the conditions do not narrow it."""
+    return _range_in(index, _implied(scan, conditions, [index]))
 
 
-def _disjuncts(node: Node) -> Iterator[Node]:
-    if isinstance(node, Binary) and node.operator == "||":
-        yield from _disjuncts(node.left)
-        yield from _disjuncts(node.right)
+def _fields(index: Index) -> list[Field]:
+    return [parse_field(field) for field in index.fields]
+
+
+def _implied(scan: Scan, conditions: Sequence[Node], indexes: Sequence[Index]) -> Disjunction:
+    fields = {field for index in indexes for field in _fields(index)}
+    found = PredicateAnalyzer(scan.variable, fields | {ID} if KEY in fields else fields).implied_by(conditions)
+    return [tuple(filter(None, [key_term(term, scan.collection.name) for term in terms])) for terms in found]
+
+
+def _other_elements(implied: Disjunction) -> list[Disjunction]:
+    """A range follows the first element that an array must have. Another may be rarer, so put each first."""
+    if len(implied) != 1:
+        return []
+    required = [term for term in implied[0] if term.element and term.operator in ("==", "IN")]
+    return [[(term, *implied[0])] for term in required[1:_ELEMENTS_MAX]]
+
+
+def _range_in(index: Index, implied: Disjunction) -> IndexRange | None:
+    if len(implied) > 1:
+        split = [part for terms in implied for part in _split_bounds(_fields(index), terms)]
+        implied = split if len(split) <= DISJUNCTS_MAX else implied
+    return _union([(terms, _match(index, terms)) for terms in implied])
+
+
+def _split_bounds(fields: Sequence[Field], terms: Conjunction) -> Iterator[Conjunction]:
+    """Split `a >= x && b > y` into `a > x` and `a == x && b > y`, so that the ties in `a` are not all read."""
+    if len(fields) < 2 or fields[0].each or not _terms_on(fields[1], terms):
+        yield terms
+    elif _equality(on_first := _terms_on(fields[0], terms)) is not None:
+        yield from _split_bounds(fields[1:], terms)
     else:
-        yield node
+        closed = [term for term in on_first if term.operator in ("<=", ">=")][-2:]
+        yield tuple([term._replace(operator=term.operator[0]) if term in closed else term for term in terms])
+        for term in closed:
+            yield from _split_bounds(fields[1:], (term._replace(operator="=="), *terms))
 
 
-def _match_index(index: Index, constraints: Mapping[Field, Constraint]) -> IndexRange | None:
-    """Return the range to scan in an index; None if the constraints do not narrow it."""
-    fields = [parse_field(field) for field in index.fields]
-    if any(field.each and field not in constraints for field in fields):
-        return None  # documents with an empty array have no entry
-    equal: list[tuple[Node, bool]] = []
-    for field in fields:
-        found = constraints.get(field, Constraint())
-        if found.equal is None:
-            if not equal and found.low is None and found.high is None:
-                return None
-            return _index_range(index, equal, found)
-        equal.append((found.equal, found.is_list))
-    return _index_range(index, equal, Constraint())
+def _index_union(indexes: Sequence[Index], disjunction: Disjunction, shared: Conjunction) -> IndexRange | None:
+    """Return the union of the best range for each operand of a disjunction, if it needs several indexes."""
+    unaided = [None, *[_match(index, shared) for index in indexes]]
+    chosen = []
+    for terms in disjunction:
+        found = [one for index in indexes if (one := _match(index, terms + shared)) not in unaided]
+        chosen.append((terms, max(filter(None, found), key=range_rank, default=None)))
+    return _union(chosen) if len({one.index for _, one in chosen if one is not None}) > 1 else None
 
 
-def _index_range(index: Index, equal: list[tuple[Node, bool]], bounds: Constraint) -> IndexRange:
-    values, is_list = zip(*equal, strict=True) if equal else ((), ())
-    return IndexRange(index=index, equal=values, is_list=is_list, low=bounds.low, high=bounds.high)
-
-
-def range_rank(index_range: IndexRange) -> tuple[int, int, int]:
-    return (
-        len(index_range.equal),
-        (index_range.low is not None) + (index_range.high is not None),
-        len(index_range.index.stored),
-    )
-
-
-def open_bounds(within: IndexRange, conditions: Sequence[Node], document: Variable) -> tuple[bool, bool] | None:
-    """Return whether each bound is excluded; None unless the range has one entry for each match of the conditions."""
-    fields, prefix = [parse_field(field) for field in within.index.fields], len(within.equal)
-    if any(field.each for field in fields[prefix:]) or any(field.names[0] in EDGE_ENDPOINTS for field in fields):
-        return None
-    enforced = set(zip(fields, map(Constraint, within.equal, within.is_list), strict=False))
-    for field in fields[prefix : prefix + 1]:
-        enforced |= {(field, Constraint(low=within.low)), (field, Constraint(high=within.high))}
-    open_low = open_high = False
-    for condition in conditions:
-        found = next((one for one in constraints_of(condition, document) if one in enforced), None)
-        if found is None:
+def _union(parts: Sequence[tuple[Conjunction, IndexRange | None]]) -> IndexRange | None:
+    """Combine the ranges of a disjunction's operands. One without a range needs a precondition that may rule it out."""
+    ranges: dict[IndexRange, None] = {}
+    unserved: list[Node] = []
+    for terms, found in parts:
+        preconditions = [term.value for term in terms if term.field is None]
+        if found is not None:
+            ranges[replace(found, when=joined("&&", preconditions)) if preconditions else found] = None
+        elif preconditions:
+            unserved.append(joined("&&", preconditions))
+        else:
             return None
-        if isinstance(condition, Binary) and condition.operator in ("<", ">"):
-            open_low, open_high = open_low or found[1].low is not None, open_high or found[1].high is not None
-    return open_low, open_high
+    needed = [one for one in ranges if not any(other is not one and _contains(other, one) for other in ranges)]
+    if not needed:
+        return None
+    weakest, *others = sorted(needed, key=range_rank)  # the first stands for the union when ranges are compared
+    return replace(weakest, union=tuple(others), unless=joined("||", unserved) if unserved else None)
+
+
+def _contains(wide: IndexRange, narrow: IndexRange) -> bool:
+    prefix = len(wide.equal)
+    if wide.when or (wide.index, wide.equal, wide.is_list) != (
+        narrow.index,
+        narrow.equal[:prefix],
+        narrow.is_list[:prefix],
+    ):
+        return False
+    return not wide.restrictions or (len(narrow.equal) == prefix and set(wide.restrictions) < set(narrow.restrictions))
+
+
+def _match(index: Index, terms: Conjunction) -> IndexRange | None:
+    """Return the range for equalities on the leading fields and restrictions on the next; None if there are none."""
+    fields = _fields(index)
+    if any(field.each and not _terms_on(field, terms) for field in fields):
+        return None  # documents with an empty array have no entry
+    equal: list[Term] = []
+    restrictions: tuple[Restriction, ...] = ()
+    for field in fields:
+        found = _terms_on(field, terms)
+        if (equality := _equality(found)) is None:
+            restrictions = tuple([_restriction(term) for term in found if term.element == found[0].element])
+            break
+        equal.append(equality)
+    if not equal and not restrictions:
+        return None
+    values, is_list = tuple([term.value for term in equal]), tuple([term.operator == "IN" for term in equal])
+    return IndexRange(index=index, equal=values, is_list=is_list, restrictions=restrictions)
+
+
+def _restriction(term: Term) -> Restriction:
+    return Restriction(operator=term.operator, value=term.value, warns=term.warns and not term.element)
+
+
+def _terms_on(field: Field, terms: Iterable[Term]) -> list[Term]:
+    return [term for term in terms if term.field == field]
+
+
+def _equality(terms: Sequence[Term]) -> Term | None:
+    return next((term for operator in ("==", "IN") for term in terms if term.operator == operator), None)
+
+
+def range_rank(within: IndexRange) -> tuple[int, ...]:
+    """Return a key by which the range that is probably narrower is greater."""
+    bounds = (within.low is not None) + (within.high is not None)
+    return len(within.equal), bounds, bool(within.restrictions), len(within.index.stored)
+
+
+def is_exact(within: IndexRange, conditions: Sequence[Node], document: Variable) -> bool:
+    """Whether a range has one entry for each match of the conditions, and no others."""
+    fields, prefix = _fields(within.index), len(within.equal)
+    repeated = [field for at, field in enumerate(fields) if at >= prefix or within.is_list[at]]
+    if any(field.each for field in repeated) or any(field.names[0] in EDGE_ENDPOINTS for field in fields):
+        return False
+    analyzer = PredicateAnalyzer(document, fields)
+    implied = analyzer.implied_by(conditions)
+    if within.union or not analyzer.is_exact or len(implied) != 1:
+        return False
+    enforced = {(fields[at], "IN" if within.is_list[at] else "==", value) for at, value in enumerate(within.equal)}
+    enforced |= {(fields[prefix], one.operator, one.value) for one in within.restrictions}
+    return enforced == {term[:3] for term in implied[0]} and sum([bool(term.element) for term in implied[0]]) <= 1
 
 
 def route_of(scan: Scan, within: IndexRange) -> IndexRoute | None:

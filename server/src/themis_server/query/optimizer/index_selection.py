@@ -13,8 +13,7 @@ from themis_server.query.optimizer.constraints import (
     scan_conditions,
 )
 from themis_server.query.optimizer.index_ranges import (
-    match_union,
-    matching_ranges,
+    candidate_ranges,
     range_rank,
     route_of,
 )
@@ -53,10 +52,8 @@ def select_index(steps: Steps, is_nested: bool) -> Steps:
         if scan.key is not None or not scan.collection.indexes:
             return scan
         conditions = scan_conditions(steps, at)
-        candidates = list(
-            _distinct(sorted(matching_ranges(scan, conditions), key=partial(_routed_rank, scan), reverse=True))
-        )
-        candidates += [union for one in conditions if (union := match_union(scan, one, conditions)) is not None]
+        ranked = sorted(candidate_ranges(scan, conditions), key=partial(_routed_rank, scan), reverse=True)
+        candidates = list(_distinct(ranked))
         if not candidates:
             return scan
         best, *alternatives = sorted(candidates, key=partial(_routed_rank, scan), reverse=True)
@@ -75,11 +72,10 @@ def _distinct(candidates: list[IndexRange]) -> Iterator[IndexRange]:
     """Skip each index that uses a subset of an earlier one's fields: it cannot be more selective."""
     earlier: list[set[str]] = []
     for index_range in candidates:
-        used = set(
-            index_range.index.fields[
-                : len(index_range.equal) + (index_range.low is not None or index_range.high is not None)
-            ]
-        )
+        if index_range.union or index_range.unless or any("[*]" in field for field in index_range.index.fields):
+            yield index_range
+            continue
+        used = set(index_range.index.fields[: len(index_range.equal) + bool(index_range.restrictions)])
         if not any(used <= fields for fields in earlier):
             yield index_range
             if not index_range.index.sparse:  # a sparse index cannot serve every value

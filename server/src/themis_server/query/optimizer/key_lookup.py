@@ -2,18 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Sequence
 
 import msgspec
 
-from themis_server.query.optimizer.scans import Steps, following_conditions, rewrite_scans
-from themis_server.query.planner.analysis import is_pure, used_variables
-from themis_server.query.planner.steps import Scan, Variable
-from themis_server.query.tree import Attribute, Binary, Call, Node
+from themis_server.indexes.secondary.entries import Field
+from themis_server.query.optimizer.constraints import (
+    ID,
+    KEY,
+    REFERENCE,
+    Conjunction,
+    PredicateAnalyzer,
+    Term,
+    scan_conditions,
+)
+from themis_server.query.optimizer.predicates import NULL, binary, call
+from themis_server.query.optimizer.scans import Steps, rewrite_scans
+from themis_server.query.planner.analysis import used_variables
+from themis_server.query.planner.steps import Scan
+from themis_server.query.tree import Array, Current, Expansion, Literal, Node, Spread, Ternary
 
 
 def select_key_lookup(steps: Steps, is_nested: bool) -> Steps:
-    """Key lookup: for `_key == value` or `_key IN array`, fetch only those documents. The filter remains.
+    """Key lookup: if the filters leave only certain values of `_key` or `_id`, fetch those documents. They remain.
 
     Equalities on all attributes from which keys are derived also qualify, if every document conforms to the schema.
 
@@ -34,31 +45,53 @@ def select_key_lookup(steps: Steps, is_nested: bool) -> Steps:
     """
 
     def rewrite(at: int, scan: Scan) -> Scan:
-        row = scan.collection.row_key
-        known: dict[str, Node] = {}
-        for condition in following_conditions(steps, at):
-            for one, other in _sides(condition):
-                if scan.variable.id in used_variables(other) or not is_pure(other):
-                    continue
-                if _is_key(one, scan.variable):
-                    return msgspec.structs.replace(scan, key=other)
-                match one:
-                    case Attribute(of, name) if of == scan.variable and name in row and not used_variables(other):
-                        if len(row) == 1 or (isinstance(condition, Binary) and condition.operator == "=="):
-                            known.setdefault(name, other)
-        if not row or len(known) < len(row):
-            return scan
-        return msgspec.structs.replace(scan, key=Call(name="ROW_KEY", arguments=tuple([known[name] for name in row])))
+        row = [Field((name,)) for name in scan.collection.row_key]
+        analyzer = PredicateAnalyzer(scan.variable, {KEY, ID, REFERENCE, *row}, has_subqueries=True)
+        implied = analyzer.implied_by(scan_conditions(steps, at))
+        found = [
+            term for terms in implied if (term := _key_equality(terms, scan.collection.name) or _row_key(terms, row))
+        ]
+        return msgspec.structs.replace(scan, key=_keys(found)) if len(found) == len(implied) else scan
 
     return rewrite_scans(steps, rewrite)
 
 
-def _sides(condition: Node) -> Iterator[tuple[Node, Node]]:
-    if isinstance(condition, Binary) and condition.operator in ("==", "IN"):
-        yield condition.left, condition.right
-        if condition.operator == "==":
-            yield condition.right, condition.left
+def _key_equality(terms: Conjunction, collection: str) -> Term | None:
+    on_key = [one for term in terms if (one := key_term(term, collection)) and one.field == KEY]
+    return next((term for operator in ("==", "IN") for term in on_key if term.operator == operator), None)
 
 
-def _is_key(node: Node, document: Variable) -> bool:
-    return isinstance(node, Attribute) and node.name == "_key" and node.of == document
+def _row_key(terms: Conjunction, row: Sequence[Field]) -> Term | None:
+    operators = ("==", "IN") if len(row) == 1 else ("==",)
+    known = {
+        term.field: term for term in reversed(terms) if term.operator in operators and not used_variables(term.value)
+    }
+    if not row or not known.keys() >= set(row):
+        return None
+    return Term(KEY, known[row[0]].operator, call("ROW_KEY", *[known[field].value for field in row]))
+
+
+def _keys(terms: Sequence[Term]) -> Node:
+    """Return the key, or the array of keys, that any of some equalities admits."""
+    if len(distinct := dict.fromkeys(terms)) == 1:
+        return terms[0].value
+    return Array(tuple([term.value if term.operator == "==" else Spread(Expansion(term.value)) for term in distinct]))
+
+
+def key_term(term: Term, collection: str) -> Term | None:
+    """Translate a term on `_id` to one on `_key` that it implies, if there is one. Other terms stay as they are."""
+    if term.field not in (ID, REFERENCE):
+        return term
+    prefix, length = Literal(f"{collection}/"), Literal(len(collection) + 1)
+    key: Node = call("SUBSTRING", term.value, length)
+    has_prefix = binary(call("LEFT", term.value, length), "==", prefix)
+    match term.operator:
+        case "IN":
+            key = Expansion(term.value, returns=call("SUBSTRING", Current(), length))
+        case "<" | "<=" | ">" | ">=":  # any other value is below or above all ids
+            key = Ternary(has_prefix, key, Ternary(binary(term.value, "<", prefix), NULL, Array(())))
+        case "STARTS_WITH" | "PREFIX" | "LIKE":
+            key = Ternary(has_prefix, key, Literal("%" if term.operator == "LIKE" else ""))
+        case operator if operator != "==":
+            return None
+    return Term(KEY, term.operator, key)

@@ -9,13 +9,12 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import parse_field
 from themis_server.query.optimizer.constraints import (
-    Constraint,
-    field_constraints,
     scan_conditions,
 )
 from themis_server.query.optimizer.index_fields import field_of
 from themis_server.query.optimizer.index_ranges import (
     ordered_indexes,
+    range_of,
     route_of,
 )
 from themis_server.query.optimizer.scans import Steps
@@ -65,33 +64,29 @@ def select_ordered_index(steps: Steps, is_nested: bool) -> Steps:
         return steps
     descending = sort.keys[0].descending
     sorted_by = [field_of(key.value, scan.variable) if key.descending == descending else None for key in sort.keys]
-    constraints = field_constraints(scan_conditions(steps, 0), scan.variable)
+    conditions = scan_conditions(steps, 0)
     best: IndexRange | None = None
     global_indexes = [one.index for one in scan.collection.routes if not one.is_unique]
     for index in ordered_indexes(scan) if route is None else global_indexes:
         fields = [parse_field(field) for field in index.fields]
         if index.sparse or any(field.each for field in fields):
             continue
-        single = takewhile(_is_single_value, [constraints.get(field, Constraint()) for field in fields])
-        equal = [found.equal for found in single if found.equal is not None]
+        found = range_of(index, scan, conditions)
+        if found is None or found.union or found.unless:
+            found = IndexRange(index=index, equal=(), is_list=())
+        equal = found.equal[: (*found.is_list, True).index(True)]
         for prefix in range(len(equal), -1 if chosen is None else len(chosen.equal) - 1, -1):
             common = len(list(takewhile(bool, map(eq, fields[prefix:], sorted_by))))
             # There may be many ties in some of the keys, and all would have to be read.
             is_risky = common < len(sorted_by) and chosen is not None and (chosen.index != index or chosen.union)
             if common and not is_risky and (best is None or (prefix, common) > (len(best.equal), best.sorted_fields)):
-                bounds = constraints.get(fields[prefix], Constraint())
                 best = IndexRange(
                     index=index,
                     equal=tuple(equal[:prefix]),
                     is_list=(False,) * prefix,
-                    low=bounds.low,
-                    high=bounds.high,
+                    restrictions=found.restrictions if prefix == len(found.equal) else (),
                     limit=sort.limit,
                     descending=descending,
                     sorted_fields=common,
                 )
     return steps if best is None else (msgspec.structs.replace(scan, index_range=best), *steps[1:])
-
-
-def _is_single_value(constraint: Constraint) -> bool:
-    return constraint.equal is not None and not constraint.is_list

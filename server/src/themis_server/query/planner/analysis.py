@@ -22,11 +22,29 @@ from themis_server.query.planner.steps import (
     Variable,
     Window,
 )
-from themis_server.query.tree import Array, Attribute, Binary, Call, Current, Element, Literal, Node, Unary
+from themis_server.query.tree import (
+    Array,
+    Attribute,
+    Binary,
+    Call,
+    Current,
+    Element,
+    Index,
+    Literal,
+    Member,
+    Node,
+    Object,
+    Ternary,
+    Unary,
+)
 from themis_server.query.walk import nodes
 
 _COMPARISONS: Final = frozenset({"==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN"})
 _INFALLIBLE_OPERATORS: Final = _COMPARISONS | {"&&", "||", "LIKE", "NOT LIKE"}
+_INFALLIBLE_FUNCTIONS: Final = frozenset(
+    {"IS_NULL", "IS_BOOL", "IS_NUMBER", "IS_STRING", "IS_ARRAY", "IS_OBJECT", "TO_BOOL", "TO_NUMBER", "TO_STRING"}
+    | {"LENGTH", "LOWER", "UPPER", "LEFT", "SUBSTRING", "NOT_NULL", "HAS", "IN_RANGE", "REFERENCE", "DATE_NOW"}
+)
 
 
 def defined_variables(step: Step) -> frozenset[int]:
@@ -94,6 +112,10 @@ def is_infallible(node: Node) -> bool:
             case Binary(operator) if operator not in _INFALLIBLE_OPERATORS:
                 return False
             case Binary() | Attribute() | Variable() | Literal() | Parameter() | Array() | Unary("!"):
+                pass
+            case Index() | Ternary() | Object() | Member():
+                pass
+            case Call(name) if name in _INFALLIBLE_FUNCTIONS:
                 pass
             case _:
                 return False

@@ -124,5 +124,5 @@ def _is_scalar(key: Node) -> bool:
         case Call(name="ROW_KEY", arguments=(only,)):
             return _is_scalar(only)
         case Call(name=name):
-            return name in ("ROW_KEY", "CONCAT", "TO_STRING", "LOWER", "UPPER")
+            return name in ("ROW_KEY", "CONCAT", "TO_STRING", "SUBSTRING", "LOWER", "UPPER")
     return isinstance(key, Literal) and not isinstance(key.value, list)

@@ -49,18 +49,34 @@ class Step(Node, frozen=True, kw_only=True):
     """Base class of plan operators."""
 
 
+class Restriction(Node, frozen=True):
+    """A condition other than equality on an index field (see `execution.intervals`).
+
+    The operator is a comparison, `NOT IN` or `STARTS_WITH`; or one that casts the field to a string: `PREFIX`, `LIKE`,
+    `ILIKE` (which ignores case) or `=~`.
+    """
+
+    operator: str
+    value: Node
+    warns: bool = False
+    """Whether the filter warns if it orders a numeric string against a number."""
+
+
 class IndexRange(Node, frozen=True):
     """A range of a secondary index.
 
-    `equal` are the values of its leading fields, with `is_list` set for an IN list; `low` and `high` bound the next
+    `equal` are the values of its leading fields, with `is_list` set for an IN list; `restrictions` apply to the next
     field.
     """
 
     index: Index
     equal: tuple[Node, ...]
     is_list: tuple[bool, ...]
-    low: Node | None = None
-    high: Node | None = None
+    restrictions: tuple[Restriction, ...] = ()
+    when: Node | None = None
+    """A condition without which this range is empty, whatever its `union` has."""
+    unless: Node | None = None
+    """A condition under which matches lie outside the range and its `union`, so that they cannot be used."""
     limit: int | None = None
     """If set, the scan is in index order and only this many rows are needed."""
     descending: bool = False
@@ -70,11 +86,21 @@ class IndexRange(Node, frozen=True):
     """Other usable indexes. The most selective depends on the values, so it is chosen at run time."""
     union: tuple[IndexRange, ...] = ()
     """For a disjunction, the ranges of its further operands."""
-    counted: tuple[bool, bool] | None = None
-    """Set if only the number of matches is needed: whether `low` and `high` themselves are excluded."""
+    counted: bool = False
+    """Whether only the number of matches is needed."""
     route: IndexRoute | None = None
     is_covered: bool = False
     """With `route`: whether it covers all that is used of the documents."""
+
+    @property
+    def low(self) -> Node | None:
+        """The first lower bound."""
+        return next((one.value for one in self.restrictions if one.operator[0] == ">"), None)
+
+    @property
+    def high(self) -> Node | None:
+        """The first upper bound."""
+        return next((one.value for one in self.restrictions if one.operator[0] == "<"), None)
 
 
 class IndexOrder(Node, frozen=True):

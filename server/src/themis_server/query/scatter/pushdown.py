@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from themis_server.query.optimizer.index_ranges import open_bounds
+from themis_server.query.optimizer.index_ranges import is_exact
 from themis_server.query.planner.analysis import conjuncts, is_pure
 from themis_server.query.planner.inline_checks import can_inline
 from themis_server.query.planner.steps import (
@@ -65,7 +65,7 @@ def _is_independent(write: Modify, scan: Scan) -> bool:
 
 def _pushdown(scan: Scan, following: Sequence[Step]) -> Pushdown | None:
     within = scan.index_range
-    if not isinstance(within, IndexRange) or within.counted is not None:
+    if not isinstance(within, IndexRange) or within.counted:
         return None
     translator, clauses, conditions = _Translator(scan.variable), list[str](), list[Node]()
     limit = stops_after = None
@@ -95,7 +95,7 @@ def _pushdown(scan: Scan, following: Sequence[Step]) -> Pushdown | None:
 
 def _is_exact(within: IndexRange, conditions: Sequence[Node], document: Variable) -> bool:
     """Whether the conditions drop next to nothing of an index range."""
-    return not conditions or open_bounds(within, conditions, document) == (False, False)
+    return not conditions or is_exact(within, conditions, document)
 
 
 def _is_portable(step: Step) -> bool:

@@ -185,7 +185,7 @@ def test_an_index_only_count_is_exact(documents: list[Any], condition: str, one:
         ("FOR p IN people FILTER p.name == 'Bob' RETURN p.age", 3),
         ("FOR p IN people FILTER p.age > 30 RETURN p.name", None),
         ("FOR p IN people FILTER p.city == p.name RETURN p.name", None),
-        ("FOR p IN people FILTER p.city != 'Bonn' RETURN p.name", None),
+        ("FOR p IN people FILTER p.city != 'Bonn' RETURN p.name", 1),
         ("FOR p IN people FILTER p.name == null RETURN p.name", None),
     ],
 )
