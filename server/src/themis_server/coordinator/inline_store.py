@@ -22,6 +22,7 @@ from themis_server.gateway.read_session import BarrierRequired, LocalRead, ReadS
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.secondary.entries import EntrySpan, IndexRanges, ScanOrder, Span
+from themis_server.indexes.secondary.ordered import in_batches
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches, follow_claim
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.store import (
@@ -37,7 +38,7 @@ from themis_server.query.store import (
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage import keys
 from themis_server.storage.ownership import OwnedPages, RowFilter
-from themis_server.storage.pages import PagedReader, Pair, values_at
+from themis_server.storage.pages import PagedReader, Pair, entities_at, values_at
 from themis_server.storage.placement import (
     placement_key,
     slot_of,
@@ -281,11 +282,15 @@ class InlineStore:
     def _cached_lookup(
         self, view: _View, collection: Collection, index: int, span: Span
     ) -> Iterator[Sequence[Pair]] | None:
-        """Read the few entities under a single entry, whose keys the entity cache remembers."""
+        found = self._cached_keys(view, collection, index, span)
+        return None if found is None else view.indexes.fetch(found)
+
+    def _cached_keys(self, view: _View, collection: Collection, index: int, span: Span) -> Sequence[bytes] | None:
+        """Return the keys of the few entities under a single entry, which the entity cache remembers."""
         if not isinstance(span, EntrySpan) or self._request.fragment_shards or not view.reader.is_current:
             return None
         found = self._sources.cache.lookup_entry(view.groups, collection.id, index, span.start, _CACHED_MATCHES_MAX)
-        return view.indexes.fetch(found) if found is not None and view.reader.is_current else None
+        return found if view.reader.is_current else None
 
     def index_union(
         self, collection: Collection, ranges: IndexRanges, part_max: float
@@ -298,10 +303,16 @@ class InlineStore:
         return self._view_of(collection).indexes.count(collection.id, index, spans)
 
     def ordered_index_scan(
-        self, collection: Collection, index: int, span: Span, order: ScanOrder
+        self, collection: Collection, ranges: IndexRanges, order: ScanOrder
     ) -> Iterator[Iterable[Pair] | None] | None:
-        """Read the entities of a span in entry order; None: scan instead."""
-        return self._view_of(collection).indexes.scan_ordered(collection.id, index, span, order)
+        """Read the entities of some spans in sort order; None: scan instead."""
+        view = self._view_of(collection)
+        match ranges:
+            case [(index, [span])] if not order.descending:
+                if (found := self._cached_keys(view, collection, index, span)) is not None:
+                    batches = in_batches([(key, key) for key in found], order.wanted)
+                    return (entities_at(view.rows, batch) for batch in batches)
+        return view.indexes.scan_ordered(collection.id, ranges, order)
 
     def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
         """Read a unique or global index. In a view of all shards, the local indexes are as cheap as copies."""

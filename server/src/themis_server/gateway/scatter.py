@@ -97,7 +97,7 @@ class Scatter:
                 if not rerouting.has_moved(error):
                     raise
                 return [UNUSABLE] * len(probes)
-        return [merge_matches(probe, found) for probe, found in zip(probes, zip(*parts, strict=True), strict=True)]
+        return list(map(merge_matches, zip(*parts, strict=True)))
 
     async def _by_shard(
         self, read: ScatterRead, places: list[Placement], probes: Sequence[ShardProbe], encoded: bytes, bytes_max: int

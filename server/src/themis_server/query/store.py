@@ -406,13 +406,12 @@ class Store(Protocol):
         ...
 
     def ordered_index_scan(
-        self, collection: Collection, index: int, span: Span, order: ScanOrder
+        self, collection: Collection, ranges: IndexRanges, order: ScanOrder
     ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
-        """Read the entities in a span of an index, in index order.
+        """Read the entities in some spans, merged in the order of some index fields. There may be false positives.
 
-        Order is guaranteed between batches, and each is in scan order. Entries with the same `ordering_prefix` are in
-        one batch. If that would be too large, None is yielded and the scan ends. Returns None if the index cannot be
-        used.
+        Order is guaranteed between batches, and each is in scan order. If a batch would be too large, None is yielded
+        and the scan ends. Returns None if an index cannot be used.
         """
         ...
 

@@ -17,7 +17,7 @@ from themis_server.indexes.secondary.lookup import (
     is_complete,
     shard_keys,
 )
-from themis_server.indexes.secondary.ordered import batches_with_ties, merged_entries, tie_of
+from themis_server.indexes.secondary.ordered import OrderedEntries, position_of
 from themis_server.query.scatter.probes import (
     NO_MATCHES,
     TOO_LONG,
@@ -34,7 +34,7 @@ from themis_server.statemachine.index_dependencies import decode_vector
 from themis_server.storage import keys
 from themis_server.storage.pages import STEP, PagedReader, Pair, values_within
 from themis_server.storage.placement import is_prefix_placed
-from themis_server.worker.secondary_indexes import IndexReader
+from themis_server.worker.secondary_indexes import SORTED_ENTRIES_MAX, IndexReader
 
 Selector = Callable[[Selection, Sequence[Pair]], Sequence[bool] | None]
 """Returns whether each document is selected; None if it cannot tell."""
@@ -186,18 +186,21 @@ class ProbeReader:
         return found.matches(len(entries), None)
 
     def _first(self, probe: IndexProbe, order: ScanOrder) -> Matches:
-        ((index, (span,)),) = probe.ranges
-        if (wanted := self._quota(order.wanted)) < order.wanted:
-            order = order._replace(wanted=wanted)
-        entries = merged_entries(self._rows, shard_keys(self._groups, probe.collection, index)[1], span, order)
+        if not order.ties.skips:  # otherwise every shard may have every value
+            surplus_max = order.surplus_max and self._quota(order.surplus_max)
+            order = order._replace(wanted=self._quota(order.wanted), surplus_max=surplus_max)
+        examined_max = math.inf if order.examined_max is None else order.examined_max * self._share
+        sorted_max = _ENTRIES_MAX if probe.part_max is None else SORTED_ENTRIES_MAX
         found = _Documents(self._rows, self._room(probe), probe.selection, self._select)
-        for batch in batches_with_ties(entries, order):
+        for batch in OrderedEntries(self._rows, self._groups, probe.collection, order, sorted_max).batches(
+            probe.ranges
+        ):
             if batch is None or (probe.part_max is None and found.read + len(batch) > DOCUMENTS_MAX):
                 return TOO_LONG
             if not found.add(batch, list(map(document_key, batch))):
                 return TOO_LONG
-            if len(found.keys) >= wanted:
-                return found.matches(0, tie_of(batch[-1], order))
+            if order.wanted and (len(found.keys) >= order.wanted or found.read >= examined_max):
+                return found.matches(0, max([position_of(key, order) for key in batch]))
         return found.matches(0, None)
 
 

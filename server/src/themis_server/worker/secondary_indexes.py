@@ -8,8 +8,14 @@ from typing import Final
 
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.layouts import IndexLayout, decode
-from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED, document_keys, is_complete, shard_keys
-from themis_server.indexes.secondary.ordered import batches_with_ties, merged_entries
+from themis_server.indexes.secondary.lookup import (
+    MATCHES_ALWAYS_ALLOWED,
+    document_count,
+    document_keys,
+    is_complete,
+    shard_keys,
+)
+from themis_server.indexes.secondary.ordered import OrderedEntries
 from themis_server.storage import keys
 from themis_server.storage.pages import STEP, PagedReader, Pair, entities_at, paged, values_at
 from themis_server.storage.read_ahead import read_ahead
@@ -19,7 +25,7 @@ _FIRST_EQUAL_BATCH: Final = 64
 _EXCERPTS_BYTES_MAX: Final = 32 << 20
 """The most covering data to buffer; beyond it the documents are fetched in small batches."""
 _UUID_BYTES: Final = 16
-_COUNT_BYTES: Final = 8
+SORTED_ENTRIES_MAX: Final = 200_000
 
 Pairs = list[tuple[bytes, bytes]]
 """Documents as (uuid, stored form)."""
@@ -122,13 +128,13 @@ class IndexReader:
             size = _BATCH_MAX
 
     def scan_ordered(
-        self, collection: int, index: int, span: Span, order: ScanOrder
+        self, collection: int, ranges: IndexRanges, order: ScanOrder
     ) -> Iterator[Iterable[Pair] | None] | None:
         """Implement `query.store.Store.ordered_index_scan`; None if the index is incomplete."""
-        if not self._is_complete(collection, index):
+        if not all([self._is_complete(collection, index) for index, _ in ranges]):
             return None
-        entries = merged_entries(self._state, shard_keys(self._shards, collection, index)[1], span, order)
-        batches = (batch and document_keys(batch) for batch in batches_with_ties(entries, order))
+        entries = OrderedEntries(self._state, self._shards, collection, order, SORTED_ENTRIES_MAX)
+        batches = (batch and document_keys(batch) for batch in entries.batches(ranges))
         if order.read_ahead_bytes:
             return read_ahead(self._state, batches, order.read_ahead_bytes)
         return (None if wanted is None else entities_at(self._state, wanted) for wanted in batches)
@@ -138,8 +144,7 @@ class IndexReader:
 
     def document_count(self, collection: int) -> int:
         """Return the number of documents that the shards have counted."""
-        counts = self._state.multi_get([keys.count(shard, collection) for shard in self._shards])
-        return sum([int.from_bytes((raw or b"")[:_COUNT_BYTES]) for raw in counts])
+        return document_count(self._state, self._shards, collection)
 
     def fetch(self, wanted: Sequence[bytes]) -> Iterator[Pairs]:
         """Read documents by their keys."""

@@ -348,13 +348,13 @@ class NodeStore:
         return None if snapshot is None else snapshot.indexes.count(collection.id, index, spans)
 
     def ordered_index_scan(
-        self, collection: Collection, index: int, span: Span, order: ScanOrder
+        self, collection: Collection, ranges: IndexRanges, order: ScanOrder
     ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
-        """Read the entities of a span in entry order; None: scan instead."""
+        """Read the entities of some spans in sort order; None: scan instead."""
         snapshot = self._complete_snapshot(collection)
         if snapshot is None:
             return None
-        return snapshot.indexes.scan_ordered(collection.id, index, span, order)
+        return snapshot.indexes.scan_ordered(collection.id, ranges, order)
 
     def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
         """Read a unique or global index, in the snapshot if the query already has one or makes many lookups."""

@@ -288,7 +288,7 @@ async def test_a_join_of_many_rows_probes_in_batches_until_a_hash_table_is_cheap
 )
 async def test_nodes_send_only_what_passes_the_filter_and_the_limit(five, text, sent_max, monkeypatch):
     sent, merge = [], scatter.merge_matches
-    monkeypatch.setattr(scatter, "merge_matches", lambda probe, parts: sent.extend(parts) or merge(probe, parts))
+    monkeypatch.setattr(scatter, "merge_matches", lambda parts: sent.extend(parts) or merge(parts))
 
     await five[1][4].run(text)
 

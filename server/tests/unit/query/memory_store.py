@@ -18,7 +18,7 @@ from themis_server.indexes.columnar.column_file import ColumnFileBuilder
 from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, field_names
 from themis_server.indexes.secondary.entries import EntryExtractor, Index, IndexRanges, ScanOrder, Span
-from themis_server.indexes.secondary.key_encoding import ordering_prefix
+from themis_server.indexes.secondary.ordered import tie_of
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.ranking import Measure, Ranking, nulls, pages
@@ -224,19 +224,23 @@ class MemoryStore:
         )
 
     def ordered_index_scan(
-        self, collection: Collection, index: int, span: Span, order: ScanOrder
+        self, collection: Collection, ranges: IndexRanges, order: ScanOrder
     ) -> Iterator[Sequence[tuple[bytes, bytes]] | None] | None:
-        """Read the entities of a span in its order, a few at a time."""
-        self.asked.append(f"order {index} of {collection.name}")
-        reader = EntryExtractor(collection.indexes[index - 1], self.namespace)
-        found: dict[bytes, list[tuple[bytes, bytes]]] = {}
-        for uuid, stored in sorted(self.stored[collection.name].items()):
-            for entry in reader.entries(msgspec.json.decode(values.document_of(stored))):
-                if span.start <= entry + uuid < span.end:
-                    found.setdefault(ordering_prefix(entry, order.fixed_bytes, order.fields), []).append((uuid, stored))
-        pages: list[Sequence[tuple[bytes, bytes]] | None] = [
-            found[entry] for entry in sorted(found, reverse=order.descends)
-        ]
+        """Read the entities of some spans in sort order, one tie at a time."""
+        found: dict[tuple[bytes, bool], dict[bytes, bytes]] = {}
+        fixed_bytes = iter(order.fixed_bytes)
+        for index, spans in ranges:
+            self.asked.append(f"{'order' if order.descending else 'index'} {index} of {collection.name}")
+            reader = EntryExtractor(collection.indexes[index - 1], self.namespace)
+            runs = [(span, next(fixed_bytes)) for span in spans]
+            for uuid, stored in self.stored[collection.name].items():
+                for entry in reader.entries(msgspec.json.decode(values.document_of(stored))):
+                    for fixed in [fixed for span, fixed in runs if span.start <= entry + uuid < span.end]:
+                        found.setdefault(tie_of(entry[fixed:], order.descending), {})[uuid] = stored
+        pages = [sorted(found[tie].items())[: 1 if tie[1] and order.ties.skips else None] for tie in sorted(found)]
+        if not order.wanted:
+            pairs = sorted({pair for page in pages for pair in page})
+            return iter([pairs if len(pairs) <= min(order.surplus_max or self.few, self.few) else None])
         return iter(pages if self.few else [*pages[:2], None])
 
     def routed_lookup(self, collection, lookup) -> None:

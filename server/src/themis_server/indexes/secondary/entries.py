@@ -11,6 +11,7 @@ Entries can be lossy (see `indexes.secondary.key_encoding`), so callers recheck 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
+from enum import IntEnum
 from itertools import chain, product
 from math import prod
 from typing import Any, Final, NamedTuple
@@ -188,14 +189,38 @@ class EntrySpan(Span):
     __slots__ = ()
 
 
-class ScanOrder(NamedTuple):
-    """How an ordered scan sorts: by the `fields` values that follow the first `fixed_bytes` of each entry."""
+class Ties(IntEnum):
+    """What an ordered scan reads of the documents that agree in the sorted fields. If a value is lossy: `WHOLE`."""
 
-    fixed_bytes: int
-    fields: int
-    descends: bool
+    WHOLE = 0
+    """All in one batch, since further sort keys or a grouping need them together."""
+    SPLIT = 1
+    """All, lazily in scan order."""
+    FIRST = 2
+    """Only the first in scan order."""
+    ANY = 3
+    """Only one."""
+
+    @property
+    def skips(self) -> bool:
+        """Whether one document stands for its tie, as in a skip scan."""
+        return self >= Ties.FIRST
+
+
+class ScanOrder(NamedTuple):
+    """How an ordered scan merges its spans."""
+
+    fixed_bytes: tuple[int, ...]
+    """For each span, the length of the values before the sorted fields, which all its entries share."""
+    descending: tuple[bool, ...]
+    """The direction of each sorted field. Without any, all entries are one tie."""
     wanted: int
-    """How many documents will probably be needed."""
+    """How many documents will probably be needed; 0: all, in one batch."""
+    ties: Ties = Ties.WHOLE
+    surplus_max: int | None = None
+    """If set, the scan gives up where a batch needs about so many more entries than are wanted."""
+    examined_max: int | None = None
+    """If set, nodes that filter report back after about so many documents."""
     read_ahead_bytes: int = 0
     """If everything will be read, the memory for documents that are not yet due."""
     is_streamed: bool = False

@@ -72,16 +72,29 @@ def is_exact_scalar(value: Any) -> bool:
     return bool(-_EXACT < value < _EXACT) if kind is int or kind is float else kind is not list and kind is not dict
 
 
-def ordering_prefix(entry: bytes, start: int = 0, values_max: int = sys.maxsize) -> bytes:
-    """Return concatenated encodings up to and including the first lossy value at or after `start`.
+def is_scalar_encoding(encoded: bytes) -> bool:
+    """Whether an encoded value is neither an array nor an object."""
+    return encoded[0] < _ARRAY
 
-    From there on they include at most `values_max` values.
-    """
-    at, is_exact = start, True
-    while is_exact and at < len(entry) and values_max:
-        at, is_exact = _extent(entry, at, min(at + BYTES_MAX, len(entry)), DEPTH_MAX)
-        values_max -= 1
-    return entry[:at]
+
+def invert(encoded: bytes) -> bytes:
+    """Return bytes that sort in the opposite order."""
+    return encoded.translate(_INVERTED)
+
+
+def ordering_prefix(entry: bytes, start: int = 0, values_max: int = sys.maxsize) -> bytes:
+    """Return concatenated encodings up to the end of their `leading_values`."""
+    return entry[:start] + b"".join(leading_values(entry, start, values_max)[0])
+
+
+def leading_values(entry: bytes, start: int = 0, values_max: int = sys.maxsize) -> tuple[list[bytes], bool]:
+    """Split concatenated encodings from `start` through the first lossy value; also return whether none is lossy."""
+    values, is_exact = list[bytes](), True
+    while is_exact and start < len(entry) and len(values) < values_max:
+        end, is_exact = _extent(entry, start, min(start + BYTES_MAX, len(entry)), DEPTH_MAX)
+        values.append(entry[start:end])
+        start = end
+    return values, is_exact
 
 
 def _extent(entry: bytes, at: int, limit: int, depth: int) -> tuple[int, bool]:

@@ -18,6 +18,7 @@ MATCHES_ALWAYS_ALLOWED: Final = 1000
 _SHARD_AND_COLLECTION: Final = slice(1, keys.ENTITY_PREFIX_BYTES)
 _UUID: Final = slice(-16, None)
 _COMBINED_SPANS_MIN: Final = 16
+_COUNT_BYTES: Final = 8
 
 
 def lookup_keys(
@@ -47,6 +48,12 @@ def document_keys(entries: Iterable[bytes]) -> list[bytes]:
     """Return the keys of the documents that some entry keys belong to, in scan order."""
     # An entry key and its document's key have the same shard and collection bytes.
     return sorted({b"E%b%b" % (entry[_SHARD_AND_COLLECTION], entry[_UUID]) for entry in entries})
+
+
+def document_count(engine: KeyReader, shards: Sequence[int], collection: int) -> int:
+    """Return the number of documents that the shards have counted."""
+    counts = engine.multi_get([keys.count(shard, collection) for shard in shards])
+    return sum([int.from_bytes((raw or b"")[:_COUNT_BYTES]) for raw in counts])
 
 
 def is_complete(engine: KeyReader, shards: Sequence[int], collection: int, index: int) -> bool:

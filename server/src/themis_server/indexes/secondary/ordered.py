@@ -1,15 +1,21 @@
-"""Reads the entries of several shards in index order, in batches that keep ties together."""
+"""Reads index entries in sort order, merged over shards and spans.
+
+A *tie* is a set of entries that agree in the sorted fields. Batches end where a tie ends. A long tie is read again on
+its own: by the next fields if they have the other direction, and at last in scan order, as a stable sort would leave
+it. The entry keys that come out lack the fixed fields of their spans, so that they compare across spans.
+"""
 
 from __future__ import annotations
 
 import heapq
-from collections.abc import Iterator, Sequence
-from itertools import chain, islice
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain, groupby, islice
 from operator import itemgetter
-from typing import Final
+from typing import Final, NamedTuple
 
-from themis_server.indexes.secondary.entries import ScanOrder, Span
-from themis_server.indexes.secondary.key_encoding import ordering_prefix
+from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Ties
+from themis_server.indexes.secondary.key_encoding import invert, is_scalar_encoding, leading_values
+from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED, document_count, document_key, shard_keys
 from themis_server.storage import keys
 from themis_server.storage.pages import PagedReader
 
@@ -18,47 +24,227 @@ _SECOND_BATCH: Final = 8
 """An ordered scan first reads what is wanted. If filters have dropped some of that, batches grow from this size."""
 _PAGE_SLACK: Final = 3
 """What a shard's first page holds beyond its even share."""
+_SHORT_TIE: Final = 8
+"""So many surplus documents cost less than seeking again."""
 _TIES_MAX: Final = 10_000
+_OPEN_ITERATORS_MAX: Final = 128
+_DENSE_SHARE: Final = 10
+"""If one in so many documents of a shard matches, trying them in turn is cheaper than sorting their entries."""
 _UUID_BYTES: Final = 16
 _ENTRY_AT: Final = len(keys.index_prefix(0, 0, 0))
-entry_and_uuid: Final = itemgetter(slice(_ENTRY_AT, None))
-"""The sort key of an entry's storage key."""
+_ENTRY: Final = slice(_ENTRY_AT, -_UUID_BYTES)
+_entry_and_uuid: Final = itemgetter(slice(_ENTRY_AT, None))
+_uuid: Final = itemgetter(slice(-_UUID_BYTES, None))
 
 
-def merged_entries(state: PagedReader, prefixes: Sequence[bytes], span: Span, order: ScanOrder) -> Iterator[bytes]:
-    """Merge the entry keys of shards lazily. Each first gives little more than its share of what is wanted."""
-    scan, descends, first = (
-        state.scan_keys,
-        order.descends,
-        min(order.wanted, _BATCH_MAX) // len(prefixes) + _PAGE_SLACK,
-    )
-    shards = [scan(prefix + span.start, prefix + span.end, descends=descends, first=first) for prefix in prefixes]
-    return iter(heapq.merge(*map(chain.from_iterable, shards), key=entry_and_uuid, reverse=descends))
+class _TooManyEntriesError(Exception):
+    """The next batch would exceed a limit."""
 
 
-def batches_with_ties(entries: Iterator[bytes], order: ScanOrder, first_min: int = 0) -> Iterator[list[bytes] | None]:
-    """Split ordered entry keys into batches that end where a tie ends. Yield None and stop if one is too long."""
-    batch, growing = list(islice(entries, max(min(order.wanted, _BATCH_MAX), first_min, 1))), _SECOND_BATCH
-    while batch:
-        entries_max, tie = len(batch) + _TIES_MAX, tie_of(batch[-1], order)
-        while (following := next(entries, None)) is not None and following.startswith(tie, _ENTRY_AT):
-            batch.append(following)
-            if len(batch) > entries_max:
-                yield None
+class _Run(NamedTuple):
+    """A span of one index, whose entries all begin with `fixed`; `prefixes` has the index's key prefix by shard."""
+
+    prefixes: Sequence[bytes]
+    fixed: bytes
+    start: bytes
+    end: bytes
+
+    def within(self, tie: bytes) -> _Run:
+        first = self.fixed + tie
+        return self._replace(start=max(self.start, first), end=min(self.end, keys.after_prefix(first)))
+
+    def beyond(self, tie: bytes, descends: bool) -> _Run:
+        if descends:
+            return self._replace(end=min(self.end, self.fixed + tie))
+        return self._replace(start=max(self.start, keys.after_prefix(self.fixed + tie)))
+
+
+class BatchSizes:
+    """The sizes of a scan's batches: first what is wanted, then growing from a few."""
+
+    def __init__(self, wanted: int) -> None:
+        self.wanted = wanted
+        """What is still wanted; the caller deducts what it delivers."""
+        self._growing = _SECOND_BATCH
+
+    def take(self) -> int:
+        """Return the size of the next batch."""
+        if self.wanted > 0:
+            return min(self.wanted, _BATCH_MAX)
+        size, self._growing = self._growing, min(2 * self._growing, _BATCH_MAX)
+        return size
+
+
+class OrderedEntries:
+    """One ordered read of the indexes of a collection in some shards."""
+
+    def __init__(
+        self, state: PagedReader, shards: tuple[int, ...], collection: int, order: ScanOrder, sorted_max: int
+    ) -> None:
+        """`sorted_max` limits the entries that are read only to bring ties into scan order."""
+        self._state = state
+        self._shards = shards
+        self._collection = collection
+        self._order = order
+        self._sorted_left = sorted_max
+        self._surplus_max = order.surplus_max or _TIES_MAX
+        self._sizes = BatchSizes(order.wanted)
+
+    def batches(self, ranges: IndexRanges) -> Iterator[list[bytes] | None]:
+        """Yield entry keys as `Store.ordered_index_scan` yields documents, but in any order within a batch."""
+        order, fixed_bytes = self._order, iter(self._order.fixed_bytes)
+        runs = [
+            _Run(shard_keys(self._shards, self._collection, index)[1], start[: next(fixed_bytes)], start, end)
+            for index, spans in ranges
+            for start, end in spans
+        ]
+        try:
+            if not order.descending and order.ties is Ties.WHOLE:
+                bounds = [(prefix + run.start, prefix + run.end) for run in runs for prefix in run.prefixes]
+                yield self._as_one(self._state.scan_ranges(bounds))
                 return
-        yield batch
-        batch = [] if following is None else [following, *islice(entries, growing - 1)]
-        growing = min(2 * growing, _BATCH_MAX)
+            batches = self._sorted(runs, 0, order.descending) if order.descending else self._scanned(runs)
+            if order.ties.skips:
+                batches = (representatives(batch, order) for batch in batches)
+            for batch in batches if order.wanted else [self._as_one(batches)]:
+                self._sizes.wanted -= len(batch)
+                yield batch
+        except _TooManyEntriesError:
+            yield None
 
-
-def tie_of(key: bytes, order: ScanOrder) -> bytes:
-    """Return the prefix of an entry that all entries share whose order the index cannot tell from its own."""
-    return ordering_prefix(key[_ENTRY_AT:-_UUID_BYTES], order.fixed_bytes, order.fields)
-
-
-def up_to(entries: Sequence[bytes], tie: bytes | None, order: ScanOrder) -> Sequence[bytes]:
-    """Return the entry keys that come before a tie or belong to it; all, if there is none."""
-    if tie is None:
+    def _as_one(self, batches: Iterable[list[bytes]]) -> list[bytes]:
+        entries_max = self._order.wanted + self._surplus_max
+        if len(entries := list(islice(chain.from_iterable(batches), entries_max + 1))) > entries_max:
+            raise _TooManyEntriesError
         return entries
-    prefix = slice(_ENTRY_AT, _ENTRY_AT + len(tie))
-    return [key for key in entries if (key[prefix] >= tie if order.descends else key[prefix] <= tie)]
+
+    def _size(self) -> int:
+        return 1 if self._order.ties.skips else self._sizes.take()
+
+    def _sorted(self, runs: list[_Run], at: int, descending: tuple[bool, ...]) -> Iterator[list[bytes]]:
+        """Yield batches in the order of the fields that begin at an offset of the entries."""
+        descends, ties = descending[0], self._order.ties
+        fields = (*descending, not descends).index(not descends)
+        entries, batch = self._merged(runs, descends), list[bytes]()
+        while batch := [*batch, *islice(entries, self._size() - len(batch))]:
+            values, is_exact = leading_values(entry := batch[-1][_ENTRY], at, fields)
+            tie = entry[:at] + b"".join(values)
+            can_split = is_exact and (fields < len(descending) or ties is not Ties.WHOLE)
+            for _ in range(1 + (_SHORT_TIE if can_split else self._surplus_max)):
+                if (following := next(entries, None)) is None or not following.startswith(tie, _ENTRY_AT):
+                    yield batch
+                    batch = [] if following is None else [following]
+                    break
+                batch.append(following)
+            else:
+                if before := [key for key in batch if not key.startswith(tie, _ENTRY_AT)]:
+                    yield before
+                if not can_split:
+                    raise _TooManyEntriesError
+                yield from self._long_tie([run.within(tie) for run in runs], tie, batch[-1], descending[fields:])
+                runs = [run.beyond(tie, descends) for run in runs]
+                entries, batch = self._merged(runs, descends), []
+
+    def _long_tie(self, runs: list[_Run], tie: bytes, one: bytes, further: tuple[bool, ...]) -> Iterable[list[bytes]]:
+        ties = self._order.ties
+        if further:
+            return self._sorted(runs, len(tie), further)
+        if ties is Ties.ANY and all(map(is_scalar_encoding, leading_values(tie)[0])):
+            return [[one]]  # equal arrays and objects may differ in their nulls
+        return islice(self._scanned(runs), 1 if ties.skips else None)
+
+    def _merged(self, runs: list[_Run], descends: bool) -> Iterator[bytes]:
+        """Merge runs lazily. Each shard first gives little more than its share of what is wanted."""
+        count = max(len(runs) * len(self._shards), 1)
+        first = min(max(self._sizes.wanted, 0), _BATCH_MAX) // count + _PAGE_SLACK
+        scan = self._state.scan_keys if count <= _OPEN_ITERATORS_MAX else self._scan_reopening
+        sources = [
+            _without_fixed(scan(prefix + start, prefix + end, descends=descends, first=first), prefix, fixed)
+            for prefixes, fixed, start, end in runs
+            if start < end
+            for prefix in prefixes
+        ]
+        return iter(heapq.merge(*sources, key=_entry_and_uuid, reverse=descends))
+
+    def _scan_reopening(self, start: bytes, end: bytes, *, descends: bool, first: int) -> Iterator[list[bytes]]:
+        """Like `scan_keys`, but hold no storage iterator between pages: thousands of them take much memory."""
+        scan = self._state.scan_keys
+        while page := list(islice(chain.from_iterable(scan(start, end, descends=descends, first=first)), first)):
+            yield page
+            if len(page) < first:
+                return
+            start, end = (start, page[-1]) if descends else (page[-1] + b"\0", end)
+            first = min(2 * first, _BATCH_MAX)
+
+    def _scanned(self, runs: list[_Run]) -> Iterator[list[bytes]]:
+        """Yield batches in scan order: by shard, and then by uuid."""
+        shards = sorted(range(len(self._shards)), key=self._shards.__getitem__)
+        entries = chain.from_iterable(self._by_uuid(runs, shard) for shard in shards)
+        distinct = (next(same) for _, same in groupby(entries, _uuid))
+        while batch := list(islice(distinct, self._size())):
+            yield batch
+
+    def _by_uuid(self, runs: list[_Run], at: int) -> Iterable[bytes]:
+        """Return the entries in the shard at a position. Those of a span of one value are in uuid order already."""
+        sources, unsorted, first = list[Iterable[bytes]](), list[bytes](), _SECOND_BATCH
+        for prefixes, fixed, start, end in runs:
+            prefix = prefixes[at]
+            pages = self._scan_reopening(prefix + start, prefix + end, descends=False, first=first)
+            if start >= end or (page := next(pages, None)) is None:
+                continue
+            entries = _without_fixed(chain([page], pages), prefix, fixed)
+            if end <= keys.after_prefix(page[0][_ENTRY]):
+                sources.append(entries)
+                continue
+            while some := list(islice(entries, _BATCH_MAX)):
+                unsorted += some
+                if not self._order.descending and self._is_dense(len(unsorted), self._shards[at]):
+                    stored = self._state.scan_keys(*keys.entity_range(self._shards[at], self._collection), first=first)
+                    return (prefix + _uuid(key) for key in chain.from_iterable(stored))
+                self._sorted_left -= len(some)
+                if self._sorted_left < 0:
+                    raise _TooManyEntriesError
+        unsorted.sort(key=_uuid)
+        return heapq.merge(unsorted, *sources, key=_uuid) if sources else unsorted
+
+    def _is_dense(self, matches: int, shard: int) -> bool:
+        if matches <= MATCHES_ALWAYS_ALLOWED:
+            return False
+        return matches * _DENSE_SHARE > document_count(self._state, [shard], self._collection)
+
+
+def _without_fixed(pages: Iterable[list[bytes]], prefix: bytes, fixed: bytes) -> Iterator[bytes]:
+    at = _ENTRY_AT + len(fixed)
+    return (prefix + key[at:] for page in pages for key in page) if fixed else chain.from_iterable(pages)
+
+
+def tie_of(entry: bytes, descending: Sequence[bool]) -> tuple[bytes, bool]:
+    """Return bytes that ascend in sort order, given the sorted fields of an entry; and whether none is lossy."""
+    values, is_exact = leading_values(entry, 0, len(descending))
+    return b"".join([invert(one) if back else one for one, back in zip(values, descending, strict=False)]), is_exact
+
+
+def position_of(key: bytes, order: ScanOrder) -> bytes:
+    """Return bytes that ascend from batch to batch. Entry keys with the same position are in one batch."""
+    tie, is_exact = tie_of(key[_ENTRY], order.descending)
+    return tie + document_key(key) if is_exact and order.ties is Ties.SPLIT else tie
+
+
+def representatives(entries: Iterable[bytes], order: ScanOrder) -> list[bytes]:
+    """Return the first entry key of each tie in scan order; all, if it is lossy."""
+    found: dict[bytes, bytes] = {}
+    for key in sorted(entries, key=document_key):
+        tie, is_exact = tie_of(key[_ENTRY], order.descending)
+        found.setdefault(tie if is_exact else tie + document_key(key), key)
+    return list(found.values())
+
+
+def in_batches(positioned: Sequence[tuple[bytes, bytes]], wanted: int, first_min: int = 0) -> Iterator[list[bytes]]:
+    """Split sorted (position, key) pairs into batches of keys."""
+    sizes, start = BatchSizes(wanted), 0
+    while start < len(positioned):
+        end = max(start + sizes.take(), first_min) if wanted else len(positioned)
+        while end < len(positioned) and positioned[end][0] == positioned[end - 1][0]:
+            end += 1
+        yield [key for _, key in positioned[start:end]]
+        sizes.wanted, start = wanted - end, end

@@ -48,10 +48,9 @@ class IncrementalSort:
         assert everything is not None
         spill = self._run.spill
         free_bytes = 0 if spill is None else max(spill.memory_bytes_max - spill.memory_bytes(), 0)
-        order = ScanOrder(
-            0, self._columns, self._descends, _FIRST_BATCH, free_bytes // _READ_AHEAD_SHARE, is_streamed=True
-        )
-        batches = self._run.store.ordered_index_scan(collection, self._index.number, everything[0], order)
+        descending, read_ahead_bytes = (self._descends,) * self._columns, free_bytes // _READ_AHEAD_SHARE
+        order = ScanOrder((0,), descending, _FIRST_BATCH, read_ahead_bytes=read_ahead_bytes, is_streamed=True)
+        batches = self._run.store.ordered_index_scan(collection, [(self._index.number, everything)], order)
         if batches is None:
             return None
         return chain.from_iterable(map(read, self._pages(collection, batches, isinstance(read, FieldReader))))

@@ -229,9 +229,11 @@ class IndexScanner:
         run, collection = self._run, self._collection
         fixed_bytes = sum([len(encode_sortable(value)) for (value,) in equal])
         # The range includes a bound that the filter may exclude.
-        order = ScanOrder(fixed_bytes, fields, descends, count + ((high if descends else low) is not None))
+        order = ScanOrder(
+            (fixed_bytes,), (descends,) * fields, max(count, 1) + ((high if descends else low) is not None)
+        )
         with self._selected():
-            unrouted = partial(run.store.ordered_index_scan, collection, self._index.number, ranges[0], order)
+            unrouted = partial(run.store.ordered_index_scan, collection, [(self._index.number, ranges)], order)
             if (lookup := routed(self._route, equal, ranges, self._needs)) is None:
                 pages = unrouted()
             else:

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from bisect import bisect_left, insort
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from operator import le, lt
 
 import msgspec
 
-from themis_server.indexes.secondary.entries import EntryExtractor, Index, Span
+from themis_server.indexes.secondary.entries import EntryExtractor, Index, IndexRanges, ScanOrder, Span, Ties
+from themis_server.indexes.secondary.ordered import tie_of
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
 
@@ -45,14 +47,66 @@ class Overlay:
 
     def index_scan(self, index: Index, spans: Sequence[Span]) -> list[Pair]:
         """Return the documents that have entries in some spans of an index."""
+        uuids = dict.fromkeys([entry[-_UUID_BYTES:] for span in spans for entry in self._in_span(index, span)])
+        return [(uuid, stored) for uuid in uuids if (stored := self.images[uuid]) is not None]
+
+    def _in_span(self, index: Index, span: Span) -> list[bytes]:
         if index.number not in self._indexes:
             extractor = EntryExtractor(index, self._namespace)
             found = [entry for uuid, stored in self.images.items() for entry in _entries(extractor, uuid, stored)]
             self._indexes[index.number] = extractor, sorted(found)
         _, entries = self._indexes[index.number]
-        in_spans = [entries[bisect_left(entries, span.start) : bisect_left(entries, span.end)] for span in spans]
-        uuids = dict.fromkeys([entry[-_UUID_BYTES:] for chunk in in_spans for entry in chunk])
-        return [(uuid, stored) for uuid in uuids if (stored := self.images[uuid]) is not None]
+        return entries[bisect_left(entries, span.start) : bisect_left(entries, span.end)]
+
+    def merge_ordered(
+        self, indexes: Sequence[Index], ranges: IndexRanges, order: ScanOrder, batches: Iterator[Iterable[Pair] | None]
+    ) -> Iterator[Iterable[Pair] | None]:
+        """Apply the overlay to the batches of `Store.ordered_index_scan`, which must not skip.
+
+        A document that stays in its tie keeps its place, and one that enters a tie comes last in it.
+        """
+        by_number, fixed_bytes = {index.number: index for index in indexes}, iter(order.fixed_bytes)
+        runs = [(by_number[number], span, next(fixed_bytes)) for number, spans in ranges for span in spans]
+        ties = {
+            entry[-_UUID_BYTES:]: tie_of(entry[fixed:-_UUID_BYTES], order.descending)[0]
+            for index, span, fixed in runs
+            for entry in self._in_span(index, span)
+        }
+        pending = {uuid: stored for uuid in self.images if uuid in ties and (stored := self.images[uuid])}
+        queue = sorted(pending, key=ties.__getitem__)[::-1]
+        for batch in batches:
+            if batch is None:
+                yield None
+                return
+            merged, last = list[Pair](), (b"", True)
+            for uuid, stored in batch:
+                tie = self._tie(runs, order, uuid, stored) if pending and order.descending else (b"", True)
+                last = max(last, tie)
+                if uuid not in self.images:
+                    merged.append((uuid, stored))
+                elif uuid in pending and ties[uuid] == tie[0]:
+                    merged.append((uuid, pending.pop(uuid)))
+            is_due = lt if last[1] and order.ties is Ties.SPLIT else le
+            while queue and (not order.wanted or is_due(ties[queue[-1]], last[0])):
+                if (uuid := queue.pop()) in pending:
+                    merged.append((uuid, pending.pop(uuid)))
+            yield merged
+        yield list(pending.items())
+
+    def _tie(
+        self, runs: Sequence[tuple[Index, Span, int]], order: ScanOrder, uuid: bytes, stored: bytes
+    ) -> tuple[bytes, bool]:
+        """Return `tie_of` a stored document in an ordered scan."""
+        numbers = {index.number for index, _, _ in runs}
+        entries = {number: _entries(self._indexes[number][0], uuid, stored) for number in numbers}
+        return min(
+            [
+                tie_of(entry[fixed:-_UUID_BYTES], order.descending)
+                for index, span, fixed in runs
+                for entry in entries[index.number]
+                if span.start <= entry < span.end
+            ]
+        )
 
 
 def _entries(extractor: EntryExtractor, uuid: bytes, stored: bytes | None) -> list[bytes]:

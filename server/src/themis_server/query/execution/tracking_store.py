@@ -187,6 +187,10 @@ class TrackingStore:
             self._overlay(collection.name) is not None or (remainder is not None and remainder.only is not None)
         )
 
+    def _is_rewound(self, collection: Collection) -> bool:
+        """Whether an overlay has before-images, which must come first so that a LIMIT selects them again."""
+        return self.uncommitted is None or (self.staged is not None and collection.name in self.staged.rewound)
+
     def _overlay(self, name: str) -> Overlay | None:
         """Return the documents that this evaluation sees in place of the stored ones, if any."""
         if self.uncommitted is not None:
@@ -293,14 +297,21 @@ class TrackingStore:
         return None if self._is_written(collection) else self._store.index_count(collection, index, spans)
 
     def ordered_index_scan(
-        self, collection: Collection, index: int, span: Span, order: ScanOrder
+        self, collection: Collection, ranges: IndexRanges, order: ScanOrder
     ) -> Iterator[Iterable[Pair] | None] | None:
-        """Read the entities of a span in the order of their entries."""
-        if self._is_altered(collection):
+        """Read the entities of some spans in sort order."""
+        overlay = self._overlay(collection.name) if self._is_written(collection) else None
+        remainder = self.remainder_of(collection)
+        if (order.ties.skips and self._is_written(collection)) or (
+            remainder is not None and remainder.only is not None
+        ):
             return None
-        batches = self._store.ordered_index_scan(collection, index, span, order)
-        if batches is None:
+        if overlay is not None and self._is_rewound(collection):
             return None
+        if (batches := self._store.ordered_index_scan(collection, ranges, order)) is None:
+            return None
+        if overlay is not None:
+            batches = overlay.merge_ordered(collection.indexes, ranges, order, batches)
         return (None if batch is None else self._track_batch(collection, batch) for batch in batches)
 
     def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:

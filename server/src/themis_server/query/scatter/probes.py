@@ -26,7 +26,7 @@ class Selection(msgspec.Struct, frozen=True, array_like=True):
 
 
 class IndexProbe(msgspec.Struct, frozen=True, array_like=True, tag=1, cache_hash=True):
-    """The documents with entries in some spans, by index number. With an `order`: the first ones of a single span."""
+    """The documents with entries in some spans, by index number. With an `order`: only the first ones."""
 
     collection: int
     ranges: tuple[tuple[int, tuple[Span, ...]], ...]
@@ -94,7 +94,7 @@ class Matches(msgspec.Struct, frozen=True, array_like=True):
     values: Sequence[bytes] = ()
     """The stored form for each key. Empty if it was left out for its size, which ordered probes never do."""
     horizon: bytes | None = None
-    """If an ordered probe stopped early: the last `ordering_prefix` whose entries it has all read."""
+    """If an ordered probe stopped early: the last `position_of` whose entries it has all read."""
     rejected: int = 0
     """How many documents the selection dropped."""
     routed: RoutedMatches | None = None
@@ -114,18 +114,17 @@ UNUSABLE: Final = Matches(Status.UNUSABLE)
 DEFERRED: Final = Matches(Status.DEFERRED)
 
 
-def merge_matches(probe: ShardProbe, parts: Sequence[Matches]) -> Matches:
+def merge_matches(parts: Sequence[Matches]) -> Matches:
     """Combine the results of disjoint sets of shards."""
     if status := max([part.status for part in parts]):
         return Matches(status)
     horizons = [part.horizon for part in parts if part.horizon is not None]
-    descends = isinstance(probe, IndexProbe) and probe.order is not None and probe.order.descends
     return Matches(
         status,
         sum([part.count for part in parts]),
         list(chain.from_iterable([part.keys for part in parts])),
         list(chain.from_iterable([part.values for part in parts])),
-        (max if descends else min)(horizons, default=None),
+        min(horizons, default=None),
         sum([part.rejected for part in parts]),
         dependencies=tuple([one for part in parts for one in part.dependencies]),
     )

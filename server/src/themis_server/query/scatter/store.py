@@ -16,7 +16,7 @@ from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED, document_key
-from themis_server.indexes.secondary.ordered import batches_with_ties, entry_and_uuid, up_to
+from themis_server.indexes.secondary.ordered import in_batches, position_of, representatives
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.lru import LruCache
 from themis_server.query.errors import QueryError
@@ -312,8 +312,7 @@ class ScatterStore:
         self, collection: Collection, ranges: IndexRanges, part_max: float
     ) -> Iterator[Sequence[Pair]] | None:
         """Read the entities with entries in the spans of several indexes; None: scan instead."""
-        frozen = tuple([(index, tuple(spans)) for index, spans in ranges])
-        return self._lookup(collection, IndexProbe(collection.id, frozen, None, self._selection), part_max)
+        return self._lookup(collection, IndexProbe(collection.id, _frozen(ranges), None, self._selection), part_max)
 
     def index_lookup(self, collection: Collection, index: int, entry: Span) -> Iterator[Sequence[Pair]] | None:
         """Read the entities in one span, however many; None: scan instead."""
@@ -340,7 +339,8 @@ class ScatterStore:
         found = self._result(probe, is_certain=is_certain)
         if found.status is not Status.TOO_LONG:
             return found
-        self._large.add(probe.collection)
+        if probe.order is None or probe.order.surplus_max is None:
+            self._large.add(probe.collection)
         if self.is_short or not part_max:
             return found
         return self._result(replace(probe, selection=None, part_max=part_max), is_certain=is_certain)
@@ -380,12 +380,12 @@ class ScatterStore:
         return pairs
 
     def ordered_index_scan(
-        self, collection: Collection, index: int, span: Span, order: ScanOrder
+        self, collection: Collection, ranges: IndexRanges, order: ScanOrder
     ) -> Iterator[Iterable[Pair] | None] | None:
-        """Read the entities of a span in entry order; None: scan instead."""
+        """Read the entities of some spans in sort order; None: scan instead."""
         if order.is_streamed and not self.is_short:
             return None
-        probe = IndexProbe(collection.id, ((index, (span,)),), None, self._selection)
+        probe = IndexProbe(collection.id, _frozen(ranges), None, self._selection)
         return self._ordered_batches(collection, probe, order, self._on_rejected)
 
     def _ordered_batches(
@@ -395,31 +395,39 @@ class ScatterStore:
 
         Resuming would miss a document that a concurrent write has moved into the part already read.
         """
-        wanted, horizon, seen = _STREAMED_MAX if order.is_streamed else max(order.wanted, 1), None, set[bytes]()
-        while True:
-            found = self._short_or_long(replace(probe, order=order._replace(wanted=wanted, read_ahead_bytes=0)), 1.0)
-            if found.status:
-                yield None
-                return
+        sent = order._replace(wanted=_STREAMED_MAX, read_ahead_bytes=0) if order.is_streamed else order
+        horizon, seen = b"", set[bytes]()
+        # A long probe would exceed a small limit on the batch just as the short one has.
+        part_max = float(order.surplus_max is None or order.surplus_max > MATCHES_ALWAYS_ALLOWED)
+        while not (found := self._short_or_long(replace(probe, order=sent), part_max)).status:
             if on_rejected is not None:
                 on_rejected(found.rejected)
-            values = dict(zip(found.keys, found.values, strict=True))
-            entries = [key for key in up_to(found.keys, found.horizon, order) if key[_UUID] not in seen]
-            entries.sort(key=entry_and_uuid, reverse=order.descends)
-            moved = 0 if horizon is None else len(up_to(entries, horizon, order))
-            for batch in batches_with_ties(iter(entries), order, moved):
-                if batch is None:
-                    yield None
-                    return
-                yield self._delivered(
-                    collection, [(key[_UUID], values[key]) for key in sorted(batch, key=document_key)]
-                )
+            values, entries = dict(zip(found.keys, found.values, strict=True)), _within_horizon(found, order, seen)
+            moved = sum([position <= horizon for position, _ in entries]) if horizon else 0
+            if not entries:
+                yield ()  # the caller may prefer another index by now
+            for batch in in_batches(entries, order.wanted, moved):
+                pairs = {key[_UUID]: values[key] for key in sorted(batch, key=document_key)}
+                yield self._delivered(collection, list(pairs.items()))
             if found.horizon is None or self._first_miss is not None:  # rows may be lacking only because of guesses
                 return
             if order.is_streamed:
                 raise LongReadError
-            seen.update([key[_UUID] for key in entries])
-            wanted, horizon = _GROWTH * max(wanted, len(found.keys)), found.horizon
+            seen.update([key[_UUID] for _, key in entries])
+            horizon, examined_max = found.horizon, sent.examined_max and _GROWTH * sent.examined_max
+            sent = sent._replace(wanted=_GROWTH * max(sent.wanted, len(found.keys)), examined_max=examined_max)
+        yield None
+
+
+def _frozen(ranges: IndexRanges) -> tuple[tuple[int, tuple[Span, ...]], ...]:
+    return tuple([(index, tuple(spans)) for index, spans in ranges])
+
+
+def _within_horizon(found: Matches, order: ScanOrder, seen: set[bytes]) -> list[tuple[bytes, bytes]]:
+    """Return the new entry keys that no node can undercut, sorted and with their positions."""
+    keys = representatives(found.keys, order) if order.ties.skips else found.keys
+    entries = sorted([(position_of(key, order), key) for key in keys if key[_UUID] not in seen])
+    return entries if found.horizon is None else [entry for entry in entries if entry[0] <= found.horizon]
 
 
 def _source(probe: Probe) -> Source:
