@@ -1006,6 +1006,9 @@ paths:
         serves `FILTER "new" IN doc.tags`. A compound index serves equality predicates on its leading fields, and a range on
         the next.
 
+        A field may also be a deterministic AQL expression in which names are attributes: `LOWER(email)` serves
+        `FILTER LOWER(doc.email) == @x`. With `where`, the index serves the queries whose filters imply that condition.
+
         An index of type `vector` or `fulltext` is on top-level attributes. Every node builds it for its replicas, and a search
         waits for that. Without such an index, the first search builds one.
       x-themis-routing: leader
@@ -6249,10 +6252,10 @@ components:
       properties:
         fields:
           type: array
-          description: The indexed attributes, in order.
+          description: The indexed attributes and expressions, in order.
           minItems: 1
           maxItems: 16
-          items: {type: string, description: 'A name or dotted path, with `[*]` after an array.', minLength: 1, maxLength: 1024}
+          items: {type: string, description: 'A name or dotted path, with `[*]` after an array; or an AQL expression, such as `LOWER(email)` or `(a - b)`.', minLength: 1, maxLength: 1024}
         name: {description: Its name. By default it is derived from the fields., $ref: '#/components/schemas/Name'}
         type: {description: Its type. By default persistent., $ref: '#/components/schemas/IndexType'}
         sparse: {type: boolean, description: 'Whether to omit documents with a null or missing field. Default: false.'}
@@ -6278,6 +6281,19 @@ components:
         dimensions: {type: integer, format: int32, minimum: 1, maximum: 16384, description: 'For type `vector`, and required there: the number of elements of each vector.'}
         analyzer: {type: string, minLength: 1, maxLength: 64, description: 'For type `fulltext`: the analyzer that searches use for the fields. Default: `text_en`.'}
         scope: {description: Where its entries are. By default local., $ref: '#/components/schemas/IndexScope'}
+        where:
+          type: string
+          minLength: 1
+          maxLength: 1024
+          description: |
+            Makes the index partial: only documents that satisfy this AQL condition are indexed, such as `deleted != true`.
+            Only for the types `persistent` and `ttl`.
+        expressions:
+          type: boolean
+          description: |
+            Whether a field that is a function call or a calculation is an AQL expression, unless the collection has an
+            attribute of that name. If false, every field is a path. Default: true. SDKs send it with such fields, so that a
+            server before release 0.5 rejects them.
     IndexScope:
       type: string
       description: |
@@ -6301,8 +6317,8 @@ components:
         type: {description: Its type., $ref: '#/components/schemas/IndexType'}
         fields:
           type: array
-          description: The indexed attributes.
-          items: {type: string, description: A name or a path.}
+          description: The indexed attributes and expressions.
+          items: {type: string, description: 'A name, a path or an expression.'}
         sparse: {type: boolean, description: Whether documents with a null or missing field are omitted.}
         expire_after_s: {type: integer, format: int64, minimum: 0, maximum: 3153600000, description: 'For type ttl, how many seconds after its timestamp a document is deleted.'}
         stored:
@@ -6321,6 +6337,8 @@ components:
         dimensions: {type: integer, format: int32, minimum: 1, maximum: 16384, description: 'For type vector, the number of elements of each vector.'}
         analyzer: {type: string, description: 'For type fulltext, the analyzer of its fields.'}
         scope: {description: Where its entries are. Missing before release 0.5., $ref: '#/components/schemas/IndexScope'}
+        where: {type: string, description: 'For a partial index, the condition that its documents satisfy.'}
+        expressions: {type: boolean, description: Whether some fields are AQL expressions. Missing if all are paths.}
     Duplicate:
       type: object
       description: A value that several documents have.

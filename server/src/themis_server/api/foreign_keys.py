@@ -12,7 +12,7 @@ from themis_server._generated import models
 from themis_server.api.codec import check_count
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
-from themis_server.indexes.secondary.entries import InvalidField, parse_field
+from themis_server.indexes.secondary.entries import InvalidField, parse_path
 from themis_server.metadata.foreign_keys import ForeignKey
 from themis_server.metadata.schemas import ForeignKeyRecord, OnDelete, Schema
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -47,7 +47,7 @@ def parse_foreign_keys(definitions: Sequence[models.ForeignKeyDefinition], schem
 
 def _field_problem(field: str, earlier: Sequence[str], on_delete: OnDelete, schema: Schema) -> str | None:
     try:
-        path = parse_field(field)
+        path = parse_path(field)
     except InvalidField as error:
         return f"a foreign key needs an index on its fields: {error}"
     if path.each:

@@ -18,10 +18,11 @@ from themis_server.backup.manifest import BackupId, File
 from themis_server.backup.repository import Repository
 from themis_server.backup.selection import Selection, select
 from themis_server.indexes.fulltext.analyzers import ANALYZERS
-from themis_server.indexes.secondary.entries import InvalidField, parse_field
+from themis_server.indexes.secondary.entries import InvalidField, parse_path
 from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
 from themis_server.metadata import releases
 from themis_server.metadata.catalog_records import FULLTEXT, VECTOR
+from themis_server.query.indexing.expressions import inputs_of
 from themis_server.shard.ttl import TTL
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -140,7 +141,9 @@ def check_definitions(plan: Plan) -> None:
                     index.type == FULLTEXT and index.analyzer not in ANALYZERS
                 ):
                     raise BackupError(f"the index {index.name[:64]!r} of {one.label} has invalid options")
-                for field in (*index.fields, *index.stored):
-                    parse_field(field)
+                if index.inputs != inputs_of(index.fields, index.where):
+                    raise BackupError(f"the index {index.name[:64]!r} of {one.label} has invalid expressions")
+                for field in index.stored:
+                    parse_path(field)
         except (InvalidUrn, InvalidField) as error:
             raise BackupError(f"the definition of {one.label} is invalid: {error}") from None

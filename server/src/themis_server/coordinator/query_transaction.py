@@ -24,7 +24,7 @@ from themis_server.gateway.transactions.service import Options, Report, is_confl
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.metadata.catalog import Collection
-from themis_server.query.constraints import constrained_values
+from themis_server.query.constraint_values import constrained_values, constraint_fields
 from themis_server.query.store import CommitResult, CommitStatus, Mutation, Operation, TransactionLimits
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
 from themis_server.storage.placement import entity_placement
@@ -254,7 +254,7 @@ def _placeholders(items: Sequence[Item], operations: Sequence[Operation]) -> Pla
         return None
     placeholders = Placeholders(entities)
     for handle, write in items:
-        unique = [tuple(index.fields) for index in handle.collection.unique]
+        unique = list(map(constraint_fields, handle.collection.constraining_indexes))
         if placeholders.entities_in(write.document) and placeholders.entities_in(
             constrained_values(write.document, unique)
         ):

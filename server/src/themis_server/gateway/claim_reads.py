@@ -11,7 +11,8 @@ from typing import Final
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.shards import Entity, Shards
-from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches, holder_of, value_digests
+from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches, holder_of
+from themis_server.query.indexing.claims import value_digests
 from themis_server.query.store import Collection
 from themis_server.storage.placement import placement_key
 

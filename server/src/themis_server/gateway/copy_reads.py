@@ -13,9 +13,10 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.gateway.read_session import ReadSession
-from themis_server.indexes.secondary.copies import original_of
 from themis_server.indexes.secondary.entries import Span
-from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches, value_digests
+from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
+from themis_server.query.indexing.claims import value_digests
+from themis_server.query.indexing.copies import original_of
 from themis_server.query.scatter.probes import IndexProbe, Matches, Status
 from themis_server.query.store import Collection
 from themis_server.storage.placement import placement_key

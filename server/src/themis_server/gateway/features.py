@@ -35,6 +35,7 @@ class Feature(Enum):
     PROBES = "index reads with one request to each node", "0.5"
     TRANSACTION_MODES = "modes of transactions", "0.5"
     GLOBAL_INDEXES = "global indexes", "0.5"
+    COMPUTED_INDEXES = "expression indexes, partial indexes and indexes on _key", "0.5"
     UNIQUE_INDEXES = "unique indexes", "0.4"
     RESHARDING = "new shards and rebalancing", "0.4"
     ACCESS = "users and access control", "0.4"

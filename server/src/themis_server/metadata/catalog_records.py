@@ -186,6 +186,9 @@ class IndexRecord(msgspec.Struct, frozen=True):
     copies: int = 0
     """The collection id of a global index's copies; 0 if it has none, as in a colocated namespace."""
     copy_state: CopyState | None = None
+    where: str = ""
+    inputs: tuple[str, ...] = ()
+    """See `Index`."""
 
     @property
     def hidden_ids(self) -> list[int]:
@@ -218,7 +221,9 @@ class IndexRecord(msgspec.Struct, frozen=True):
     @property
     def index(self) -> Index:
         """The index definition used by shards and queries."""
-        return Index(self.number, self.fields, self.sparse, self.name, self.type == GEO, self.stored)
+        return Index(
+            self.number, self.fields, self.sparse, self.name, self.type == GEO, self.stored, self.where, self.inputs
+        )
 
 
 class IndexesRecord(msgspec.Struct, frozen=True):

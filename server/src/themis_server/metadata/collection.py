@@ -39,6 +39,12 @@ class Collection(NamedTuple):
         """The collection ids of its claims and copies."""
         return [index.claims for index in self.unique] + [index.copies for index in self.global_indexes]
 
+    @property
+    def constraining_indexes(self) -> list[Index]:
+        """The indexes whose inputs must be final before a commit: they decide which claims and copies it writes."""
+        computed = [one for one in self.global_indexes if one.inputs and not one.claims]
+        return [one.index for one in (*self.unique, *computed)]
+
     def copies_of(self, index: IndexRecord) -> Collection:
         """Return the hidden collection of a global index's copies, with its local index."""
         local = msgspec.structs.replace(index.index, stored=())

@@ -66,7 +66,7 @@ class _Change:
         record = self._indexes.get(key) or (IndexesRecord() if cached is None else cached.record)
         for index in record.indexes:
             # A unique index loses its entries if its build fails.
-            if index.fields == fields and index.type == _PERSISTENT and index.uniqueness is None:
+            if index.fields == fields and index.type == _PERSISTENT and index.uniqueness is None and not index.where:
                 return index.number
         indexes.require_room(record.indexes)
         taken = {index.name for index in record.indexes}

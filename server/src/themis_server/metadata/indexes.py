@@ -59,7 +59,8 @@ def find_identical(catalog: Catalog, collection: Collection, definition: IndexRe
             kind = "a unique index" if index.uniqueness else "a global index" if index.is_global else "an index"
             raise ThemisServerError(
                 ErrorCode.INDEX_EXISTS,
-                f"collection {collection.name!r} already has {kind} {index.name!r}, on {', '.join(index.fields)}; "
+                f"collection {collection.name!r} already has {kind} {index.name!r}, on {', '.join(index.index.labels)}"
+                f"{index.where and ' where '}{index.where}; "
                 "choose another name, or drop that index",
             )
     return None

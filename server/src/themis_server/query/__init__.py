@@ -19,6 +19,7 @@ the unoptimized one.
     write_executor      write queries: conflict retries and idempotency
     parts/              write queries that exceed one transaction
     constraints         what they can find out about unique indexes and foreign keys
+    constraint_values   what those see of a document
     spill               temporary files for the operators, and their memory budget
     explain             EXPLAIN output and row estimates
     store               the data access protocol
@@ -26,6 +27,7 @@ the unoptimized one.
     values/             ordering, equality, truthiness and casts
     functions/          built-in functions, one family per file
     aggregates/         aggregate functions for COLLECT and WINDOW
+    indexing/           the index entries of documents; expressions and predicates of indexes
     scatter/            index reads on a node that lacks some shards
     graph/              traversals and path searches
     geometry/           geospatial predicates and measures

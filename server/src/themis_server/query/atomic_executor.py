@@ -212,7 +212,9 @@ class AtomicExecutor:
         if refusals and not self._writes.ignores_errors:
             raise RefusedWriteError(next(iter(refusals.values())))
         for write, refusal in refusals.items():
-            self._findings.refuse(write, buffer.operations([write[0]])[0].document, refusal)
+            self._findings.refuse(
+                write, buffer.operations([write[0]])[0].document, refusal, buffer.collection_of(write[0])
+            )
 
     def _prepare_retry(self, buffer: WriteBuffer, took_s: float) -> None:
         self._unlock()

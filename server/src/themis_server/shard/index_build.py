@@ -15,7 +15,7 @@ from themis_server.shard.step_sizes import StepSizes
 from themis_server.shard.worklist import Worklist
 from themis_server.statemachine.command import SetIndexes, encode_command
 from themis_server.statemachine.move_commands import Phase
-from themis_server.statemachine.rules import INDEXES
+from themis_server.statemachine.rules import COMPUTED_INDEXES, INDEXES
 from themis_server.storage import keys
 
 
@@ -63,6 +63,8 @@ class IndexBuilder:
 
 async def _step(replica: Replica, collection: Collection, revision: int, sizes: StepSizes) -> bool:
     """Advance a collection's indexes in one shard by one step; return whether there was anything to do."""
+    if replica.view.rules < COMPUTED_INDEXES and any([index.is_computed for index in collection.indexes]):
+        return False  # it is due again when the rules change
     for index in collection.global_indexes:
         if await _step(replica, collection.copies_of(index), revision, sizes):
             return True

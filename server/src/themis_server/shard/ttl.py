@@ -23,6 +23,7 @@ from themis_server.indexes.secondary.key_encoding import decode_string, encode_s
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.metadata.indexes import indexes_of
+from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.values import calendar
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
@@ -150,11 +151,13 @@ def _advance(sweep: _Sweep, replica: Replica, collection: int, index: int, span:
 def _due_versions(
     replica: Replica, collection: Collection, record: IndexRecord, uuids: list[bytes], before_ms: int
 ) -> dict[bytes, int]:
+    includes = EntryExtractor(record.index, collection.namespace).includes
     return {
         uuid: values.version_of(stored)
         for uuid in uuids
         if (stored := replica.get(collection.id, uuid)) is not None
-        and _is_due(value_of(orjson.loads(values.document_of(stored)), record.fields[0]), before_ms)
+        and includes(document := orjson.loads(values.document_of(stored)))
+        and _is_due(value_of(document, record.fields[0]), before_ms)
     }
 
 

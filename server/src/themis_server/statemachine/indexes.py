@@ -15,8 +15,10 @@ import msgspec
 import orjson
 
 from themis_server.indexes.secondary import layouts
-from themis_server.indexes.secondary.entries import EntryExtractor as EntryReader
+from themis_server.indexes.secondary.entries import KEY
 from themis_server.indexes.secondary.layouts import COMPLETE, IndexLayout, IndexState
+from themis_server.query.indexing.extractor import EntryExtractor as EntryReader
+from themis_server.query.indexing.extractor import document_key
 from themis_server.statemachine.changes import EntityChange
 from themis_server.statemachine.command import BackfillIndex, SetIndexes
 from themis_server.storage import attributes, keys
@@ -57,6 +59,9 @@ class _ActiveIndex:
         for name, column in zip(names, texts, strict=True):
             for document, value in zip(documents, _values(column), strict=True):
                 document[name] = value
+        if KEY in names:
+            for (key, stored), document in zip(entities, documents, strict=True):
+                document[KEY] = document_key(key[-_UUID_BYTES:], stored)
         return [
             (prefix + entry + key[-_UUID_BYTES:], value)
             for (key, stored), document in zip(entities, documents, strict=True)
@@ -91,6 +96,16 @@ def _writer(indexes: Sequence[_ActiveIndex]) -> _WritePlain | None:
 def _values(texts: Sequence[bytes]) -> list[Any]:
     found: list[Any] = orjson.loads(b"[%b]" % b",".join(texts))
     return found
+
+
+def _with_key(
+    texts: tuple[bytes, ...] | None, names: Sequence[str], uuid: bytes, stored: bytes | None
+) -> tuple[bytes, ...] | None:
+    """Add `_key` to a row of raw attributes: it is stored beside the document."""
+    if texts is None or stored is None:
+        return None
+    at = names.index(KEY)
+    return (*texts[:at], orjson.dumps(document_key(uuid, stored)), *texts[at + 1 :])
 
 
 class BackfillProgress(NamedTuple):
@@ -231,6 +246,8 @@ class IndexMaintainer:
         if not affected:
             return
         old_raw, new_raw = None if before is None else read(before), None if after is None else read(after)
+        if KEY in names:
+            old_raw, new_raw = _with_key(old_raw, names, uuid, before), _with_key(new_raw, names, uuid, after)
         if old_raw and new_raw:
             affected = [
                 active

@@ -29,6 +29,7 @@ need them.
    - collections placed by prefix or by slot (see `storage.placement`); every write to one is checked for ownership
    - write fences also apply to points
    - claims and copies have a version vector (see `index_dependencies`)
+   - indexes may have expressions, a predicate, and the field `_key`
 """
 
 from __future__ import annotations
@@ -48,6 +49,7 @@ MOVES: Final = 3
 PLACEMENT: Final = 4
 FENCED_POINTS: Final = 4
 INDEX_DEPENDENCIES: Final = 4
+COMPUTED_INDEXES: Final = 4
 NEWEST: Final = 4
 SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5"}
 """The release that all nodes must run before each rules version is activated."""

@@ -5,21 +5,18 @@ from __future__ import annotations
 from array import array
 from collections.abc import Iterator
 from itertools import chain
-from typing import Any, Final
+from typing import Final
 
-import msgspec
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.indexes.secondary.entries import EntryExtractor
-from themis_server.storage import values
+from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.worker.messages import IndexReport
 from themis_server.worker.snapshot import Snapshot
 
 _SAMPLES_MAX: Final = 10
 """At most this many documents with wrong entries are named in a report."""
 _UUID_BYTES: Final = 16
-_document: Final = msgspec.json.Decoder(dict[str, Any]).decode
 
 Hashes = npt.NDArray[np.int64]
 
@@ -69,7 +66,7 @@ class _ShardEntries:
                 return
             self.documents += 1
             excerpt = reader.covering_value(stored)
-            for entry in reader.entries(_document(values.document_of(stored))):
+            for entry in reader.stored_entries(uuid, stored):
                 yield excerpt + entry + uuid
 
     def actual(self) -> Iterator[bytes]:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import msgspec
 
-from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches, follow_claim
+from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
+from themis_server.query.indexing.claims import follow_claim
 from themis_server.query.store import Collection
 from themis_server.worker.channel import Channel
 from themis_server.worker.messages import RoutedLookupRequest

@@ -32,7 +32,6 @@ from themis_server.gateway.resolve import Action
 from themis_server.gateway.transactions.global_indexes import builder
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
 from themis_server.gateway.transactions.index_builds import CURSOR_UUID
-from themis_server.indexes.secondary.copies import WHOLE_BYTES_MAX, original_of
 from themis_server.indexes.secondary.entries import equality_spans
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.metadata import indexes
@@ -40,6 +39,7 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
 from themis_server.observability import definitions, metrics
 from themis_server.query.execution.routed_scan import routed
+from themis_server.query.indexing.copies import WHOLE_BYTES_MAX, original_of
 from themis_server.shard import probe_reader
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes

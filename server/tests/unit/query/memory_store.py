@@ -17,7 +17,7 @@ from themis_server.indexes.columnar.column_file import ColumnFile as ColumnFile
 from themis_server.indexes.columnar.column_file import ColumnFileBuilder
 from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, field_names
-from themis_server.indexes.secondary.entries import EntryExtractor, Index, IndexRanges, ScanOrder, Span
+from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.ordered import tie_of
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.indexes.segments import Part
@@ -25,6 +25,7 @@ from themis_server.indexes.vector.ranking import Measure, Ranking, nulls, pages
 from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
 from themis_server.query.constraints import Constraints
 from themis_server.query.execution.documents import decoder
+from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.store import (
     Collection,
     Columns,
@@ -200,7 +201,7 @@ class MemoryStore:
         reader = EntryExtractor(collection.indexes[index - 1], self.namespace)
         found = []
         for uuid, stored in sorted(self.stored[collection.name].items()):
-            entries = [entry + uuid for entry in reader.entries(msgspec.json.decode(values.document_of(stored)))]
+            entries = [entry + uuid for entry in reader.stored_entries(uuid, stored)]
             if any(span.start <= entry < span.end for entry in entries for span in spans):
                 found.append((uuid, stored))
         return found
@@ -219,7 +220,7 @@ class MemoryStore:
         return sum(
             span.start <= entry + uuid < span.end
             for uuid, stored in self.stored[collection.name].items()
-            for entry in reader.entries(msgspec.json.decode(values.document_of(stored)))
+            for entry in reader.stored_entries(uuid, stored)
             for span in spans
         )
 
@@ -234,7 +235,7 @@ class MemoryStore:
             reader = EntryExtractor(collection.indexes[index - 1], self.namespace)
             runs = [(span, next(fixed_bytes)) for span in spans]
             for uuid, stored in self.stored[collection.name].items():
-                for entry in reader.entries(msgspec.json.decode(values.document_of(stored))):
+                for entry in reader.stored_entries(uuid, stored):
                     for fixed in [fixed for span, fixed in runs if span.start <= entry + uuid < span.end]:
                         found.setdefault(tie_of(entry[fixed:], order.descending), {})[uuid] = stored
         pages = [sorted(found[tie].items())[: 1 if tie[1] and order.ties.skips else None] for tie in sorted(found)]

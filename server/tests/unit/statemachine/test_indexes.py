@@ -12,7 +12,8 @@ from hypothesis import strategies as st
 
 from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, delete, patch, put
 from themis_server.indexes.secondary import layouts
-from themis_server.indexes.secondary.entries import OVERFLOW_ENTRY, EntryExtractor, Index
+from themis_server.indexes.secondary.entries import OVERFLOW_ENTRY, Index
+from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.statemachine.command import BackfillIndex, Command, DropCollection, Mutate, SetIndexes, Write
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys, values

@@ -9,8 +9,9 @@ import msgspec
 import pytest
 
 from themis_server.indexes.secondary import layouts
-from themis_server.indexes.secondary.entries import EntryExtractor, Index, Span
+from themis_server.indexes.secondary.entries import Index, Span
 from themis_server.indexes.secondary.layouts import COMPLETE, IndexLayout, IndexState
+from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
 from themis_server.storage.read_only_instance import ReadOnlyInstance

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from hashlib import blake2b
 from typing import Final
 
 import msgspec
@@ -15,6 +13,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.api.call import Call
 from themis_server.api.catalog import run_idempotent, time_of
 from themis_server.api.codec import check_count, decode_body
+from themis_server.api.handlers.index_definition import PERSISTENT, IndexDefinition, apparent_expressions, definition_of
 from themis_server.api.handlers.search_index_options import search_options
 from themis_server.api.problems import item_error
 from themis_server.api.response import Response
@@ -27,13 +26,14 @@ from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.sampling import sample_fields_of
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.gateway.transactions.global_indexes.builder import GlobalIndexBuilder
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
 from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
 from themis_server.gateway.transactions.unique.claims import IndexClaims
 from themis_server.gateway.transactions.unique.verifier import verify_claims
-from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field
+from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field, parse_path
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection, TransactionExtras
 from themis_server.metadata.catalog_records import GEO, CopyState, IndexRecord, Uniqueness
@@ -42,11 +42,8 @@ from themis_server.shard.ttl import TTL
 
 _encode: Final = msgspec.json.Encoder().encode
 _create: Final = msgspec.json.Decoder(models.IndexCreate)
-_PERSISTENT: Final = "persistent"
-_NAME_MAX: Final = 63
-_HASH_BYTES: Final = 4
+_SAMPLED_DOCUMENTS: Final = 100
 _GEO_FIELDS_MAX: Final = 2
-_UNNAMEABLE: Final = re.compile(r"[^A-Za-z0-9_]+")
 
 
 class IndexHandlers:
@@ -115,10 +112,53 @@ class IndexHandlers:
         namespace, name = call.path_values()
         raw = await call.body()
         body = decode_body(_create, raw, strict=self._strict_json)
-        fields = _validate_fields(body.fields)
-        kind = _PERSISTENT if body.type is msgspec.UNSET else body.type
+        expressions = apparent_expressions(body)
+        if expressions:
+            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
+            expressions -= await self._known_paths(handle, body)
+        requested = self._record_of(body, expressions)
+        is_unique, is_global = requested.uniqueness is not None, requested.is_global
+
+        async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
+            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
+            collection = handle.collection
+            if (is_unique or is_global) and collection.record.model == SERIES_MODEL:
+                which, pointer = ("unique", "/unique") if is_unique else ("global", "/scope")
+                detail = f"a time series collection cannot have a {which} index: it generates its own documents"
+                raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
+            existing = indexes.find_identical(self._catalog, collection, requested)
+
+            def extras(index: IndexRecord) -> TransactionExtras:
+                return record_outcome((202, _encode(_index_model(index, 0.0))))
+
+            if existing is None:
+                created = await indexes.create(self._catalog, collection, requested, extras)
+            elif existing.violation is None:
+                return 202, _encode(*await self._describe(handle, [existing]))
+            else:
+                created = await indexes.rebuild(self._catalog, collection, existing, existing.recovery, extras)
+                await self._changes.remove_dropped(existing.hidden_ids)
+            return 202, _encode(_index_model(created, 0.0))
+
+        return await run_idempotent(self._changes, call, raw, create)
+
+    async def _known_paths(self, handle: CollectionHandle, body: models.IndexCreate) -> set[str]:
+        """Return paths that are in use. Releases before 0.5 took any field for a path, even `length(cm)`."""
+        _, sampled = await sample_fields_of(self._gateway.scanner, handle, _SAMPLED_DOCUMENTS)
+        paths = {field.path for field in sampled}
+        name = body.name or IndexDefinition(tuple(body.fields), "", ()).default_name
+        for index in indexes.indexes_of(self._catalog, handle.collection):
+            if index.name == name and index.failure is None and body.where is msgspec.UNSET:
+                paths.update(index.fields)
+        return paths
+
+    def _record_of(self, body: models.IndexCreate, expressions: set[str]) -> IndexRecord:
+        """Validate a request; raises invalid_body, or not_ready if some node is too old for it."""
+        kind = PERSISTENT if body.type is msgspec.UNSET else body.type
+        definition = definition_of(body, kind, expressions)
+        fields = definition.fields
         is_unique = body.unique is True
-        if is_unique and kind != _PERSISTENT:
+        if is_unique and kind != PERSISTENT:
             detail = f"an index of type {kind} cannot be unique; create a unique index of type persistent beside it"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/unique")
         expires = kind == TTL
@@ -137,43 +177,25 @@ class IndexHandlers:
         if dimensions or analyzer:
             self._gateway.require(Feature.SEARCH_INDEXES)
         self._gateway.require(Feature.UNIQUE_INDEXES if is_unique else Feature.INDEXES)
-
-        async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
-            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
-            collection = handle.collection
-            if (is_unique or is_global) and collection.record.model == SERIES_MODEL:
-                which, pointer = ("unique", "/unique") if is_unique else ("global", "/scope")
-                detail = f"a time series collection cannot have a {which} index: it generates its own documents"
-                raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
-            requested = IndexRecord(
-                number=0,
-                name=_name_of(fields) if body.name is msgspec.UNSET else body.name,
-                type=kind,
-                fields=fields,
-                sparse=expires or body.sparse is True,
-                created_ms=self._clock.unix_ms(),
-                expire_after_s=0 if body.expire_after_s is msgspec.UNSET else body.expire_after_s,
-                stored=stored,
-                uniqueness=Uniqueness.RELEASING if is_unique else None,
-                dimensions=dimensions,
-                analyzer=analyzer,
-                is_global=is_global,
-            )
-            existing = indexes.find_identical(self._catalog, collection, requested)
-
-            def extras(index: IndexRecord) -> TransactionExtras:
-                return record_outcome((202, _encode(_index_model(index, 0.0))))
-
-            if existing is None:
-                created = await indexes.create(self._catalog, collection, requested, extras)
-            elif existing.violation is None:
-                return 202, _encode(*await self._describe(handle, [existing]))
-            else:
-                created = await indexes.rebuild(self._catalog, collection, existing, existing.recovery, extras)
-                await self._changes.remove_dropped(existing.hidden_ids)
-            return 202, _encode(_index_model(created, 0.0))
-
-        return await run_idempotent(self._changes, call, raw, create)
+        requested = IndexRecord(
+            number=0,
+            name=definition.default_name if body.name is msgspec.UNSET else body.name,
+            type=kind,
+            fields=fields,
+            sparse=expires or body.sparse is True,
+            created_ms=self._clock.unix_ms(),
+            expire_after_s=0 if body.expire_after_s is msgspec.UNSET else body.expire_after_s,
+            stored=stored,
+            uniqueness=Uniqueness.RELEASING if is_unique else None,
+            dimensions=dimensions,
+            analyzer=analyzer,
+            is_global=is_global,
+            where=definition.where,
+            inputs=definition.inputs,
+        )
+        if requested.index.is_computed:
+            self._gateway.require(Feature.COMPUTED_INDEXES)
+        return requested
 
     async def get_index(self, call: Call) -> Response:
         """Describe an index."""
@@ -266,28 +288,12 @@ class IndexHandlers:
 
 
 def _check_global(kind: str, fields: Sequence[str]) -> None:
-    if kind != _PERSISTENT:
+    if kind != PERSISTENT:
         detail = f"an index of type {kind} cannot be global; use scope local, or type persistent"
         raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/scope")
     if _has_star(fields):
         detail = "a global index cannot have a field with [*]; use scope local, or store the elements as documents"
         raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/scope")
-
-
-def _validate_fields(fields: Sequence[str]) -> tuple[str, ...]:
-    """Validate the fields of an index; raises invalid_body."""
-    check_count(fields, "/fields", FIELDS_MAX)
-    stars = 0
-    for at, text in enumerate(fields):
-        try:
-            stars += parse_field(text).each
-        except InvalidField as problem:
-            raise ThemisServerError(ErrorCode.INVALID_BODY, str(problem), pointer=f"/fields/{at}") from None
-        if text in fields[:at]:
-            raise ThemisServerError(ErrorCode.INVALID_BODY, f"{text} is listed twice", pointer=f"/fields/{at}")
-    if stars > 1:
-        raise ThemisServerError(ErrorCode.INVALID_BODY, "one field at most may have [*]", pointer="/fields")
-    return tuple(fields)
 
 
 def _validate_stored(names: Sequence[str], kind: str) -> tuple[str, ...]:
@@ -297,7 +303,7 @@ def _validate_stored(names: Sequence[str], kind: str) -> tuple[str, ...]:
         raise ThemisServerError(ErrorCode.INVALID_BODY, "an index of type geo stores no values", pointer="/stored")
     for at, name in enumerate(names):
         with suppress(InvalidField):
-            if parse_field(name).names == (name,):
+            if parse_path(name).names == (name,):
                 continue
         detail = "stored must list top-level attributes: no paths, and not _key, _id or _rev"
         raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/stored/{at}")
@@ -319,15 +325,6 @@ def _has_star(fields: Sequence[str]) -> bool:
     return any(parse_field(field).each for field in fields)
 
 
-def _name_of(fields: Sequence[str]) -> str:
-    """Derive an index name from its fields; a hash is appended if it would be too long or lose information."""
-    name = "_".join([_UNNAMEABLE.sub("_", field).strip("_") for field in fields])
-    if 0 < len(name) <= _NAME_MAX and all(map(str.isascii, fields)):
-        return name
-    digest = blake2b("\0".join(fields).encode(), digest_size=_HASH_BYTES).hexdigest()
-    return f"{name[: _NAME_MAX - len(digest) - 1] or 'index'}_{digest}"
-
-
 def _search_index_model(index: IndexRecord, fraction: float, problem: str) -> models.Index:
     if not problem:
         return _index_model(index, fraction)
@@ -339,7 +336,9 @@ def _index_model(index: IndexRecord, fraction: float) -> models.Index:
     described = models.Index(
         name=index.name,
         type=index.type,  # type: ignore[arg-type]
-        fields=list(index.fields),
+        fields=index.index.labels,
+        expressions=any([parse_field(field).expression for field in index.fields]) or None,
+        where=index.where or None,
         sparse=index.sparse,
         unique=index.uniqueness is not None,
         scope="global" if index.is_global else "local",

@@ -9,7 +9,7 @@ import msgspec
 from themis_server._generated import models
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY
-from themis_server.indexes.secondary.entries import parse_field
+from themis_server.indexes.secondary.entries import parse_path
 from themis_server.metadata.catalog_records import FULLTEXT, VECTOR
 
 _ANALYZER: Final = "text_en"
@@ -29,7 +29,7 @@ def search_options(body: models.IndexCreate, kind: str) -> tuple[int, str]:
     if body.stored is not msgspec.UNSET:
         _refuse(f"an index of type {kind} stores no values; omit the option", "/stored")
     for at, field in enumerate(body.fields):
-        if parse_field(field).names != (field,):
+        if parse_path(field).names != (field,):
             _refuse(f"an index of type {kind} needs top-level attributes, not the path {field}", f"/fields/{at}")
     if kind == FULLTEXT:
         analyzer = _ANALYZER if body.analyzer is msgspec.UNSET else body.analyzer

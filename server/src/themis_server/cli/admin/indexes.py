@@ -20,6 +20,7 @@ _COLUMNS: Final = (
     Column("INDEX", lambda row: row["name"]),
     Column("TYPE", lambda row: row["type"]),
     Column("FIELDS", lambda row: row["fields"]),
+    Column("WHERE", lambda row: row.get("where")),
     Column("UNIQUE", lambda row: row.get("unique", False)),
     Column("SCOPE", lambda row: row.get("scope", "local")),
     Column("STATE", lambda row: f"building, {row['progress']:.0%}" if row["state"] == "building" else row["state"]),
@@ -38,7 +39,13 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
         command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
         command.add_argument("collection", metavar="COLLECTION", help="collection name")
     drop.add_argument("index", metavar="INDEX", help="index name")
-    create.add_argument("fields", metavar="FIELD", nargs="+", help="an attribute path, such as address.city")
+    create.add_argument(
+        "fields",
+        metavar="FIELD",
+        nargs="+",
+        help="an attribute path, such as address.city, or an expression, such as 'LOWER(email)'",
+    )
+    create.add_argument("--where", metavar="CONDITION", help="index only the documents that satisfy this AQL condition")
     create.add_argument("--name", help="index name (default: made of the fields)")
     create.add_argument(
         "--scope",
@@ -52,7 +59,9 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
 
 def create_index(client: Client, options: argparse.Namespace) -> int:
     """Create an index, without waiting for its build."""
-    given = {name: getattr(options, name) for name in ("fields", "name", "scope", "unique", "sparse", "stored")}
+    given = {
+        name: getattr(options, name) for name in ("fields", "name", "scope", "unique", "sparse", "stored", "where")
+    }
     created = client.request(
         "POST", _path(options), {name: value for name, value in given.items() if value is not None}
     )

@@ -23,6 +23,7 @@ from themis_server.indexes.secondary.routes import holder_of
 from themis_server.metadata.catalog_records import Uniqueness
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
 from themis_server.metadata.schemas import OnDelete
+from themis_server.query.constraint_values import constraint_fields
 from themis_server.query.constraints import Child, Claim, Constraints, Document, ParentReference, Requirements
 from themis_server.storage import values
 from themis_server.storage.placement import entity_placement
@@ -54,7 +55,7 @@ class ConstraintInspector:
         keys, found = self._catalog.foreign_keys, []
         for number in collections:
             collection = self._catalog.by_id.get(number)
-            fields = [tuple(index.fields) for index in (() if collection is None else collection.unique)]
+            fields = [] if collection is None else list(map(constraint_fields, collection.constraining_indexes))
             fields += [key.fields for key in keys.by_child.get(number, ())]
             is_parent, is_recursive = number in keys.by_parent, self._is_recursive(number)
             found.append(Constraints(tuple(fields), is_parent, is_recursive, violations.CASCADE_DEPTH_MAX))
@@ -91,11 +92,12 @@ class ConstraintInspector:
         aliases = await self._aliases.find({claim: value for _, claim, value in added}, self._read)
         claims = list({alias for _, claim, _ in added for alias in aliases.get(claim, (claim,))})
         holders = dict(zip(claims, map(holder_of, await self._read(claims)), strict=True))
-        prefix, fields = index.collection.id.to_bytes(4), tuple(index.index.fields)
+        prefix, fields = index.collection.id.to_bytes(4), constraint_fields(index.index.index)
         for needs, claim, value in added:
             holder = next(filter(None, map(holders.get, aliases.get(claim, (claim,)))), None)
             held_by = b"" if holder is None else prefix + holder.uuid
             members = {"index": index.index.name, "values": value.shown, "existing_key": holder and holder.key}
+            members["fields"] = index.index.index.labels
             needs.claims.append(Claim(fields, self._aliases.canonical(claim, value), held_by, members))
 
     async def _add_references(self, key: ForeignKey, changes: Sequence[_Change]) -> None:

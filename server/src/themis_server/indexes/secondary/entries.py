@@ -1,6 +1,7 @@
-"""Secondary index definitions, the entries of a document, and the key ranges that a lookup scans.
+"""Secondary index definitions, and the key ranges that a lookup scans.
 
     field       `origin`, `address.city`, `tags[*]`, `parts[*].number`; `[*]` indexes each element of an array
+    expression  a field in AQL, marked by a dot, with which no path can begin: `.LOWER(email)`
     entry       the order-preserving encoding of each field's value; the document's uuid follows it in the key
     value       empty, or for a covering index (`stored`) a projection of the document, as a stored entity of version 0
     geo index   one field with a shape, or a latitude and a longitude; its entries are cells (`indexes.geo.cells`)
@@ -10,8 +11,9 @@ Entries can be lossy (see `indexes.secondary.key_encoding`), so callers recheck 
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from enum import IntEnum
+from functools import lru_cache
 from itertools import chain, product
 from math import prod
 from typing import Any, Final, NamedTuple
@@ -21,24 +23,23 @@ import msgspec
 from themis_server.indexes.geo import cells
 from themis_server.indexes.secondary.key_encoding import encode_sortable, is_exact_scalar, ordering_prefix
 from themis_server.storage.keys import after_prefix
-from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
-from themis_server.storage.values import document_of, pack
+from themis_server.storage.references import EDGE_ENDPOINTS
 
 ENTRIES_MAX: Final = 1000
 """A document with more entries in one index gets only `OVERFLOW_ENTRY`, which every lookup reads."""
 OVERFLOW_ENTRY: Final = b"\x00"
 FIELDS_MAX: Final = 16
 FIELD_BYTES_MAX: Final = 1024
+KEY: Final = "_key"
+_SYSTEM: Final = (KEY, "_id", "_rev")
 
-_COVERING_BYTES_MAX: Final = 1024
-_texts: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _SPANS_MAX: Final = 1000
 _STAR: Final = "[*]"
-_SYSTEM: Final = ("_key", "_id", "_rev")
+_EXPRESSION_MARK: Final = "."
 
 
 class InvalidField(ValueError):
-    """A field path cannot be indexed; the message gives the reason."""
+    """A field path or an expression cannot be indexed; the message gives the reason."""
 
 
 class Field(NamedTuple):
@@ -47,6 +48,8 @@ class Field(NamedTuple):
     names: tuple[str, ...]
     each: bool = False
     inside: tuple[str, ...] = ()
+    expression: str = ""
+    """If set, the field is the value of this AQL, and `names` is not a path."""
 
 
 class Index(msgspec.Struct, array_like=True, frozen=True):
@@ -61,11 +64,26 @@ class Index(msgspec.Struct, array_like=True, frozen=True):
     """Whether it is a geospatial index."""
     stored: tuple[str, ...] = ()
     """Attributes stored with each entry, so that a query that needs no others reads no documents."""
+    where: str = ""
+    """The predicate of a partial index, in AQL. Other documents have no entries."""
+    inputs: tuple[str, ...] = ()
+    """The top-level attributes that its expressions and its predicate read."""
+
+    @property
+    def is_computed(self) -> bool:
+        """Whether it has expressions, a predicate or `_key`, all of which need `rules.COMPUTED_INDEXES`."""
+        return bool(self.inputs) or KEY in self.fields
+
+    @property
+    def labels(self) -> list[str]:
+        """Its fields as users write them."""
+        return list(map(field_label, self.fields))
 
     @property
     def attributes(self) -> tuple[str, ...]:
         """The top-level attributes that its entries and their values depend on."""
-        return tuple(dict.fromkeys([*[parse_field(field).names[0] for field in self.fields], *self.stored]))
+        names = [field.names[0] for field in map(parse_field, self.fields) if not field.expression]
+        return tuple(dict.fromkeys([*names, *self.inputs, *self.stored]))
 
     @property
     def is_plain(self) -> bool:
@@ -73,15 +91,33 @@ class Index(msgspec.Struct, array_like=True, frozen=True):
         are_names = all(
             [parse_field(field) == Field((field,)) and field not in EDGE_ENDPOINTS for field in self.fields]
         )
-        return are_names and not (self.is_geo or self.stored)
+        return are_names and not (self.is_geo or self.stored or self.is_computed)
 
     def covers(self, attributes: Iterable[str]) -> bool:
         """Whether it is a covering index for these attributes."""
         return bool(self.stored) and set(attributes) <= set(self.attributes)
 
 
+def expression_field(expression: str) -> str:
+    """Return an expression as a member of `Index.fields`."""
+    return _EXPRESSION_MARK + expression
+
+
+def field_label(field: str) -> str:
+    """Return a member of `Index.fields` as users write it."""
+    return field.removeprefix(_EXPRESSION_MARK)
+
+
+@lru_cache(4096)
 def parse_field(text: str) -> Field:
-    """Parse a field path; raises `InvalidField`."""
+    """Parse a member of `Index.fields`."""
+    if text.startswith(_EXPRESSION_MARK):
+        return Field((text,), expression=field_label(text))
+    return Field((KEY,)) if text == KEY else parse_path(text)
+
+
+def parse_path(text: str) -> Field:
+    """Parse the path of a stored attribute; raises `InvalidField`."""
     if len(text.encode("utf-8", "replace")) > FIELD_BYTES_MAX:
         raise InvalidField(f"an index field path must not exceed {FIELD_BYTES_MAX} bytes")
     before, star, after = text.partition(_STAR)
@@ -92,67 +128,6 @@ def parse_field(text: str) -> Field:
     if names[0] in _SYSTEM:
         raise InvalidField(f"{names[0]} cannot be indexed: lookups by key need no index")
     return Field(names, bool(star), inside)
-
-
-class EntryExtractor:
-    """Computes the entries of documents for one index. `legacy_geo` is for shards on an older rules version."""
-
-    def __init__(self, index: Index, namespace: str, *, legacy_geo: bool = False) -> None:
-        self._fields = [parse_field(field) for field in index.fields]
-        self._sparse = index.sparse
-        self._is_geo = index.is_geo
-        self._legacy_geo = legacy_geo
-        self._namespace = namespace
-        (name, *deeper), each, _ = self._fields[0]
-        is_plain = len(self._fields) == 1 and not (deeper or each or index.is_geo or name in EDGE_ENDPOINTS)
-        self._attribute = name if is_plain else None
-        """Fast path for the common index on one top-level attribute."""
-        self._covered = index.attributes if index.stored else ()
-
-    def covering_value(self, stored: bytes) -> bytes:
-        """Return the covering value of an entity's entries; empty if too large, in which case the document is read."""
-        if not self._covered:
-            return b""
-        texts = _texts(document_of(stored))
-        excerpt = msgspec.json.encode({name: texts[name] for name in self._covered if name in texts})
-        return pack(0, excerpt) if len(excerpt) <= _COVERING_BYTES_MAX else b""
-
-    def entries(self, document: dict[str, Any]) -> Collection[bytes]:
-        """Return the distinct entries of a document, without its uuid."""
-        if self._attribute is not None:
-            value = document.get(self._attribute)
-            return () if value is None and self._sparse else (encode_sortable(value),)
-        if self._is_geo:
-            return self._geo_entries(document)
-        found = self._indexed_values(document)
-        if prod(map(len, found)) > ENTRIES_MAX:
-            return {OVERFLOW_ENTRY}
-        if len(found) == 1:
-            return set(map(encode_sortable, found[0]))
-        return set(map(b"".join, product(*[[encode_sortable(value) for value in values] for values in found])))
-
-    def field_values(self, document: dict[str, Any]) -> list[tuple[Any, ...]] | None:
-        """Return the values of the fields for each entry of a document; None if there are more than `ENTRIES_MAX`."""
-        found = self._indexed_values(document)
-        return None if prod(map(len, found)) > ENTRIES_MAX else list(product(*found))
-
-    def _indexed_values(self, document: dict[str, Any]) -> list[list[Any]]:
-        found = [self._values(field, document) for field in self._fields]
-        return [[value for value in values if value is not None] for values in found] if self._sparse else found
-
-    def _geo_entries(self, document: dict[str, Any]) -> set[bytes]:
-        found = [value_at(document, field.names) for field in self._fields]
-        if self._sparse and any(value is None for value in found):
-            return set()
-        return cells.entries_of(found[0] if len(found) == 1 else found[::-1], legacy=self._legacy_geo)
-
-    def _values(self, field: Field, document: dict[str, Any]) -> list[Any]:
-        value = value_at(document, field.names)
-        if field.each:
-            return [value_at(member, field.inside) for member in value] if value.__class__ is list else []
-        if value.__class__ is str and len(field.names) == 1 and field.names[0] in EDGE_ENDPOINTS:
-            return [canonical_reference(value, self._namespace) or value]
-        return [value]
 
 
 def value_of(document: dict[str, Any], field: str) -> Any:

@@ -50,5 +50,9 @@ def decode(stored: bytes | None) -> IndexLayout:
 
 def encode(layout: IndexLayout) -> bytes:
     """Encode a layout for storage."""
-    # With legacy entries, the encoding must match that of replicas on release 0.3.
-    return _encode(msgspec.structs.astuple(layout)[:-1] if layout.legacy_geo else layout)
+    # The encoding must match that of replicas on release 0.4, and with legacy entries on release 0.3.
+    built = [
+        (one.index if one.index.inputs else msgspec.structs.astuple(one.index)[:-2], one.cursor) for one in layout.built
+    ]
+    members = layout.revision, layout.namespace, built
+    return _encode(members if layout.legacy_geo else (*members, False))

@@ -6,11 +6,9 @@ from bisect import bisect_left, insort
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from operator import le, lt
 
-import msgspec
-
-from themis_server.indexes.secondary.entries import EntryExtractor, Index, IndexRanges, ScanOrder, Span, Ties
+from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span, Ties
 from themis_server.indexes.secondary.ordered import tie_of
-from themis_server.storage import values
+from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.storage.pages import Pair
 
 _UUID_BYTES = 16
@@ -112,4 +110,4 @@ class Overlay:
 def _entries(extractor: EntryExtractor, uuid: bytes, stored: bytes | None) -> list[bytes]:
     if stored is None:
         return []
-    return [entry + uuid for entry in extractor.entries(msgspec.json.decode(values.document_of(stored)))]
+    return [entry + uuid for entry in extractor.stored_entries(uuid, stored)]

@@ -17,7 +17,7 @@ from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
-from themis_server.query.constraints import KnownViolations
+from themis_server.query.constraint_values import KnownViolations
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.overlay import Overlay
 from themis_server.query.execution.read_set import ReadSet

@@ -15,7 +15,8 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.query.constraints import Constraints, KnownViolations, constrained_values
+from themis_server.query.constraint_values import KnownViolations, constrained_values, constraint_fields
+from themis_server.query.constraints import Constraints
 from themis_server.query.errors import Number
 from themis_server.query.execution.overlay import Overlay
 from themis_server.query.store import (
@@ -81,12 +82,13 @@ class Findings:
         self.completed: dict[WriteId, bytes] = {}
         """Documents with the defaults of their schema. They are reused, because generated values would differ."""
 
-    def refuse(self, write: WriteId, document: bytes | None, refusal: Refusal) -> None:
+    def refuse(self, write: WriteId, document: bytes | None, refusal: Refusal, collection: Collection) -> None:
         """Record a refused write. If the error names the fields, only the rows that set them need be skipped."""
         self.refusals[write] = refusal
         if document and (fields := refusal.fields.get("fields")):
-            (_, collection, uuid), _ = write
-            self.violations.add(collection, uuid, tuple(fields), msgspec.json.decode(document))
+            (_, _, uuid), _ = write
+            violated = (constraint_fields(one) for one in collection.indexes if one.name == refusal.fields.get("index"))
+            self.violations.add(collection.name, uuid, next(violated, tuple(fields)), msgspec.json.decode(document))
 
 
 class _Entry(NamedTuple):
@@ -129,6 +131,10 @@ class WriteBuffer:
         """The positions of the documents whose placeholders other documents hold."""
         self._constraints: dict[str, Constraints] = {}
         self.may_store_revisions = True
+
+    def collection_of(self, document: DocumentId) -> Collection:
+        """Return the collection of a document that was read or written."""
+        return self._collections[document[:2]]
 
     def record_reads(self, collection: Collection, uuids: Sequence[bytes], found: Iterable[bytes | None]) -> None:
         """Record reads by key, to be validated by the commit."""

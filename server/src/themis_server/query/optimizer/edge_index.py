@@ -55,6 +55,7 @@ def _index_over(end: str, collection: Collection) -> Index | None:
         index
         for index in collection.indexes
         if not index.is_geo
+        and not index.where
         and index.fields[0] == end
         and (len(index.fields) == 1 or not index.sparse)
         and not any(parse_field(field).each for field in index.fields)

@@ -16,7 +16,9 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.query.constraints import Child, Document, Fields, Requirements, signature
+from themis_server.indexes.secondary.entries import field_label
+from themis_server.query.constraint_values import constrained_attributes, signature
+from themis_server.query.constraints import Child, Document, Fields, Requirements
 from themis_server.query.errors import Number
 from themis_server.query.parts.compact import ABSENT, Adjacency, KeyTable, Vector
 from themis_server.query.parts.sources import SourceRows
@@ -204,7 +206,7 @@ class Dependencies:
         self, collection: int, changes: Iterable[tuple[int, Document | None]]
     ) -> Iterator[tuple[int, Requirements]]:
         """Ask the store about writes, each given with the committed document."""
-        context, attributes = self._context, self._context.constraints[collection].attributes
+        context, attributes = self._context, constrained_attributes(self._context.constraints[collection].fields)
 
         def projected(document: Document | None) -> bytes | None:
             return None if document is None else _encode({one: document[one] for one in attributes if one in document})
@@ -268,14 +270,18 @@ class Dependencies:
             members: Document = {"constraint": child.constraint, "child": child.id, "parent": child.parent_id}
             return Refusal("foreign_key_violation", detail, members)
         ((_, needs),) = self._requirements(staged.collection[write], [(write, self._before(write))])
-        document, names = staged.describe(write), ", ".join(fields)
+        document, names = staged.describe(write), ", ".join(map(field_label, fields))
         if not is_duplicate:
             members = next((one.members for one in needs.references if one.fields == fields), {})
             detail = f"{document} refers by {names} to a parent that would not exist"
             return Refusal("foreign_key_violation", detail, members | {"child": document})
         taken = [one for one in needs.claims if (one.holder if rival == ABSENT else one.value in self._duplicates)]
         members = next((one.members for one in taken if one.fields == fields), {})
-        members |= {"fields": list(fields), "error_num": int(Number.UNIQUE_CONSTRAINT_VIOLATED)}
+        members = {
+            "fields": list(map(field_label, fields)),
+            **members,
+            "error_num": int(Number.UNIQUE_CONSTRAINT_VIOLATED),
+        }
         if rival != ABSENT:
             members["existing_key"] = staged.describe(rival).partition("/")[2]
         detail = f"{document} would have the same {names} as another document, which a unique index forbids"

@@ -15,7 +15,8 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from themis_server.query.atomic_executor import encode_rows, row_too_large
-from themis_server.query.constraints import Constraints, signature
+from themis_server.query.constraint_values import constrained_attributes, signature
+from themis_server.query.constraints import Constraints
 from themis_server.query.errors import Number, QueryError, RefusedWriteError
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.tracking_store import ContentionError, TrackingStore
@@ -129,7 +130,7 @@ class PartsExecutor:
         if change.kind == "remove":
             return constraints.is_parent
         inserts_parents = change.kind in ("insert", "upsert") and constraints.is_recursive
-        return inserts_parents or may_set(change, constraints.attributes)
+        return inserts_parents or may_set(change, constrained_attributes(constraints.fields))
 
     def _can_do_without(self) -> bool:
         """Whether writing each document as it comes could at worst fail, and not give another result."""
@@ -363,7 +364,7 @@ class PartsExecutor:
         collection, change = self._context.collections[staged.collection[write]], staged.writes[write].change
         write_id = (collection.namespace, collection.name, change.uuid), hash(change.document)
         if self._refused.get(write_id) == refusal:
-            self._context.findings.refuse(write_id, change.document, refusal)
+            self._context.findings.refuse(write_id, change.document, refusal, collection)
         self._refused[write_id] = refusal
 
     def _retain_before_images(self, staged: StagingArea, is_postponed: bytearray) -> None:

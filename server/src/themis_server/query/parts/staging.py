@@ -16,7 +16,8 @@ import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.lru import LruCache
-from themis_server.query.constraints import Constraints, Document, constrained_values, signature
+from themis_server.query.constraint_values import constrained_values, signature
+from themis_server.query.constraints import Constraints, Document
 from themis_server.query.execution.overlay import Overlay
 from themis_server.query.execution.write_buffer import Findings, needs_revisions
 from themis_server.query.parts.compact import ABSENT, KeyTable, Vector

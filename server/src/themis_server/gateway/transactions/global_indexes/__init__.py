@@ -1,4 +1,4 @@
-"""Global indexes: a hidden copy of each document (`indexes.secondary.copies`), written in the document's transaction.
+"""Global indexes: a hidden copy of each document (`query.indexing.copies`), written in the document's transaction.
 
 Invariants: a copy agrees with its document; once an index is ready, every document has its copy.
 

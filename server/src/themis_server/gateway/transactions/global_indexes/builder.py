@@ -18,10 +18,10 @@ from themis_server.gateway.transactions.index_builds import CURSOR_UUID
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.transaction import DerivedWrite, Transaction
 from themis_server.gateway.transactions.unique.claims import conditional_write
-from themis_server.indexes.secondary.copies import Copy, CopyExtractor
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import CopyState, IndexRecord
+from themis_server.query.indexing.copies import Copy, CopyExtractor
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 from themis_server.storage.placement import placement_key

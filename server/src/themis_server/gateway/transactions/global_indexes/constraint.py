@@ -9,9 +9,9 @@ from typing import Final
 
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.transactions.transaction import DerivedWrite, RowChange, Transaction
-from themis_server.indexes.secondary.copies import Copy, CopyExtractor
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import CopyState, IndexRecord
+from themis_server.query.indexing.copies import Copy, CopyExtractor
 from themis_server.statemachine.command import Outcome, Write, WriteOp
 
 _extractor: Final = lru_cache(1024)(CopyExtractor)

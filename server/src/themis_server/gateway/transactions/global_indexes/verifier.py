@@ -6,9 +6,9 @@ from typing import Final, NamedTuple
 
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.gateway.transactions.index_builds import CURSOR_UUID
-from themis_server.indexes.secondary.copies import Copy, CopyExtractor
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.query.indexing.copies import Copy, CopyExtractor
 from themis_server.storage import values
 
 _UUIDS_MAX: Final = 10

@@ -14,10 +14,11 @@ import orjson
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.digests import digest_of
-from themis_server.indexes.secondary.entries import ENTRIES_MAX, EntryExtractor
+from themis_server.indexes.secondary.entries import ENTRIES_MAX
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.query.errors import Number
+from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -93,7 +94,7 @@ class IndexClaims:
             ErrorCode.UNIQUE_VIOLATION,
             detail,
             index=self.index.name,
-            fields=list(self.index.fields),
+            fields=self.index.index.labels,
             values=list(shown),
             existing_key=holder_key,
             error_num=int(Number.UNIQUE_CONSTRAINT_VIOLATED),
@@ -110,7 +111,7 @@ class IndexClaims:
 
     def describe(self, shown: Sequence[Any]) -> str:
         """Return a value as text, such as `email = "a@example.com"`."""
-        pairs = zip(self.index.fields, shown, strict=True)
+        pairs = zip(self.index.index.labels, shown, strict=True)
         return ", ".join([f"{field} = {_encode(part).decode()}" for field, part in pairs])
 
 

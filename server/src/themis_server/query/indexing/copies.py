@@ -19,7 +19,8 @@ import msgspec
 import orjson
 
 from themis_server.indexes.secondary.digests import digest_of
-from themis_server.indexes.secondary.entries import EntryExtractor, Index
+from themis_server.indexes.secondary.entries import Index
+from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.storage import values
 from themis_server.storage.placement import PREFIX_BYTES
 
@@ -46,7 +47,8 @@ class Copy(NamedTuple):
     def encode(self, version: int) -> bytes:
         """Return its JSON, given the document's version."""
         members = self.attributes[self.attributes.index(b"{") + 1 :]
-        return b'{"_id":"%b%016x",%b' % (hexlify(self.source), version if self.is_whole else 0, members)
+        comma = b" " if members.lstrip().startswith(b"}") else b","  # an expression has a value without attributes
+        return b'{"_id":"%b%016x"%b%b' % (hexlify(self.source), version if self.is_whole else 0, comma, members)
 
 
 class CopyExtractor:

@@ -1,0 +1,179 @@
+"""The subset of AQL in index expressions and predicates, in which a name is an attribute of the document.
+
+Every replica evaluates them on every write. So they use no clock, time zone, collation, pattern matching or
+platform-dependent arithmetic, and take time in proportion to the document.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from functools import lru_cache
+from typing import Final
+
+from msgspec.structs import replace
+
+from themis_server.indexes.secondary.entries import FIELD_BYTES_MAX, InvalidField, parse_field
+from themis_server.query.errors import QueryError
+from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
+from themis_server.query.parser import parse
+from themis_server.query.planner.resolver import function_of
+from themis_server.query.printer import to_aql
+from themis_server.query.tree import Array, Attribute, Binary, Call, Index, Literal, Name, Node, Return, Ternary, Unary
+from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
+from themis_server.query.walk import children, map_children, nodes
+from themis_server.storage.references import EDGE_ENDPOINTS
+
+OPERATIONS_MAX: Final = 32
+"""Operators, calls and accessors in one expression."""
+GROWTH_MAX: Final = 32
+"""How many times as large as the document an intermediate value may become."""
+
+_DATE_ARGUMENTS_MAX: Final = {
+    "DATE_DAY": 1, "DATE_DAYOFWEEK": 1, "DATE_DAYOFYEAR": 1, "DATE_DIFF": 4, "DATE_FORMAT": 2, "DATE_HOUR": 1,
+    "DATE_ISO8601": 7, "DATE_ISOWEEK": 1, "DATE_MINUTE": 1, "DATE_MONTH": 1, "DATE_QUARTER": 1, "DATE_TIMESTAMP": 7,
+    "DATE_TRUNC": 2, "DATE_YEAR": 1,
+}  # fmt: skip
+"""A further argument is a time zone."""
+_VARIABLE_ARGUMENTS: Final = {
+    "CONCAT_SEPARATOR": slice(1, None), "CONTAINS": slice(1), "DATE_DIFF": slice(2), "DATE_FORMAT": slice(1),
+    "DATE_TRUNC": slice(1), "LTRIM": slice(1), "RTRIM": slice(1), "SPLIT": slice(1), "SUBSTITUTE": slice(1),
+    "TRIM": slice(1),
+}  # fmt: skip
+"""Their other arguments must be literals, or a call could take the product of two lengths."""
+ALLOWED_FUNCTIONS: Final = frozenset(
+    {
+        "ABS", "CEIL", "CHAR_LENGTH", "CONCAT", "FIRST", "FLOOR", "HAS", "IN_RANGE", "IS_ARRAY", "IS_BOOL", "IS_NULL",
+        "IS_NUMBER", "IS_OBJECT", "IS_STRING", "LAST", "LEFT", "LENGTH", "LOWER", "MAX", "MD5", "MIN", "NOT_NULL",
+        "NTH", "REVERSE", "RIGHT", "ROUND", "SHA1", "SHA256", "STARTS_WITH", "SUBSTRING", "SUM", "TO_BOOL",
+        "TO_NUMBER", "TO_STRING", "TYPENAME", "UPPER", *_DATE_ARGUMENTS_MAX, *_VARIABLE_ARGUMENTS,
+    }
+)  # fmt: skip
+_REFUSED_OPERATORS: Final = frozenset({"..", "LIKE", "NOT LIKE", "=~", "!~"})
+_DOCUMENT_NAMES: Final = ("NEW", "OLD", "CURRENT")
+_CONSTRUCTS: Final = {
+    "Bind": "a bind parameter", "BindCollection": "a bind parameter", "Subquery": "a subquery",
+    "Object": "an object literal", "Spread": "the spread operator", "Quantified": "ANY, ALL, NONE or AT LEAST",
+}  # fmt: skip
+_SPLIT_GROWTH: Final = 4
+"""As JSON, each character may get two quotes and a comma."""
+
+
+def parse_syntax(text: str) -> Node:
+    """Parse any AQL expression; raises `InvalidField`."""
+    try:
+        operations = parse(f"RETURN {text}").operations
+    except QueryError as error:
+        raise InvalidField(f"{text!r} is not an AQL expression: {error.detail}") from None
+    match operations:
+        case (Return(value, False),):
+            return value
+    raise InvalidField(f"{text!r} must be a single expression, such as LOWER(email) or deleted != true")
+
+
+@lru_cache(4096)
+def parse_expression(text: str) -> Node:
+    """Parse an expression of an index; raises `InvalidField`, which names what is not allowed."""
+    if (size := len(text.encode("utf-8", "replace"))) > FIELD_BYTES_MAX:
+        raise InvalidField(f"an index expression has {size} bytes, and the limit is {FIELD_BYTES_MAX}; shorten it")
+    tree = parse_syntax(text)
+    if (count := sum([not isinstance(node, Literal | Name) for node in nodes(tree)])) > OPERATIONS_MAX:
+        raise InvalidField(f"{text!r} has {count} operations, and the limit is {OPERATIONS_MAX}; store its value")
+    tree = _validated(tree)
+    if not attributes_of(tree):
+        raise InvalidField(f"{text!r} is constant; refer to an attribute by its name, as in LOWER(email)")
+    if (growth := max(map(_growth, nodes(tree)))) > GROWTH_MAX:
+        raise InvalidField(
+            f"{text!r} may compute a value {growth:.0f} times as large as the document, and the limit is "
+            f"{GROWTH_MAX}; store its value"
+        )
+    return tree
+
+
+def attributes_of(tree: Node) -> tuple[str, ...]:
+    """Return the top-level attributes that an expression reads."""
+    return tuple(dict.fromkeys([node.name for node in nodes(tree) if isinstance(node, Name)]))
+
+
+def inputs_of(fields: Sequence[str], where: str) -> tuple[str, ...]:
+    """Return `Index.inputs`; raises `InvalidField`."""
+    texts = filter(None, [*[parse_field(field).expression for field in fields], where])
+    return tuple(dict.fromkeys([name for text in texts for name in attributes_of(parse_expression(text))]))
+
+
+def field_text(tree: Node) -> str:
+    """Return an expression as an index lists it: a call, or else in parentheses. `[*]` marks array fields only."""
+    text = to_aql(tree).replace("[*]", "[\\u002a]")
+    return text if isinstance(tree, Call) else f"({text})"
+
+
+def _validated(node: Node) -> Node:
+    """Return a tree with the main name of each function."""
+    match node:
+        case Name(name) if name in _DOCUMENT_NAMES:
+            raise InvalidField(f"an index names attributes directly: write email, not {name}.email")
+        case Name(name) if name in SYSTEM_ATTRIBUTES:
+            raise InvalidField(f"an index expression cannot use {name}; store the value in an attribute of its own")
+        case Name(name) | Attribute(name=name) if name in EDGE_ENDPOINTS:
+            raise InvalidField(f"an index expression cannot use {name}; index it as a field of its own")
+        case Literal(float() as number) if math.isinf(number):
+            raise InvalidField("a number in the index expression is too large")
+        case Unary("-", Literal(int() | float() as number)) if number.__class__ is not bool:
+            if INTEGER_MIN <= -number <= INTEGER_MAX:
+                return Literal(value=-number)
+        case Binary(operator) if operator in _REFUSED_OPERATORS:
+            raise InvalidField(f"an index cannot use {operator}; use comparisons, STARTS_WITH or CONTAINS")
+        case Call():
+            return _validated_call(map_children(node, _validated))
+        case Literal() | Name() | Attribute() | Index() | Array() | Unary() | Binary() | Ternary():
+            pass
+        case _:
+            what = _CONSTRUCTS.get(type(node).__name__, "an array expansion")
+            raise InvalidField(f"an index expression cannot contain {what}: {to_aql(node)}")
+    node = map_children(node, _validated)
+    if isinstance(node, Index) and not isinstance(node.key, Literal):
+        raise InvalidField(f"in an index, the subscript of {to_aql(node)} must be a literal")
+    return node
+
+
+def _validated_call(call: Call) -> Call:
+    try:
+        name = function_of(call).name
+    except QueryError as error:
+        raise InvalidField(error.detail) from None
+    if name not in ALLOWED_FUNCTIONS:
+        raise InvalidField(
+            f"an index cannot call {name}; these functions are cheap and give the same result on every node: "
+            + ", ".join(sorted(ALLOWED_FUNCTIONS))
+        )
+    if len(call.arguments) > _DATE_ARGUMENTS_MAX.get(name, math.inf):
+        raise InvalidField(f"an index cannot call {name} with a time zone, whose rules may change; use UTC")
+    fixed = list(call.arguments)
+    del fixed[_VARIABLE_ARGUMENTS.get(name, slice(None))]
+    for argument in fixed:
+        if not isinstance(argument, Literal):
+            raise InvalidField(f"in an index, the argument {to_aql(argument)} of {name} must be a string or a number")
+    return replace(call, name=name)
+
+
+def _growth(node: Node) -> float:
+    """Estimate the largest size of a value as a multiple of the document's, or of the text's."""
+    operands = [_growth(child) for child in children(node) if not isinstance(child, Literal)]
+    total = max(sum(operands), 1)
+    match node:
+        case Array():
+            return 2 * total  # a cast to a string escapes each quote again
+        case Call("SPLIT"):
+            return _SPLIT_GROWTH * total
+        case Call("SUBSTITUTE", (_, search, replacement, *_)):
+            return total * max(_length(replacement) / _length(search), 1)
+        case Call("CONCAT_SEPARATOR", (separator, _)):
+            return total * _length(separator)
+        case Call("CONCAT" | "CONCAT_SEPARATOR") | Binary("+"):
+            return total
+    return max(operands, default=1)
+
+
+def _length(literal: Node) -> int:
+    assert isinstance(literal, Literal)
+    return len(str(literal.value)) or 1
