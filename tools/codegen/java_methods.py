@@ -247,6 +247,8 @@ class _Method:
         for argument in self.method.arguments:
             option = self._option(argument)
             value = "name()" if self._is_own(argument) else option.sent(None if option in form else self._holder)
+            if argument.derived:
+                value = f"Provisioning.{component_name(argument.derived[0], self.name)}({value}, {argument.derived[1]})"
             if argument.place == "client" or argument is self.method.collection:
                 switches.append(value)
             if argument.place != "client":

@@ -48,6 +48,8 @@ _WRAPPERS: Final = {
         False,
     ),
 }
+# Members whose default the SDK derives: the function, beside the wrappers, and the argument that it also takes.
+_DERIVED: Final = {("createIndex", "expressions"): ("has_expressions", "fields")}
 # What a handle calls the operations on its collection itself.
 _OF_HANDLE: Final = {
     "createCollection": "create",
@@ -69,6 +71,8 @@ class Argument:
     place: Place
     description: str
     default: str | int | bool | None = None
+    derived: tuple[str, str] | None = None
+    """The function of the SDK that gives what is sent, from this argument and the one that is named."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,4 +209,5 @@ def _from_body(operation: Operation, structs: dict[str, Struct]) -> Iterator[Arg
 def _member(operation: Operation, field: Field, place: Place) -> Argument:
     if field.nullable:
         raise SpecError(f"{operation.operation_id}: null and absent would be one for a caller who gives {field.name}")
-    return Argument(field.name, field.type, field.required, place, field.description)
+    derived = _DERIVED.get((operation.operation_id, field.name))
+    return Argument(field.name, field.type, field.required, place, field.description, derived=derived)

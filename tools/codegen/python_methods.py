@@ -202,6 +202,8 @@ class _Emitter:
     def _value(self, method: Method, argument: Argument) -> str:
         """An argument on its way: checked, where a wrong one would lead elsewhere or nowhere."""
         name = _name(method, argument)
+        if argument.derived:
+            return f"{argument.derived[0]}({name}, {argument.derived[1]})"
         if argument.default is False or (method.operation.operation_id, argument.name) in _FALSE:
             return f"{name} or None"
         if (method.operation.operation_id, argument.name) in _SHAPES:
@@ -277,7 +279,7 @@ _IMPORTS: Final = {
     "themis.methods": ("Methods", "HandleMethods"),
     "themis.options": ("Consistency", "IdempotencyKey", "check_choice", "check_name", "check_text"),
     "themis.points": ("resolve_collection_arguments", "decode_series"),
-    "themis.provisioning": ("or_existing", "until_converted", "until_ready"),
+    "themis.provisioning": ("has_expressions", "or_existing", "until_converted", "until_ready"),
     "themis.schemas": ("Shape", "to_json_schema"),
     "themis.arguments": ("encode_values", "namespace_of", "read_options"),
     "themis.urn": ("Urn",),

@@ -91,6 +91,7 @@ def emit_typescript_methods(api: Api) -> str:
     if of_handles := [method.handle_text() for method in methods if method.method.collection is not None]:
         text += f"\n\n{_HANDLE}\n" + "\n\n".join(of_handles) + "\n}"
     wrappers = [camel(method.method.wrapper) for method in methods if method.method.wrapper is not None]
+    wrappers += [camel(one.derived[0]) for method in methods for one in method.method.arguments if one.derived]
     code = re.sub(r"/\*\*.*?\*/", "", text, flags=re.DOTALL)
     # Enumerations are values, too.
     models = [alias.name if isinstance(alias.type, Scalar) else f"type {alias.name}" for alias in api.aliases]
@@ -244,6 +245,8 @@ class _Method:
     def _value(self, argument: Argument) -> str:
         """An argument on its way: checked, where a wrong one would lead elsewhere or nowhere."""
         name = camel(argument.name) if self._is_argument(argument) else f"options.{camel(argument.name)}"
+        if argument.derived:
+            return f"{camel(argument.derived[0])}({name}, {argument.derived[1]})"
         if argument.default is False:
             return f"{name} || undefined"
         check = self._check(argument)

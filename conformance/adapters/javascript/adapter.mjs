@@ -100,7 +100,7 @@ const OPS = {
   count_collection: { first: ["name"], options: READ },
   create_index: {
     first: ["collection", "fields"],
-    options: [...WRITE, "name", "type", "sparse", "unique", "expire_after_s", "dimensions", "analyzer", "scope", "wait"],
+    options: [...WRITE, "name", "type", "sparse", "unique", "expire_after_s", "dimensions", "analyzer", "scope", "where", "expressions", "wait"],
   },
   vector_search: {
     first: ["embedding"],

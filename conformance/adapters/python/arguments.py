@@ -41,7 +41,9 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
     "count_collection": (("name",), _READ),
     "create_index": (
         ("collection", "fields"),
-        _WRITE | {"name", "type", "sparse", "unique", "expire_after_s", "dimensions", "analyzer", "scope", "wait"},
+        _WRITE
+        | {"name", "type", "sparse", "unique", "expire_after_s", "dimensions", "analyzer", "scope", "wait"}
+        | {"where", "expressions"},
     ),
     "vector_search": (
         ("embedding",),

@@ -12,7 +12,12 @@ import {
   type ReadOptions,
   type WriteOptions,
 } from "../options.js";
-import { orExisting, untilConverted, untilReady } from "../provisioning.js";
+import {
+  hasExpressions,
+  orExisting,
+  untilConverted,
+  untilReady,
+} from "../provisioning.js";
 import {
   AccessMode,
   type AccessRefusalList,
@@ -373,6 +378,21 @@ export interface CreateIndexOptions extends WriteOptions, NamespaceOption {
 
   /** Where its entries are. By default local. */
   readonly scope?: IndexScope;
+
+  /**
+   * Makes the index partial: only documents that satisfy this AQL condition are
+   * indexed, such as `deleted != true`. Only for the types `persistent` and
+   * `ttl`.
+   */
+  readonly where?: string;
+
+  /**
+   * Whether a field that is a function call or a calculation is an AQL
+   * expression, unless the collection has an attribute of that name. If false,
+   * every field is a path. Default: true. SDKs send it with such fields, so
+   * that a server before release 0.5 rejects them.
+   */
+  readonly expressions?: boolean;
 
   /**
    * Whether to return only when the index is ready, and fail if its build
@@ -1383,12 +1403,16 @@ export abstract class OperationMethods {
    * A compound index serves equality predicates on its leading fields, and a
    * range on the next.
    *
+   * A field may also be a deterministic AQL expression in which names are
+   * attributes: `LOWER(email)` serves `FILTER LOWER(doc.email) == @x`. With
+   * `where`, the index serves the queries whose filters imply that condition.
+   *
    * An index of type `vector` or `fulltext` is on top-level attributes. Every
    * node builds it for its replicas, and a search waits for that. Without such
    * an index, the first search builds one.
    *
    * @param collection The name of the collection.
-   * @param fields The indexed attributes, in order.
+   * @param fields The indexed attributes and expressions, in order.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
@@ -1410,6 +1434,8 @@ export abstract class OperationMethods {
         dimensions: options.dimensions,
         analyzer: options.analyzer,
         scope: ifGiven(checkChoice, options.scope, "scope", Object.values(IndexScope)),
+        where: options.where,
+        expressions: hasExpressions(options.expressions, fields),
       },
     }));
   }
@@ -2901,11 +2927,15 @@ export abstract class HandleOperations {
    * A compound index serves equality predicates on its leading fields, and a
    * range on the next.
    *
+   * A field may also be a deterministic AQL expression in which names are
+   * attributes: `LOWER(email)` serves `FILTER LOWER(doc.email) == @x`. With
+   * `where`, the index serves the queries whose filters imply that condition.
+   *
    * An index of type `vector` or `fulltext` is on top-level attributes. Every
    * node builds it for its replicas, and a search waits for that. Without such
    * an index, the first search builds one.
    *
-   * @param fields The indexed attributes, in order.
+   * @param fields The indexed attributes and expressions, in order.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.

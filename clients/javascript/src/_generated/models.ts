@@ -953,7 +953,7 @@ export interface CollectionAlter {
 
 /** An index to create. */
 export interface IndexCreate {
-  /** The indexed attributes, in order. */
+  /** The indexed attributes and expressions, in order. */
   readonly fields: readonly string[];
 
   /** Its name. By default it is derived from the fields. */
@@ -999,6 +999,21 @@ export interface IndexCreate {
 
   /** Where its entries are. By default local. */
   readonly scope?: IndexScope;
+
+  /**
+   * Makes the index partial: only documents that satisfy this AQL condition are
+   * indexed, such as `deleted != true`. Only for the types `persistent` and
+   * `ttl`.
+   */
+  readonly where?: string;
+
+  /**
+   * Whether a field that is a function call or a calculation is an AQL
+   * expression, unless the collection has an attribute of that name. If false,
+   * every field is a path. Default: true. SDKs send it with such fields, so
+   * that a server before release 0.5 rejects them.
+   */
+  readonly expressions?: boolean;
 }
 
 /** A value that several documents have. */
@@ -1018,7 +1033,7 @@ export interface Index {
   /** Its type. */
   readonly type: string;
 
-  /** The indexed attributes. */
+  /** The indexed attributes and expressions. */
   readonly fields: readonly string[];
 
   /** Whether documents with a null or missing field are omitted. */
@@ -1066,6 +1081,12 @@ export interface Index {
 
   /** Where its entries are. Missing before release 0.5. */
   readonly scope?: string;
+
+  /** For a partial index, the condition that its documents satisfy. */
+  readonly where?: string;
+
+  /** Whether some fields are AQL expressions. Missing if all are paths. */
+  readonly expressions?: boolean;
 }
 
 /** The indexes of a collection. */

@@ -297,6 +297,8 @@ export const isIndex: Shape<Index> = record<Index>({
   dimensions: optional(integer),
   analyzer: optional(text),
   scope: optional(text),
+  where: optional(text),
+  expressions: optional(flag),
 });
 
 export const isIndexList: Shape<IndexList> = record<IndexList>({

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
 from typing import Final
 
 import msgspec
@@ -13,10 +15,17 @@ from themis.core import Core
 from themis.errors import AlreadyExists, TimeoutError, api_error
 from themis.flow import Flow, Sleep
 
-__all__ = ["or_existing", "until_converted", "until_ready"]
+__all__ = ["has_expressions", "or_existing", "until_converted", "until_ready"]
 
 _PAUSE_S_MIN: Final = 0.02
 _PAUSE_S_MAX: Final = 0.5
+_EXPRESSION: Final = re.compile(
+    r"^\(| [*+%?<>] |[=!<>]=|&&|\|\||\w\*\w|\b((date|is|to)_\w+|abs|ceil|"
+    r"char_length|concat|concat_separator|contains|count|first|floor|has|in_range|"
+    r"last|left|length|lower|max|md5|min|not_null|nth|reverse|right|round|sha\d+|"
+    r"split|starts_with|substitute|substring|sum|[lr]?trim|typename|upper)\(",
+    re.IGNORECASE,
+)
 
 
 def or_existing(
@@ -81,3 +90,12 @@ def _pause(core: Core, pause_s: float, deadline: float, progress: str) -> Flow[f
         raise TimeoutError(f"{progress}: use a longer timeout", attempts=1, request_id="-")
     yield Sleep(pause_s)
     return min(2 * pause_s, _PAUSE_S_MAX)
+
+
+def has_expressions(given: bool | None, fields: Sequence[str]) -> bool | None:
+    """Return the member `expressions` of a new index.
+
+    It is sent with an expression: a server before release 0.5 rejects it, and would otherwise index an attribute.
+    """
+    is_needed = isinstance(fields, Sequence) and any(_EXPRESSION.search(str(field)) for field in fields)
+    return True if given is None and is_needed else given

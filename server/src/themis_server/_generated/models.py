@@ -784,7 +784,7 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     """An index to create."""
 
     fields: Annotated[list[Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]], msgspec.Meta(min_length=1)]
-    """The indexed attributes, in order."""
+    """The indexed attributes and expressions, in order."""
 
     name: (
         Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
@@ -823,6 +823,17 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     scope: IndexScope | msgspec.UnsetType = msgspec.UNSET
     """Where its entries are. By default local."""
 
+    where: Annotated[str, msgspec.Meta(min_length=1, max_length=1024)] | msgspec.UnsetType = msgspec.UNSET
+    """Makes the index partial: only documents that satisfy this AQL condition are indexed, such as `deleted !=
+    true`. Only for the types `persistent` and `ttl`.
+    """
+
+    expressions: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether a field that is a function call or a calculation is an AQL expression, unless the collection has an
+    attribute of that name. If false, every field is a path. Default: true. SDKs send it with such fields, so that
+    a server before release 0.5 rejects them.
+    """
+
 
 class Duplicate(msgspec.Struct, kw_only=True, frozen=True):
     """A value that several documents have."""
@@ -844,7 +855,7 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Its type."""
 
     fields: list[str]
-    """The indexed attributes."""
+    """The indexed attributes and expressions."""
 
     sparse: bool
     """Whether documents with a null or missing field are omitted."""
@@ -884,6 +895,12 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     scope: IndexScope | None = None
     """Where its entries are. Missing before release 0.5."""
+
+    where: str | None = None
+    """For a partial index, the condition that its documents satisfy."""
+
+    expressions: bool | None = None
+    """Whether some fields are AQL expressions. Missing if all are paths."""
 
 
 class IndexList(msgspec.Struct, kw_only=True, frozen=True):

@@ -300,7 +300,7 @@ _COVERED = {
     "CollectionOptions": "description cache_max_age_s change_feed points_retention_days",
     "IndexesRecord": "next_number indexes",
     "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure "
-    "dimensions analyzer recovery violation is_global copies copy_state",
+    "dimensions analyzer recovery violation is_global copies copy_state where inputs",
     "BuildFailure": "code detail fields duplicates",
     "Duplicate": "values keys",
     "SchemaRecord": "schema primary_key checks generated created_ms asserts_formats foreign_keys is_fenced",

@@ -168,6 +168,8 @@ class AsyncHandleOperations(AsyncHandleMethods):
         dimensions: int | None = None,
         analyzer: str | None = None,
         scope: IndexScope | None = None,
+        where: str | None = None,
+        expressions: bool | None = None,
         wait: bool | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -182,11 +184,14 @@ class AsyncHandleOperations(AsyncHandleMethods):
         serves `FILTER "new" IN doc.tags`. A compound index serves equality predicates on its leading fields, and a
         range on the next.
 
+        A field may also be a deterministic AQL expression in which names are attributes: `LOWER(email)` serves `FILTER
+        LOWER(doc.email) == @x`. With `where`, the index serves the queries whose filters imply that condition.
+
         An index of type `vector` or `fulltext` is on top-level attributes. Every node builds it for its replicas, and a
         search waits for that. Without such an index, the first search builds one.
 
         Args:
-            fields: The indexed attributes, in order.
+            fields: The indexed attributes and expressions, in order.
             name: Its name. By default it is derived from the fields.
             type: Its type. By default persistent.
             sparse: Whether to omit documents with a null or missing field. Default: false.
@@ -200,6 +205,11 @@ class AsyncHandleOperations(AsyncHandleMethods):
             dimensions: For type `vector`, and required there: the number of elements of each vector.
             analyzer: For type `fulltext`: the analyzer that searches use for the fields. Default: `text_en`.
             scope: Where its entries are. By default local.
+            where: Makes the index partial: only documents that satisfy this AQL condition are indexed, such as `deleted
+                != true`. Only for the types `persistent` and `ttl`.
+            expressions: Whether a field that is a function call or a calculation is an AQL expression, unless the
+                collection has an attribute of that name. If false, every field is a path. Default: true. SDKs send it
+                with such fields, so that a server before release 0.5 rejects them.
             wait: Whether to return only when the index is ready, and fail if its build fails; by default only for a
                 unique index. If the call's timeout passes first, the build goes on.
 
@@ -220,6 +230,8 @@ class AsyncHandleOperations(AsyncHandleMethods):
             dimensions=dimensions,
             analyzer=analyzer,
             scope=scope,
+            where=where,
+            expressions=expressions,
             wait=wait,
             collection=self.name,
             namespace=self.namespace,

@@ -126,7 +126,7 @@ from themis.calls import call_operation, fetch_all_pages
 from themis.methods import Methods
 from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
 from themis.points import resolve_collection_arguments, decode_series
-from themis.provisioning import or_existing, until_converted, until_ready
+from themis.provisioning import has_expressions, or_existing, until_converted, until_ready
 from themis.schemas import Shape, to_json_schema
 from themis.arguments import encode_values, namespace_of, read_options
 
@@ -562,6 +562,8 @@ class OperationMethods(Methods):
         dimensions: int | None = None,
         analyzer: str | None = None,
         scope: IndexScope | None = None,
+        where: str | None = None,
+        expressions: bool | None = None,
         wait: bool | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
@@ -577,12 +579,15 @@ class OperationMethods(Methods):
         serves `FILTER "new" IN doc.tags`. A compound index serves equality predicates on its leading fields, and a
         range on the next.
 
+        A field may also be a deterministic AQL expression in which names are attributes: `LOWER(email)` serves `FILTER
+        LOWER(doc.email) == @x`. With `where`, the index serves the queries whose filters imply that condition.
+
         An index of type `vector` or `fulltext` is on top-level attributes. Every node builds it for its replicas, and a
         search waits for that. Without such an index, the first search builds one.
 
         Args:
             collection: The name of the collection.
-            fields: The indexed attributes, in order.
+            fields: The indexed attributes and expressions, in order.
             name: Its name. By default it is derived from the fields.
             type: Its type. By default persistent.
             sparse: Whether to omit documents with a null or missing field. Default: false.
@@ -596,6 +601,11 @@ class OperationMethods(Methods):
             dimensions: For type `vector`, and required there: the number of elements of each vector.
             analyzer: For type `fulltext`: the analyzer that searches use for the fields. Default: `text_en`.
             scope: Where its entries are. By default local.
+            where: Makes the index partial: only documents that satisfy this AQL condition are indexed, such as `deleted
+                != true`. Only for the types `persistent` and `ttl`.
+            expressions: Whether a field that is a function call or a calculation is an AQL expression, unless the
+                collection has an attribute of that name. If false, every field is a path. Default: true. SDKs send it
+                with such fields, so that a server before release 0.5 rejects them.
             wait: Whether to return only when the index is ready, and fail if its build fails; by default only for a
                 unique index. If the call's timeout passes first, the build goes on.
 
@@ -630,6 +640,8 @@ class OperationMethods(Methods):
                         dimensions=dimensions,
                         analyzer=analyzer,
                         scope=None if scope is None else check_choice(scope, "scope", ("local", "global")),
+                        where=where,
+                        expressions=has_expressions(expressions, fields),
                     ),
                     key=idempotency_key,
                 ),

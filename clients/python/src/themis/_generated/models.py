@@ -780,7 +780,7 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     """An index to create."""
 
     fields: list[str]
-    """The indexed attributes, in order."""
+    """The indexed attributes and expressions, in order."""
 
     name: str | None = None
     """Its name. By default it is derived from the fields."""
@@ -813,6 +813,17 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     scope: IndexScope | None = None
     """Where its entries are. By default local."""
 
+    where: str | None = None
+    """Makes the index partial: only documents that satisfy this AQL condition are indexed, such as `deleted !=
+    true`. Only for the types `persistent` and `ttl`.
+    """
+
+    expressions: bool | None = None
+    """Whether a field that is a function call or a calculation is an AQL expression, unless the collection has an
+    attribute of that name. If false, every field is a path. Default: true. SDKs send it with such fields, so that
+    a server before release 0.5 rejects them.
+    """
+
 
 class Duplicate(msgspec.Struct, kw_only=True, frozen=True):
     """A value that several documents have."""
@@ -834,7 +845,7 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Its type."""
 
     fields: list[str]
-    """The indexed attributes."""
+    """The indexed attributes and expressions."""
 
     sparse: bool
     """Whether documents with a null or missing field are omitted."""
@@ -874,6 +885,12 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     scope: str | None = None
     """Where its entries are. Missing before release 0.5."""
+
+    where: str | None = None
+    """For a partial index, the condition that its documents satisfy."""
+
+    expressions: bool | None = None
+    """Whether some fields are AQL expressions. Missing if all are paths."""
 
 
 class IndexList(msgspec.Struct, kw_only=True, frozen=True):

@@ -13,6 +13,7 @@ from themis import CollectionNotFound, ForeignKeyDefinition, NotFound, ThemisCli
 from themis._generated.models import CollectionOptionsChange, IndexScope, IndexType, Model, OnDelete
 from themis.files.errors import FileError
 from themis.files.series import is_point
+from themis.provisioning import has_expressions
 
 __all__ = [
     "SAMPLE_ROWS",
@@ -64,6 +65,8 @@ class _Index(msgspec.Struct, frozen=True, omit_defaults=True):
     dimensions: int | None = None
     analyzer: str | None = None
     scope: IndexScope = "local"
+    where: str | None = None
+    expressions: bool = False
 
 
 class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -108,7 +111,10 @@ class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
         if (table := self.schema) is not None:
             _set_schema(client, name, table, [])
         for index in self.indexes:
-            client.create_index(name, **msgspec.to_builtins(index), timeout=_BUILD_TIMEOUT_S if index.unique else None)
+            options = msgspec.to_builtins(index)
+            if has_expressions(None, index.fields):
+                options["expressions"] = index.expressions  # an attribute may be named like an expression
+            client.create_index(name, **options, timeout=_BUILD_TIMEOUT_S if index.unique else None)
         # Last, so that the foreign keys use those indexes, and another import can refer to the primary key.
         if table is not None and table.foreign_keys:
             try:

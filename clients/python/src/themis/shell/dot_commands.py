@@ -99,7 +99,7 @@ def _indexes(session: Session, collection: str) -> CommandOutput:
             "collection": name,
             "index": index.name,
             "type": f"{index.type}, unique" if index.unique else index.type,
-            "fields": ", ".join(index.fields),
+            "fields": ", ".join(index.fields) + (f" where {index.where}" if index.where else ""),
             "scope": index.scope or "local",
             "state": index.state,
         }

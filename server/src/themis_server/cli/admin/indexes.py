@@ -19,8 +19,9 @@ _AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.Argumen
 _COLUMNS: Final = (
     Column("INDEX", lambda row: row["name"]),
     Column("TYPE", lambda row: row["type"]),
-    Column("FIELDS", lambda row: row["fields"]),
-    Column("WHERE", lambda row: row.get("where")),
+    Column(
+        "FIELDS", lambda row: f"{', '.join(row['fields'])} where {row['where']}" if "where" in row else row["fields"]
+    ),
     Column("UNIQUE", lambda row: row.get("unique", False)),
     Column("SCOPE", lambda row: row.get("scope", "local")),
     Column("STATE", lambda row: f"building, {row['progress']:.0%}" if row["state"] == "building" else row["state"]),
@@ -62,6 +63,8 @@ def create_index(client: Client, options: argparse.Namespace) -> int:
     given = {
         name: getattr(options, name) for name in ("fields", "name", "scope", "unique", "sparse", "stored", "where")
     }
+    if any("(" in field or " " in field for field in options.fields):
+        given["expressions"] = True  # a server before release 0.5 would index an attribute of that name
     created = client.request(
         "POST", _path(options), {name: value for name, value in given.items() if value is not None}
     )

@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
-from themis_server.indexes.secondary.entries import Field
+from themis_server.indexes.secondary.entries import Field, Index
 from themis_server.query.planner.steps import (
+    Scan,
     Variable,
 )
 from themis_server.query.tree import Attribute, Call, Element, Expansion, Node
 from themis_server.storage.references import EDGE_ENDPOINTS
+
+
+def usable_indexes(scan: Scan) -> list[Index]:
+    """Return the indexes that are ordered by value, and have all the documents that a scan needs."""
+    return [index for index in scan.collection.indexes if not (index.is_geo or index.where)]
 
 
 def field_of(node: Node, document: Variable) -> Field | None:

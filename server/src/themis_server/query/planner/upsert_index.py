@@ -25,7 +25,7 @@ def upsert_index(collection: Collection, paths: Sequence[tuple[str, ...]]) -> Up
         return None
     found = []
     for index in collection.indexes:
-        fields = [] if index.is_geo else [parse_field(field) for field in index.fields]
+        fields = [] if index.is_geo or index.where else [parse_field(field) for field in index.fields]
         positions = [paths.index(field.names) for field in takewhile(lambda field: field.names in paths, fields)]
         if positions and not any(field.each for field in fields):  # documents with an empty array have no entry
             is_usable = len(positions) == len(fields) or not index.sparse

@@ -50,7 +50,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   /**
    * Creates an index.
    *
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @return an index
    */
   public CompletableFuture<Index> createIndex(List<String> fields) {
@@ -60,7 +60,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   /**
    * Creates an index.
    *
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @param options the options of this call
    * @return an index
    */
@@ -71,7 +71,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
   /**
    * Creates an index.
    *
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @param more what may be given beside that
    * @return an index
    */
@@ -90,6 +90,10 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    * array: an index on {@code tags[*]} serves {@code FILTER "new" IN doc.tags}. A compound index
    * serves equality predicates on its leading fields, and a range on the next.
    *
+   * <p>A field may also be a deterministic AQL expression in which names are attributes: {@code
+   * LOWER(email)} serves {@code FILTER LOWER(doc.email) == @x}. With {@code where}, the index
+   * serves the queries whose filters imply that condition.
+   *
    * <p>An index of type {@code vector} or {@code fulltext} is on top-level attributes. Every node
    * builds it for its replicas, and a search waits for that. Without such an index, the first
    * search builds one.
@@ -97,7 +101,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, or what any call fails with.
    *
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @param more what may be given beside that
    * @param options the options of this call
    * @return an index
@@ -116,6 +120,8 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
     ask.member("dimensions", more.dimensions(), null);
     ask.member("analyzer", more.analyzer(), null);
     ask.member("scope", more.scope(), null);
+    ask.member("where", more.where(), null);
+    ask.member("expressions", Provisioning.hasExpressions(more.expressions(), fields), null);
     return run(() -> Provisioning.untilReady(core(), ask, name(), more.waitUntilReady()));
   }
 

@@ -55,7 +55,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * Creates an index.
    *
    * @param collection the name of the collection
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @return an index
    */
   public CompletableFuture<Index> createIndex(String collection, List<String> fields) {
@@ -66,7 +66,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * Creates an index.
    *
    * @param collection the name of the collection
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @param options the options of this call
    * @return an index
    */
@@ -79,7 +79,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * Creates an index.
    *
    * @param collection the name of the collection
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @param more what may be given beside that
    * @return an index
    */
@@ -99,6 +99,10 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * array: an index on {@code tags[*]} serves {@code FILTER "new" IN doc.tags}. A compound index
    * serves equality predicates on its leading fields, and a range on the next.
    *
+   * <p>A field may also be a deterministic AQL expression in which names are attributes: {@code
+   * LOWER(email)} serves {@code FILTER LOWER(doc.email) == @x}. With {@code where}, the index
+   * serves the queries whose filters imply that condition.
+   *
    * <p>An index of type {@code vector} or {@code fulltext} is on top-level attributes. Every node
    * builds it for its replicas, and a search waits for that. Without such an index, the first
    * search builds one.
@@ -107,7 +111,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, or what any call fails with.
    *
    * @param collection the name of the collection
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @param more what may be given beside that
    * @param options the options of this call
    * @return an index
@@ -126,6 +130,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
     ask.member("dimensions", more.dimensions(), null);
     ask.member("analyzer", more.analyzer(), null);
     ask.member("scope", more.scope(), null);
+    ask.member("where", more.where(), null);
+    ask.member("expressions", Provisioning.hasExpressions(more.expressions(), fields), null);
     return run(() -> Provisioning.untilReady(core(), ask, collection, more.waitUntilReady()));
   }
 

@@ -28,6 +28,8 @@ public final class CreateIndexOptions {
   private final @Nullable Integer dimensions;
   private final @Nullable String analyzer;
   private final @Nullable IndexScope scope;
+  private final @Nullable String where;
+  private final @Nullable Boolean expressions;
   private final @Nullable Boolean waitUntilReady;
 
   private CreateIndexOptions(Builder builder) {
@@ -40,6 +42,8 @@ public final class CreateIndexOptions {
     dimensions = builder.dimensions;
     analyzer = builder.analyzer;
     scope = builder.scope;
+    where = builder.where;
+    expressions = builder.expressions;
     waitUntilReady = builder.waitUntilReady;
   }
 
@@ -139,6 +143,27 @@ public final class CreateIndexOptions {
   }
 
   /**
+   * Makes the index partial: only documents that satisfy this AQL condition are indexed, such as
+   * {@code deleted != true}. Only for the types {@code persistent} and {@code ttl}.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String where() {
+    return where;
+  }
+
+  /**
+   * Whether a field that is a function call or a calculation is an AQL expression, unless the
+   * collection has an attribute of that name. If false, every field is a path. Default: true. SDKs
+   * send it with such fields, so that a server before release 0.5 rejects them.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Boolean expressions() {
+    return expressions;
+  }
+
+  /**
    * Whether to return only when the index is ready, and fail if its build fails; by default only
    * for a unique index. If the call's timeout passes first, the build goes on.
    *
@@ -160,6 +185,8 @@ public final class CreateIndexOptions {
     private @Nullable Integer dimensions;
     private @Nullable String analyzer;
     private @Nullable IndexScope scope;
+    private @Nullable String where;
+    private @Nullable Boolean expressions;
     private @Nullable Boolean waitUntilReady;
 
     private Builder() {}
@@ -265,6 +292,31 @@ public final class CreateIndexOptions {
      */
     public Builder scope(IndexScope scope) {
       this.scope = scope;
+      return this;
+    }
+
+    /**
+     * Makes the index partial: only documents that satisfy this AQL condition are indexed, such as
+     * {@code deleted != true}. Only for the types {@code persistent} and {@code ttl}.
+     *
+     * @param where what to take
+     * @return this
+     */
+    public Builder where(String where) {
+      this.where = where;
+      return this;
+    }
+
+    /**
+     * Whether a field that is a function call or a calculation is an AQL expression, unless the
+     * collection has an attribute of that name. If false, every field is a path. Default: true.
+     * SDKs send it with such fields, so that a server before release 0.5 rejects them.
+     *
+     * @param expressions what to take
+     * @return this
+     */
+    public Builder expressions(boolean expressions) {
+      this.expressions = expressions;
       return this;
     }
 

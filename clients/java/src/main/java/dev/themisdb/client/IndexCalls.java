@@ -54,7 +54,7 @@ abstract class IndexCalls extends AdminCalls {
    * Creates an index.
    *
    * @param collection the name of the collection
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @return an index
    */
   public Index createIndex(String collection, List<String> fields) {
@@ -65,7 +65,7 @@ abstract class IndexCalls extends AdminCalls {
    * Creates an index.
    *
    * @param collection the name of the collection
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @param options the options of this call
    * @return an index
    */
@@ -77,7 +77,7 @@ abstract class IndexCalls extends AdminCalls {
    * Creates an index.
    *
    * @param collection the name of the collection
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @param more what may be given beside that
    * @return an index
    */
@@ -96,6 +96,10 @@ abstract class IndexCalls extends AdminCalls {
    * array: an index on {@code tags[*]} serves {@code FILTER "new" IN doc.tags}. A compound index
    * serves equality predicates on its leading fields, and a range on the next.
    *
+   * <p>A field may also be a deterministic AQL expression in which names are attributes: {@code
+   * LOWER(email)} serves {@code FILTER LOWER(doc.email) == @x}. With {@code where}, the index
+   * serves the queries whose filters imply that condition.
+   *
    * <p>An index of type {@code vector} or {@code fulltext} is on top-level attributes. Every node
    * builds it for its replicas, and a search waits for that. Without such an index, the first
    * search builds one.
@@ -104,7 +108,7 @@ abstract class IndexCalls extends AdminCalls {
    * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, or what any call fails with.
    *
    * @param collection the name of the collection
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @param more what may be given beside that
    * @param options the options of this call
    * @return an index
@@ -123,6 +127,8 @@ abstract class IndexCalls extends AdminCalls {
     ask.member("dimensions", more.dimensions(), null);
     ask.member("analyzer", more.analyzer(), null);
     ask.member("scope", more.scope(), null);
+    ask.member("where", more.where(), null);
+    ask.member("expressions", Provisioning.hasExpressions(more.expressions(), fields), null);
     return run(() -> Provisioning.untilReady(core(), ask, collection, more.waitUntilReady()));
   }
 

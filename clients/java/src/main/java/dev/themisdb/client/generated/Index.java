@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name its name
  * @param type its type
- * @param fields the indexed attributes
+ * @param fields the indexed attributes and expressions
  * @param sparse whether documents with a null or missing field are omitted
  * @param expireAfterS for type ttl, how many seconds after its timestamp a document is deleted;
  *     null if absent
@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * @param dimensions for type vector, the number of elements of each vector; null if absent
  * @param analyzer for type fulltext, the analyzer of its fields; null if absent
  * @param scope where its entries are. Missing before release 0.5; null if absent
+ * @param where for a partial index, the condition that its documents satisfy; null if absent
+ * @param expressions whether some fields are AQL expressions. Missing if all are paths; null if
+ *     absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -57,13 +60,15 @@ public record Index(
     @Nullable List<Duplicate> duplicates,
     @Nullable Integer dimensions,
     @Nullable String analyzer,
-    @Nullable String scope) {
+    @Nullable String scope,
+    @Nullable String where,
+    @Nullable Boolean expressions) {
   /**
    * Checks what must be there, and copies the lists.
    *
    * @param name its name
    * @param type its type
-   * @param fields the indexed attributes
+   * @param fields the indexed attributes and expressions
    * @param sparse whether documents with a null or missing field are omitted
    * @param expireAfterS for type ttl, how many seconds after its timestamp a document is deleted;
    *     null if absent
@@ -81,6 +86,9 @@ public record Index(
    * @param dimensions for type vector, the number of elements of each vector; null if absent
    * @param analyzer for type fulltext, the analyzer of its fields; null if absent
    * @param scope where its entries are. Missing before release 0.5; null if absent
+   * @param where for a partial index, the condition that its documents satisfy; null if absent
+   * @param expressions whether some fields are AQL expressions. Missing if all are paths; null if
+   *     absent
    */
   public Index {
     Objects.requireNonNull(name, "name");
@@ -97,7 +105,7 @@ public record Index(
    *
    * @param name its name
    * @param type its type
-   * @param fields the indexed attributes
+   * @param fields the indexed attributes and expressions
    * @param sparse whether documents with a null or missing field are omitted
    * @param expireAfterS for type ttl, how many seconds after its timestamp a document is deleted;
    *     null if absent
@@ -134,6 +142,8 @@ public record Index(
         null,
         null,
         null,
+        null,
+        null,
         null);
   }
 
@@ -142,7 +152,7 @@ public record Index(
    *
    * @param name its name
    * @param type its type
-   * @param fields the indexed attributes
+   * @param fields the indexed attributes and expressions
    * @param sparse whether documents with a null or missing field are omitted
    * @param expireAfterS for type ttl, how many seconds after its timestamp a document is deleted;
    *     null if absent
@@ -190,6 +200,8 @@ public record Index(
         duplicates,
         dimensions,
         analyzer,
+        null,
+        null,
         null);
   }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An index to create.
  *
- * @param fields the indexed attributes, in order
+ * @param fields the indexed attributes and expressions, in order
  * @param name its name. By default it is derived from the fields; null if absent
  * @param type its type. By default persistent; null if absent
  * @param sparse whether to omit documents with a null or missing field. Default: false; null if
@@ -28,6 +28,13 @@ import org.jspecify.annotations.Nullable;
  * @param analyzer for type {@code fulltext}: the analyzer that searches use for the fields.
  *     Default: {@code text_en}; null if absent
  * @param scope where its entries are. By default local; null if absent
+ * @param where makes the index partial: only documents that satisfy this AQL condition are indexed,
+ *     such as {@code deleted != true}. Only for the types {@code persistent} and {@code ttl}; null
+ *     if absent
+ * @param expressions whether a field that is a function call or a calculation is an AQL expression,
+ *     unless the collection has an attribute of that name. If false, every field is a path.
+ *     Default: true. SDKs send it with such fields, so that a server before release 0.5 rejects
+ *     them; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record IndexCreate(
@@ -40,11 +47,13 @@ public record IndexCreate(
     @Nullable List<String> stored,
     @Nullable Integer dimensions,
     @Nullable String analyzer,
-    @Nullable IndexScope scope) {
+    @Nullable IndexScope scope,
+    @Nullable String where,
+    @Nullable Boolean expressions) {
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @param name its name. By default it is derived from the fields; null if absent
    * @param type its type. By default persistent; null if absent
    * @param sparse whether to omit documents with a null or missing field. Default: false; null if
@@ -62,6 +71,13 @@ public record IndexCreate(
    * @param analyzer for type {@code fulltext}: the analyzer that searches use for the fields.
    *     Default: {@code text_en}; null if absent
    * @param scope where its entries are. By default local; null if absent
+   * @param where makes the index partial: only documents that satisfy this AQL condition are
+   *     indexed, such as {@code deleted != true}. Only for the types {@code persistent} and {@code
+   *     ttl}; null if absent
+   * @param expressions whether a field that is a function call or a calculation is an AQL
+   *     expression, unless the collection has an attribute of that name. If false, every field is a
+   *     path. Default: true. SDKs send it with such fields, so that a server before release 0.5
+   *     rejects them; null if absent
    */
   public IndexCreate {
     fields = List.copyOf(fields);
@@ -71,7 +87,7 @@ public record IndexCreate(
   /**
    * Makes one without the members that came later.
    *
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @param name its name. By default it is derived from the fields; null if absent
    * @param type its type. By default persistent; null if absent
    * @param sparse whether to omit documents with a null or missing field. Default: false; null if
@@ -93,13 +109,13 @@ public record IndexCreate(
       @Nullable Boolean unique,
       @Nullable Long expireAfterS,
       @Nullable List<String> stored) {
-    this(fields, name, type, sparse, unique, expireAfterS, stored, null, null, null);
+    this(fields, name, type, sparse, unique, expireAfterS, stored, null, null, null, null, null);
   }
 
   /**
    * Makes one without the members that came later.
    *
-   * @param fields the indexed attributes, in order
+   * @param fields the indexed attributes and expressions, in order
    * @param name its name. By default it is derived from the fields; null if absent
    * @param type its type. By default persistent; null if absent
    * @param sparse whether to omit documents with a null or missing field. Default: false; null if
@@ -127,6 +143,18 @@ public record IndexCreate(
       @Nullable List<String> stored,
       @Nullable Integer dimensions,
       @Nullable String analyzer) {
-    this(fields, name, type, sparse, unique, expireAfterS, stored, dimensions, analyzer, null);
+    this(
+        fields,
+        name,
+        type,
+        sparse,
+        unique,
+        expireAfterS,
+        stored,
+        dimensions,
+        analyzer,
+        null,
+        null,
+        null);
   }
 }

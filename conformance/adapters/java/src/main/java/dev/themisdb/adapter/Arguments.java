@@ -267,6 +267,8 @@ final class Arguments {
     take("sparse", value -> builder.sparse(value.booleanValue()));
     take("unique", value -> builder.unique(value.booleanValue()));
     take("wait", value -> builder.waitUntilReady(value.booleanValue()));
+    take("where", value -> builder.where(value.textValue()));
+    take("expressions", value -> builder.expressions(value.booleanValue()));
     take("expire_after_s", value -> builder.expireAfter(Duration.ofSeconds(value.longValue())));
     take("dimensions", value -> builder.dimensions(value.intValue()));
     take("analyzer", value -> builder.analyzer(value.textValue()));
