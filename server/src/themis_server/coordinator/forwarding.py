@@ -21,13 +21,16 @@ from typing import Any, Final, TypeVar
 
 import msgspec
 
+from themis_server.clock import Clock
 from themis_server.coordinator.cluster_queries import Handler
 from themis_server.coordinator.query_manager import FirstResponse, QueryManager, WorkerWaiter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, outcome_unknown, shutting_down
 from themis_server.gateway import session
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.routing.leader_watch import LeaderWatch
 from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.metadata.topology import Node
 from themis_server.peer.identity import Identity
 from themis_server.shard.read_guard import Level
@@ -76,36 +79,37 @@ _decode_response: Final = msgspec.msgpack.Decoder(_Result | _Failure | _PendingR
 class QueryForwarder:
     """Runs a client's query on the best node. Event loop only."""
 
-    def __init__(self, manager: QueryManager, gateway: Gateway, calls: NodeCalls) -> None:
+    def __init__(self, manager: QueryManager, gateway: Gateway, calls: NodeCalls, clock: Clock) -> None:
         self._manager = manager
         self._gateway = gateway
         self._routing = gateway.routing
         self._calls = calls
+        self._leader_watch = LeaderWatch(gateway.routing, clock)
 
     async def run(self, request: QueryRequest, await_worker: WorkerWaiter | None = None) -> FirstResponse:
         """Like `QueryManager.run`. The cursor in the response may be that of another node."""
         slot = self._gateway.slot_for(request.principal, request.namespace)
-        if slot is not None and (nodes := self._better_nodes(request, slot)):
-            work = self._forward(request, nodes)
+        place = None if slot is None else self._routing.placement(self._gateway.placement.shard_of(slot))
+        if place is not None and (nodes := self._better_nodes(request, place)):
+            work = self._forward(request, place, nodes)
             if (response := await (work if await_worker is None else await_worker(work))) is not None:
                 return response
         return await self._manager.run(request, await_worker)
 
-    def _better_nodes(self, request: QueryRequest, slot: int) -> list[str]:
+    def _better_nodes(self, request: QueryRequest, place: Placement) -> list[str]:
         """Return the nodes to try before this one: the leader, except for a weak read; then the nearest replicas."""
         routing = self._routing
-        place = routing.placement(self._gateway.placement.shard_of(slot))
         if (leader := routing.leader(place)) == routing.me:
             return []
         is_weak = request.consistency.level in (Level.BOUNDED, Level.EVENTUAL)
         first = [] if leader is None or (is_weak and not _may_write(request)) else [leader]
         return list(takewhile(routing.me.__ne__, dict.fromkeys([*first, *routing.nearest(place)])))
 
-    async def _forward(self, request: QueryRequest, nodes: list[str]) -> FirstResponse | None:
+    async def _forward(self, request: QueryRequest, place: Placement, nodes: list[str]) -> FirstResponse | None:
         """Return the response of another node; None if this one should run the query."""
         for node_id in nodes:
             node = self._routing.topology.current.node(node_id)
-            response = None if node is None else await self._send(node, request)
+            response = None if node is None else await self._send_watched(node, place, request)
             if isinstance(response, _Failure):
                 raise ThemisServerError(response.code, response.detail, **response.fields)
             if response is not None:
@@ -114,6 +118,20 @@ class QueryForwarder:
                     token = f"{session.EPOCH}:{response.table_epoch},{token}"  # the tenant may just have moved
                 return FirstResponse(response.body, token, response.is_replay)
         return None
+
+    async def _send_watched(self, node: Node, place: Placement, request: QueryRequest) -> _Result | _Failure | None:
+        """Like `_send`, but give up on a deposed leader. One that is alive may finish a write."""
+        may_write = _may_write(request)
+        try:
+            async with self._leader_watch.watch(node.node_id, [place], is_long=may_write):
+                return await self._send(node, request)
+        except TimeoutError:
+            if may_write:
+                detail = (
+                    f"{node.node_id} stopped responding and lost its leadership; the query may or may not have written"
+                )
+                raise outcome_unknown(detail) from None
+            return None
 
     async def _send(self, node: Node, request: QueryRequest) -> _Result | _Failure | None:
         """Return the outcome; None if the query had no effect, and another node may run it."""

@@ -248,7 +248,7 @@ def build_services(components: Components) -> Services:
         me, workers, data, components.standing, components.node_calls, memory_bytes_max=config.query.memory_bytes_max
     )
     queries.runner = cluster_queries
-    forwarder = QueryForwarder(queries, gateway, components.node_calls)
+    forwarder = QueryForwarder(queries, gateway, components.node_calls, clock)
     generated_queries = GeneratedQueries(forwarder, cluster_queries, config.query)
     admin = AdminHandlers(
         me,

@@ -55,7 +55,7 @@ class QueryNode:
         calls = NodeCalls(cluster.wires[self.id], SystemClock())
         self.queries = ClusterQueries(self.id, self.manager, SimpleNamespace(topology=cluster.topology), calls)
         self.manager.runner = self.queries
-        self.forwarder = QueryForwarder(self.manager, node.gateway, calls)
+        self.forwarder = QueryForwarder(self.manager, node.gateway, calls, SystemClock())
         node.handlers = {
             **node.handlers,
             **self.queries.handlers(),

@@ -162,6 +162,21 @@ async def test_after_a_lost_answer_a_read_is_repeated_and_a_write_is_not(tenant,
     assert await tenant.rows(INCREMENT, idempotency_key="once") == await tenant.rows(COUNTER) == [before + 2]
 
 
+async def test_queries_stop_waiting_for_a_paused_leader_once_there_is_another(tenant, monkeypatch):
+    before, routing, waiting = await tenant.rows(COUNTER), tenant.outsider.node.gateway.routing, set()
+
+    def is_paused(*call):
+        return call == ("node-1", "query.run") and not waiting.add(asyncio.current_task())
+
+    monkeypatch.setattr(tenant.cluster, "silent", is_paused)
+    both = asyncio.gather(tenant.rows(COUNTER), refused(tenant.rows(INCREMENT), ErrorCode.OUTCOME_UNKNOWN))
+    await tenant.cluster.until(lambda: len(waiting) == 2)
+    monkeypatch.setattr(routing, "known_leader", lambda _: "node-2")
+    monkeypatch.setattr(routing, "is_silent", "node-1".__eq__)
+
+    assert (await asyncio.wait_for(both, 60))[0] == before
+
+
 async def test_an_error_of_the_query_is_not_taken_for_an_undelivered_call(tenant, monkeypatch):
     async def fail(*_, **__):
         raise ThemisServerError(ErrorCode.NODE_UNREACHABLE, "after a part", writes_executed=3)

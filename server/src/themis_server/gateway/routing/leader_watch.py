@@ -7,6 +7,7 @@ leaders long before that, so the waiting request is retried there, or fails, at 
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import Sequence
 from types import TracebackType
 from typing import Final, Self
@@ -26,9 +27,10 @@ successor, within a few syncs on a slow disk.
 class WatchedCall:
     """The context of one call. If it is abandoned, its body is cancelled and it raises TimeoutError."""
 
-    __slots__ = ("_began_s", "_elsewhere_since_s", "_leaders", "_limit", "_node_id", "_places", "_watch")
+    __slots__ = ("_began_s", "_elsewhere_since_s", "_leaders", "_limit", "_node_id", "_patience_s", "_places", "_watch")
 
-    def __init__(self, watch: LeaderWatch, node_id: str, places: Sequence[Placement]) -> None:
+    def __init__(self, watch: LeaderWatch, node_id: str, places: Sequence[Placement], patience_s: float) -> None:
+        self._patience_s = patience_s
         self._watch = watch
         self._node_id = node_id
         self._places = places
@@ -68,7 +70,7 @@ class WatchedCall:
                 return
         if self._elsewhere_since_s is None:
             self._elsewhere_since_s = now_s
-        if routing.is_silent(self._node_id) or now_s - self._elsewhere_since_s >= PATIENCE_S:
+        if routing.is_silent(self._node_id) or now_s - self._elsewhere_since_s >= self._patience_s:
             self._limit.reschedule(self._watch.loop_time())
 
 
@@ -82,9 +84,9 @@ class LeaderWatch:
         """The oldest first."""
         self._timer: asyncio.TimerHandle | None = None
 
-    def watch(self, node_id: str, places: Sequence[Placement]) -> WatchedCall:
-        """Return the context for a call to the presumed leader of some shards."""
-        return WatchedCall(self, node_id, places)
+    def watch(self, node_id: str, places: Sequence[Placement], *, is_long: bool = False) -> WatchedCall:
+        """Return the context for a call to the presumed leader of some shards. A long one ends only on silence."""
+        return WatchedCall(self, node_id, places, math.inf if is_long else PATIENCE_S)
 
     def loop_time(self) -> float:
         """Return the loop's time, seconds."""
