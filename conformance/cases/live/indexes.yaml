@@ -47,7 +47,7 @@ cases:
 - name: an-index-that-cannot-be-is-refused
   about: The message says which field is wrong.
   each:
-  - {id: a-key, with: {field: _key}}
+  - {id: a-revision, with: {field: _rev}}
   - {id: a-path-without-an-end, with: {field: "a."}}
   steps:
   - {call: create_index, args: {collection: people, fields: ["${with.field}"]}, error: {kind: api, code: invalid_body, status: 400}}

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.helpers import people, run_query
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.indexes.secondary.entries import InvalidField, parse_field
+from themis_server.indexes.secondary.entries import InvalidField, parse_path
 from themis_server.query.engine import Statement, explain
 
 _SCALARS = st.sampled_from([None, True, 0, 1, 1.5, 2, "", "a", "b", [1], {"x": 1}])
@@ -227,7 +227,7 @@ def test_a_join_of_many_rows_switches_to_a_hash_join(has_all: bool, asked: int) 
 @pytest.mark.parametrize("text", ["", "a.", ".a", "a..b", "a[*].", "a[*]b", "a[*].b[*]", "_key", "_id.x", "x" * 2000])
 def test_an_invalid_field_is_rejected(text: str) -> None:
     with pytest.raises(InvalidField):
-        parse_field(text)
+        parse_path(text)
 
 
 @pytest.mark.parametrize("way", ["ASC", "DESC"])
