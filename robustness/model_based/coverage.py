@@ -121,7 +121,7 @@ PATHS: Final = (
     _rule("sort-for-limit", "top_by_index"),
     _rule("sort-without-constants", "running"),
 )
-OTHER_RULES: Final = frozenset({"change-by-key", "read-used-attributes"})
+OTHER_RULES: Final = frozenset({"change-by-key", "write-directly", "read-used-attributes"})
 """The first reads nothing. Profiles do not name the second; the probe of projection pushdown shows it."""
 
 _PUTS: Final = (

@@ -1,7 +1,7 @@
 """Parses the body of a query request into a `QueryRequest`, applying the configured defaults.
 
-Applications repeat the same query with different bind parameters and namespaces. Everything else is cached as a
-template, so that a repeated request only needs a shallow parse.
+Applications repeat the same options with different texts, bind parameters and namespaces. The options are cached as a
+template, so that most requests only need a shallow parse.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ _NO_PARAMS: Final = msgspec.Raw(b"{}")
 _INLINE_BYTES_MAX: Final = 256 << 10
 _DEPTH_MAX: Final = 64
 _CACHEABLE_BYTES_MAX: Final = 4096
-"""Longer requests are usually generated with inline values and rarely repeat."""
+"""Bounds the size of the options in a template."""
 _Name = Annotated[str, msgspec.Meta(pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
 
 
@@ -72,7 +72,8 @@ class QueryRequestParser:
     def __init__(self, settings: Settings, statements: StatementCache, *, strict_json: bool) -> None:
         self._settings = settings
         self._strict_json = strict_json
-        self._statements = statements
+        self._templates = statements.templates
+        self._cacheable_bytes_max = min(_CACHEABLE_BYTES_MAX, settings.text_bytes_max)
 
     async def run(self, call: Call, raw: bytes, parse: Callable[[QueryRequestParser], QueryRequest]) -> QueryRequest:
         """Apply a method to the body `raw`, in a helper process if that would build many values."""
@@ -92,24 +93,22 @@ class QueryRequestParser:
         Raises:
             ThemisServerError: the body or the token is invalid.
         """
-        if self._strict_json or len(raw) > _CACHEABLE_BYTES_MAX:
+        if self._strict_json or len(raw) > self._cacheable_bytes_max:
             return self.parse_uncached(raw, token)
         try:
             parts = _decode_shallow(raw)
         except _DECODE_ERRORS:
             return self.parse_uncached(raw, token)  # reports the precise error, if there is one
         key = (parts.batch_size, bytes(parts.options))
-        statement = self._statements.get(parts.query)
-        template = None if statement is None or statement.template_key != key else statement.template
-        if template is None:
+        template = self._templates.get(key)
+        if template is None or not parts.query:
             request = self.parse_uncached(raw, token)
-            statement = self._statements.get_or_add(parts.query)
-            statement.template = _replace(request, params=b"", consistency=request.consistency._replace(session={}))
-            statement.template_key = key
+            consistency = request.consistency._replace(session={})
+            self._templates.put(key, _replace(request, text="", params=b"", consistency=consistency))
             return request
         params = _params(parts.params, raw)
         consistency = template.consistency if token is None else _with_session(template, token)
-        return _replace(template, params=params, namespace=parts.namespace, consistency=consistency)
+        return _replace(template, text=parts.query, params=params, namespace=parts.namespace, consistency=consistency)
 
     def parse_uncached(self, raw: bytes, token: str | None, *, explain: bool = False) -> QueryRequest:
         """Like `parse`, without the cache."""

@@ -10,7 +10,8 @@ was lost; bind parameter values are never shown or logged. Must not know: HTTP, 
     spill_quota            limits the temporary files of queries
     statements             the statement cache
     inline                 runs short queries on the event loop, within a `time_slice`; `inline_store` is their store,
-                           with `inline_reader`, `inline_scatter` and `inline_vectors`
+                           with `inline_reader`, `inline_scatter` and `inline_vectors`; `direct_writer` sends a
+                           single write
     result_cache           results that are valid while their collections are unchanged
     data_service           serves a worker's data requests; `query_writer` its writes, `locks` its exclusive locks
     fragments              the parts of a distributed query that run next to the data

@@ -1,6 +1,6 @@
 """Inline execution: short queries run on the event loop, which is cheaper than a round trip to a worker.
 
-    first execution    a worker runs the query, so a text that is always long or invalid never reaches the event loop
+    first execution    a worker runs the query, so a statement that is always long or invalid never runs here
     later ones         its plan runs here within a budget; if it has to wait for data, it starts again afterwards
 
 An attempt has no effect: its writes are committed only once it has all its rows. So whatever abandons it, such as the
@@ -19,6 +19,7 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from themis_server.clock import Clock
+from themis_server.coordinator.direct_writer import DirectWriter
 from themis_server.coordinator.inline_reader import CachedCursor, ReadBudget
 from themis_server.coordinator.inline_scatter import ProbeError, evaluate_in_rounds, select_inline
 from themis_server.coordinator.inline_store import (
@@ -41,10 +42,13 @@ from themis_server.observability.log import get_logger
 from themis_server.query.atomic_executor import StagedCommit
 from themis_server.query.engine import QueryExecution
 from themis_server.query.errors import QueryError
+from themis_server.query.execution.direct_write import DirectWrite, NotDirectError
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.execution.write_buffer import NotAtomic, with_revisions
 from themis_server.query.execution.writer import Conflict
 from themis_server.query.inline_engine import Evaluation, evaluate
+from themis_server.query.parameterization import parameterize
+from themis_server.query.parser.shapes import split_literals
 from themis_server.query.planning import Plan, Statement, plan_query
 from themis_server.query.run import Run
 from themis_server.query.scatter.store import LongReadError, ScatterStore, SpeculationLimitError
@@ -56,6 +60,7 @@ from themis_server.worker.messages import Rows
 from themis_server.worker.write_messages import Commit
 
 TEXT_MAX: Final = 2048
+"""After parameterization."""
 PARAMS_BYTES_MAX: Final = 64 << 10
 RESULT_BYTES_MAX: Final = 256 << 10
 _ATTEMPTS_MAX: Final = 4
@@ -119,18 +124,15 @@ class InlineExecutor:
     def register(self, request: QueryRequest, rows: Rows | None) -> None:
         """Record that a worker has run a query; `rows` is None unless they fitted one batch."""
         if rows is not None and rows.can_run_inline and self._may_run(request):
-            self._statements.get_or_add(request.text).can_inline.add(bool(request.fragment_shards))
+            self._statements.allow_inline(request)
 
     def history(self, request: QueryRequest) -> InlineHistory | None:
         """Return how earlier attempts have ended; None if the query must not be attempted."""
-        if not self._may_run(request):
-            return None
-        is_known = bool(request.fragment_shards) in self._statements.get_or_add(request.text).can_inline
-        return self._statements.history(request) if is_known or request.prefer_inline else None
+        return self._statements.history(request) if self._may_run(request) else None
 
     def _may_run(self, request: QueryRequest) -> bool:
         return (
-            len(request.text) <= TEXT_MAX
+            (len(request.text) <= TEXT_MAX or sum(map(len, split_literals(request.text)[0])) <= TEXT_MAX)
             and len(request.params) <= PARAMS_BYTES_MAX
             and request.idempotency_key is None
             and not (request.explain or request.profile or request.is_snapshot)
@@ -148,14 +150,15 @@ class InlineExecutor:
         prefetched: Prefetched = {}
         commits, deadline_s = 0, self._clock.monotonic_s() + request.runtime_s
         looked_up: _LookedUp = {}
+        direct = DirectWriter(self._sources, reads)
         if history.needs_barrier:
             await reads.sync_local_replicas(request.fragment_shards)
         for _ in range(_ATTEMPTS_MAX):
             try:
                 if reads.scatters and not request.fragment_shards:
-                    attempt = await self._scattered_attempt(request, reads, deadline_s)
+                    attempt = await self._scattered_attempt(request, reads, direct, deadline_s)
                 else:
-                    attempt = await self._attempt_with_lookups(request, reads, prefetched, looked_up, history)
+                    attempt = await self._attempt_with_lookups(request, reads, direct, prefetched, looked_up, history)
             except ProbeError as failure:
                 raise failure.error from None
             except NeedsFetch as missing:
@@ -169,6 +172,9 @@ class InlineExecutor:
                 return None
             except ViewOutdated:
                 continue
+            except NotDirectError:
+                direct.is_enabled = False
+                continue
             except _OVER_BUDGET:
                 break
             except _FOR_A_WORKER_TO_REPORT:
@@ -180,9 +186,18 @@ class InlineExecutor:
                 break
             if attempt.store.speculative and not await reads.confirm(attempt.store.speculative):
                 continue
-            history.record_success(attempt.execution_s)
+            self._statements.record_success(request, history, attempt.execution_s)
             if (commit := attempt.evaluation.commit) is None:
                 return _rows(attempt, attempt.evaluation.json)
+            if isinstance(commit, DirectWrite):
+                if (version := await direct.write(commit)) is not None:
+                    history.needs_barrier, json = False, attempt.evaluation.json
+                    return _rows(attempt, with_revisions(json, commit.prefix, [version]) if commit.prefix else json)
+                direct.is_enabled = False
+                if (left_s := deadline_s - self._clock.monotonic_s()) <= 0:
+                    return None
+                request = msgspec.structs.replace(request, runtime_s=left_s)
+                continue
             status, versions = await _commit(attempt.store, commit, reads)
             if status is CommitStatus.COMMITTED:
                 return _rows(attempt, with_revisions(attempt.evaluation.json, commit.prefix, versions))
@@ -194,13 +209,14 @@ class InlineExecutor:
             if status is not CommitStatus.CONFLICT or commits == _COMMITS_MAX or left_s <= 0:
                 return None
             request = msgspec.structs.replace(request, runtime_s=left_s)
-        history.record_failure()
+        self._statements.record_failure(request, history)
         return None
 
     async def _attempt_with_lookups(
         self,
         request: QueryRequest,
         reads: ReadSession,
+        direct: DirectWriter,
         prefetched: Prefetched,
         looked_up: _LookedUp,
         history: InlineHistory,
@@ -208,7 +224,7 @@ class InlineExecutor:
         """Make an attempt, again after each routed lookup that it has to wait for."""
         while True:
             try:
-                return self._attempt(request, reads, prefetched, looked_up, history)
+                return self._attempt(request, reads, direct, prefetched, looked_up, history)
             except LookupRequiredError as required:
                 collection, lookup = required.collection, required.lookup
             # With local replicas, one barrier for the node costs less than a request each for claim and holder.
@@ -224,6 +240,7 @@ class InlineExecutor:
         self,
         request: QueryRequest,
         reads: ReadSession,
+        direct: DirectWriter,
         prefetched: Prefetched,
         looked_up: _LookedUp,
         history: InlineHistory,
@@ -237,15 +254,17 @@ class InlineExecutor:
             prefers_barrier=history.needs_barrier,
             looked_up=looked_up,
         )
-        return self._evaluate(request, store, self._clock.unix_ms())
+        return self._evaluate(request, store, direct, self._clock.unix_ms())
 
-    async def _scattered_attempt(self, request: QueryRequest, reads: ReadSession, deadline_s: float) -> _Attempt:
+    async def _scattered_attempt(
+        self, request: QueryRequest, reads: ReadSession, direct: DirectWriter, deadline_s: float
+    ) -> _Attempt:
         """Every evaluation gets the same time and random numbers, so that it asks for what the last one lacked."""
         base = InlineStore(
             self._sources, request, reads, {}, ReadBudget(self._time_slice), prefers_barrier=False, looked_up={}
         )
         now_ms, seed = self._clock.unix_ms(), _RANDOM.getrandbits(_SEED_BITS)
-        evaluate_on = partial(self._evaluate, request, base, now_ms, seed=seed)
+        evaluate_on = partial(self._evaluate, request, base, direct, now_ms, seed=seed)
         try:
             async with asyncio.timeout(deadline_s - self._clock.monotonic_s()):
                 return await evaluate_in_rounds(evaluate_on, base, reads, self._sources.gateway.routed)
@@ -253,17 +272,14 @@ class InlineExecutor:
             raise NeedsWorker from None  # which reports that the time is up
 
     def _evaluate(
-        self, request: QueryRequest, store: InlineStore, now_ms: int, scatter: ScatterStore | None = None, seed: int = 0
+        self,
+        request: QueryRequest,
+        store: InlineStore,
+        direct: DirectWriter,
+        now_ms: int,
+        scatter: ScatterStore | None = None,
+        seed: int = 0,
     ) -> _Attempt:
-        statement = Statement(
-            request.text,
-            _decode_params(request.params),
-            full_count=request.full_count,
-            rules=request.rules,
-            is_fragment=bool(request.fragment_shards),
-            is_inline=True,
-            scatters=scatter is not None,
-        )
         clock, time_slice = self._clock, self._time_slice
         run = Run(
             scatter or store,
@@ -274,6 +290,7 @@ class InlineExecutor:
         )
         try:
             with time_slice:
+                statement = _statement(request, scatters=scatter is not None)
                 plan = plan_query(statement, run)
                 if not plan.can_inline:
                     raise NeedsWorker
@@ -281,10 +298,33 @@ class InlineExecutor:
                     run.random = run.key_random = Random(seed)
                 time_slice.start_counting()
                 started_s = clock.monotonic_s()
-                evaluation = evaluate(plan, run, statement.params, rows_max=request.rows_max, bytes_max=self._bytes_max)
+                evaluation = evaluate(
+                    plan,
+                    run,
+                    statement.params,
+                    rows_max=request.rows_max,
+                    bytes_max=self._bytes_max,
+                    admits_direct=direct.admits,
+                )
         finally:
             store.close()
         return _Attempt(store, plan, run, evaluation, clock.monotonic_s() - started_s)
+
+
+def _statement(request: QueryRequest, *, scatters: bool) -> Statement:
+    given, is_fragment = (request.text, _decode_params(request.params)), bool(request.fragment_shards)
+    text, params = given if is_fragment else parameterize(*given)  # all nodes must derive the same fragment
+    if len(text) > TEXT_MAX:
+        raise NeedsWorker
+    return Statement(
+        text,
+        params,
+        full_count=request.full_count,
+        rules=request.rules,
+        is_fragment=is_fragment,
+        is_inline=True,
+        scatters=scatters,
+    )
 
 
 async def _prefetch(missing: NeedsFetch, reads: ReadSession, prefetched: Prefetched) -> bool:

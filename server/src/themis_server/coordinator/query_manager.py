@@ -207,6 +207,7 @@ class QueryManager:
             return self._complete_response(request, token, cached.rows, reads)
         query, batch = await self._first_batch(request, token, reads, spent_s)
         self._inline.register(request, query.complete_result)
+        self.statements.record_worker(request, query.documents_read)
         self._results.store(request, cached, query.complete_result, query.execution_s)
         return FirstResponse(batch.body, session.render(reads.provenance.session), namespaces=query.data.namespaces)
 

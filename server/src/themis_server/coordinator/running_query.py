@@ -66,6 +66,8 @@ class RunningQuery:
         self.data = data
         self.state: State = "waiting"
         self.rows = 0
+        self.documents_read = 0
+        """As of the last batch."""
         self.started_ms = services.clock.unix_ms()
         self.started_s = services.clock.monotonic_s()
         self.worker: WorkerConnection | None = None
@@ -276,6 +278,7 @@ class RunningQuery:
                 lookahead = self._expect_lookahead(await task)
         finally:
             task.cancel()
+        self.documents_read = lookahead.documents_read
         if lookahead.more or batch.done():
             return msgspec.structs.replace(rows, more=True)
         assert self.worker is not None
@@ -308,7 +311,7 @@ class RunningQuery:
             raise self._failure(outcome)
         assert self.worker is not None
         self.worker.private_bytes = outcome.private_bytes
-        self.is_replay = outcome.is_replay
+        self.is_replay, self.documents_read = outcome.is_replay, outcome.documents_read
         limits = self._services.limits
         if len(outcome.json) > limits.row_bytes_max:
             raise failures.row_too_large(len(outcome.json), limits.row_bytes_max)

@@ -1,32 +1,39 @@
-"""The statement cache: what a node knows about the query texts that it has seen recently.
+"""The statement cache: what a node knows about the statements that it has seen recently.
 
-Applications send the same text again and again with different bind parameters. One entry per text saves validating the
-request options again (`api`) and records whether the text can run inline (`inline`). Compiled plans are cached by
-`query.planning`.
+Applications send the same statement again and again, with different bind parameters or literals. The cache saves
+validating the request options again (`api`), and records whether a statement can run inline (`inline`). Compiled plans
+are cached by `query.planning`.
 """
 
 from __future__ import annotations
 
 from collections.abc import Hashable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Final
 
 from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.result_cache import RUNTIME_MIN_S
 from themis_server.lru import LruCache
+from themis_server.query.parser.shapes import split_literals
 
-_STATEMENTS_MAX: Final = 512
+_TEMPLATES_MAX: Final = 512
 _HISTORIES_MAX: Final = 1 << 15
 _SKIPS_MAX: Final = 1023
+_CHEAPER: Final = 4
+"""An execution that reads this many times fewer documents than one over the budget is worth an attempt."""
 
 
 @dataclass(slots=True)
 class InlineHistory:
-    """How the inline attempts of a text have ended in one namespace. Its cost varies with parameters and data."""
+    """How the inline attempts of a statement have ended in one namespace, or those with one set of costly values."""
 
     execution_s: float = 0.0
     """How long the last successful attempt took."""
     needs_barrier: bool = False
     """Whether an attempt has had to wait for all shards. If so, later ones do not first wait for single keys."""
+    has_costly_values: bool = False
+    costly_documents: int = 0
+    """How many documents a worker last read for such values."""
     _skips: int = 0
     _next_skips: int = 0
 
@@ -43,38 +50,67 @@ class InlineHistory:
         """Record an attempt that exceeded the budget. Each in a row doubles the pause before the next."""
         self._skips, self._next_skips = self._next_skips, min(2 * self._next_skips + 1, _SKIPS_MAX)
 
-
-@dataclass(slots=True)
-class CachedStatement:
-    """The cached state of one query text."""
-
-    template: QueryRequest | None = None
-    """The latest request with this text, without bind parameters and session."""
-    template_key: Hashable = None
-    """The unparsed options that `template` was built from."""
-    can_inline: set[bool] = field(default_factory=set)
-    """Whether a worker has reported that it can be interrupted: as a fragment (True), and as a whole (False)."""
+    def resume(self) -> None:
+        """End the pause."""
+        self._skips = 0
 
 
-class StatementCache(LruCache[str, CachedStatement]):
-    """Maps query texts to their cached state. Event loop only."""
+class StatementCache:
+    """Keys are hashes of a text without its literals: a collision only costs time. Event loop only."""
 
     def __init__(self) -> None:
-        super().__init__(_STATEMENTS_MAX)
-        self._histories = LruCache[int, InlineHistory](_HISTORIES_MAX)
+        self.templates = LruCache[Hashable, QueryRequest](_TEMPLATES_MAX)
+        """Requests without text, bind parameters and session, by their unparsed options."""
+        self._inlinable = LruCache[int, bool](_HISTORIES_MAX)
+        self._histories = LruCache[tuple[int, str], InlineHistory](_HISTORIES_MAX)
+        """By namespace, so that a large tenant sends no other to a worker."""
+        self._costly = LruCache[int, InlineHistory](_HISTORIES_MAX)
+        """By values, so that repeating costly ones sends no others to a worker."""
 
-    def history(self, request: QueryRequest) -> InlineHistory:
-        """Return the history of a text in a namespace, so that a large tenant sends no other to a worker."""
-        key = hash((request.text, request.namespace, not request.fragment_shards))  # a collision only costs time
-        history = self._histories.get(key)
+    def allow_inline(self, request: QueryRequest) -> None:
+        """Record a worker's report that a statement can be interrupted."""
+        self._inlinable.put(_statement_key(request), True)
+
+    def history(self, request: QueryRequest) -> InlineHistory | None:
+        """Return the history that applies to a request; None if it must not be attempted inline."""
+        statement = _statement_key(request)
+        history = self._histories.get((statement, request.namespace))
         if history is None:
-            self._histories.put(key, history := InlineHistory())
-        return history
+            if not (request.prefer_inline or self._inlinable.get(statement)):
+                return None
+            self._histories.put((statement, request.namespace), history := InlineHistory())
+        return (history.has_costly_values and self._costly.get(_values_key(request))) or history
 
-    def get_or_add(self, text: str) -> CachedStatement:
-        """Return the entry of a text, creating it if necessary."""
-        statement = self.get(text)
-        if statement is None:
-            statement = CachedStatement()
-            self.put(text, statement)
-        return statement
+    def record_success(self, request: QueryRequest, history: InlineHistory, execution_s: float) -> None:
+        """Record an attempt within the budget. Values whose result is worth caching get their own history."""
+        history.record_success(execution_s)
+        if execution_s >= RUNTIME_MIN_S:
+            self._own_history(request, history).record_success(execution_s)
+
+    def record_failure(self, request: QueryRequest, history: InlineHistory) -> None:
+        """Record an attempt over the budget. The same values count against their statement only once."""
+        history.record_failure()
+        if (own := self._own_history(request, history)) is not history:
+            own.record_failure()
+
+    def record_worker(self, request: QueryRequest, documents: int) -> None:
+        """Record how many documents a worker has read; cheap values end the pause that costly ones began."""
+        history = self._histories.peek((_statement_key(request), request.namespace))
+        if history is not None and _values_key(request) in self._costly:
+            history.costly_documents = documents
+        elif history is not None and documents * _CHEAPER < history.costly_documents:
+            history.resume()
+
+    def _own_history(self, request: QueryRequest, history: InlineHistory) -> InlineHistory:
+        history.has_costly_values = True
+        if (own := self._costly.get(key := _values_key(request))) is None:
+            self._costly.put(key, own := InlineHistory(needs_barrier=history.needs_barrier))
+        return own
+
+
+def _statement_key(request: QueryRequest) -> int:
+    return hash((split_literals(request.text)[0], not request.fragment_shards))
+
+
+def _values_key(request: QueryRequest) -> int:
+    return hash((request.text, request.params, request.namespace, not request.fragment_shards))

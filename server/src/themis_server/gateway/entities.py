@@ -159,6 +159,17 @@ class Entities:
             raise result
         return result
 
+    async def write_once(
+        self, handle: CollectionHandle, uuid: str, mutation: EntityWrite
+    ) -> Written | ThemisServerError:
+        """Make one attempt at a write to a collection without constraints; raises if the document is invalid.
+
+        If the handle is stale, the result is a rejection (see `gateway.retry`).
+        """
+        collection, (op, target, document, expect, name) = handle.collection, mutation
+        write = Write(op, collection.id, target, document, expect, collection.record.options.change_feed, name)
+        return (await self._attempt(handle, uuid, write, None, self._router.table_epoch))[0]
+
     async def _attempt(
         self, handle: CollectionHandle, uuid: str, write: Write, key: str | None, table_epoch: int
     ) -> _Result:

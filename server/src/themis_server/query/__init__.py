@@ -9,6 +9,7 @@ the unoptimized one.
     engine              the entry points: execute and explain
     inline_engine       evaluation in one go and without effect, for the node's event loop
     planning            the pipeline from text to compiled plan, and the plan cache
+    parameterization    replaces varying literals with bind parameters
     parser/             text -> syntax tree
     tree, walk          the syntax tree and its traversal
     printer             syntax tree -> text

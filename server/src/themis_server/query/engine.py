@@ -13,10 +13,11 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.journal import Journal
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.explain import ExplainedStep, explain_steps, format_plan, number_steps
+from themis_server.query.parameterization import parameterize
 from themis_server.query.parts.executor import Compiler
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.planner.steps import Block
-from themis_server.query.planning import Plan, Statement, plan_query
+from themis_server.query.planning import CACHED_CHARACTERS_MAX, Plan, Statement, plan_query
 from themis_server.query.routing import PredictedRouting, ShardedStore, targets_of
 from themis_server.query.run import Run, Stats
 from themis_server.query.scatter.probes import ProbingStore
@@ -93,6 +94,8 @@ def execute_query(
     journal = _open_journal(statement, run)
     if journal is not None and journal.record.result is not None:
         return QueryExecution(replay_result(journal, run), run, run.stats, changes_data=True)
+    if statement.parameterizes:
+        statement = _parameterized(statement, run)
     plan = plan_query(statement, run)
     profiler = Profiler(number_steps(plan.block)) if statement.profile else None
 
@@ -126,6 +129,19 @@ def execute_query(
         reads=plan.depends_on,
         pattern=plan.pattern,
     )
+
+
+def _parameterized(statement: Statement, run: Run) -> Statement:
+    """Return a statement with bind parameters for its literals, if it is so simple that their values cannot matter."""
+    text, params = parameterize(statement.text, statement.params)
+    if text is statement.text or len(text) > CACHED_CHARACTERS_MAX:
+        return statement
+    generic = msgspec.structs.replace(statement, text=text, params=params)
+    try:
+        plan = plan_query(generic, Run(run.store, now_ms=run.now_ms, random=run.random))
+    except QueryError:
+        return statement  # planning it reports the error at its own position
+    return generic if plan.is_simple else statement
 
 
 def _open_journal(statement: Statement, run: Run) -> Journal | None:

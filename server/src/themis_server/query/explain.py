@@ -195,6 +195,8 @@ class _Explainer:
                 return min(rows, limit), f"top-k sort, k = {limit:,}"
             case Collect(groups):
                 return (min(rows, max(rows**0.5, 1)) if groups else 1), ""
+            case Modify(is_direct=True):
+                return rows, "one direct write, unless a constraint or a value needs the stored document"
             case Modify():
                 chosen = upsert_index(step.collection, [example.path for example in step.examples])
                 using = (

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 
 import msgspec
 
 from themis_server.query.atomic_executor import AtomicExecutor, StagedCommit, encode_rows
+from themis_server.query.execution.direct_write import DirectWrite, staged_writes
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.execution.write_buffer import Findings
+from themis_server.query.planner.steps import Modify
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.store import WritingStore
@@ -21,11 +23,22 @@ class Evaluation(NamedTuple):
 
     json: bytes
     rows: int
-    commit: StagedCommit | None = None
+    commit: StagedCommit | DirectWrite | None = None
 
 
-def evaluate(plan: Plan, run: Run, params: Mapping[str, Any], *, rows_max: int, bytes_max: int) -> Evaluation:
-    """Compute all rows; raises `NeedsWorker` if there are too many, or whatever the query raises."""
+def evaluate(
+    plan: Plan,
+    run: Run,
+    params: Mapping[str, Any],
+    *,
+    rows_max: int,
+    bytes_max: int,
+    admits_direct: Callable[[Modify], bool] = lambda _: False,
+) -> Evaluation:
+    """Compute all rows; raises `NeedsWorker` if there are too many, or whatever the query raises.
+
+    A write that is planned as direct takes that path if `admits_direct` agrees; it may raise `NotDirectError`.
+    """
     if not plan.writes.collections:
         if plan.vector_searches:
             rows = checked_rows(lambda: plan.program(run, params), run, plan.vector_searches, params)
@@ -33,6 +46,10 @@ def evaluate(plan: Plan, run: Run, params: Mapping[str, Any], *, rows_max: int, 
             rows = plan.program(run, params)
         encoded = _encode(rows, rows_max, bytes_max)
         return Evaluation(b",".join(encoded), len(encoded))
+    for step in () if plan.writes.computes_with_revisions else plan.block.steps:
+        if isinstance(step, Modify) and step.is_direct and admits_direct(step):
+            encoded = _encode(plan.program(run, params), rows_max, bytes_max)
+            return Evaluation(b",".join(encoded), len(encoded), *staged_writes(run))
     store: WritingStore = run.store  # type: ignore[assignment]  # checking the protocol costs as much as the query
     if store.transaction_limits is None or plan.writes.exclusive:
         raise NeedsWorker

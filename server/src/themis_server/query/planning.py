@@ -26,6 +26,7 @@ from themis_server.query.optimizer import (
 )
 from themis_server.query.optimizer.fragmentation import fragment_of, is_ranked, split_plan
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
+from themis_server.query.parameterization import is_simple
 from themis_server.query.parser import parse
 from themis_server.query.plan_templates import PlanTemplate
 from themis_server.query.planner.analysis import is_pure
@@ -71,6 +72,8 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     """Whether it runs on the node's event loop, so that its program must check the sizes of values."""
     scatters: bool = False
     """Whether it reads indexes by probes (see `query.scatter`)."""
+    parameterizes: bool = False
+    """Whether `execute_query` may replace its literals with bind parameters."""
 
 
 class Plan(NamedTuple):
@@ -95,6 +98,8 @@ class Plan(NamedTuple):
     vector_searches: tuple[VectorSearch, ...]
     """The searches to validate (see `vector_check`). Empty for a fragment, which sees too few documents."""
     pattern: AccessPattern
+    is_simple: bool
+    """See `parameterization.is_simple`."""
 
     def compile_variant(self, block: Block, profiler: Profiler | None, run: Run) -> Program:
         """Compile the plan, or a copy with more steps. With a `profiler` it reports each step's rows and time."""
@@ -250,5 +255,6 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
         can_inline(block),
         () if statement.is_fragment else vector_searches(unoptimized),
         access_pattern(data_accesses(block)),
+        is_simple(block) and not vector_searches(unoptimized),
     )
     return plan, parameters.fixed

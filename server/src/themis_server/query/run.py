@@ -29,6 +29,11 @@ class Stats(msgspec.Struct, array_like=True):
     full_count: int | None = None
     writes_in_parts: bool = False
 
+    @property
+    def documents_read(self) -> int:
+        """How many documents were scanned or looked up."""
+        return self.documents_scanned + self.documents_looked_up
+
 
 class Run:
     """The store, the time, the randomness and the warnings of one execution."""

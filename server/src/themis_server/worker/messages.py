@@ -170,6 +170,8 @@ class Rows(msgspec.Struct, array_like=True, frozen=True, tag=1):
     is_replay: bool = False
     """Whether this is the result of an earlier request with the same idempotency key."""
     pattern: AccessPattern = AccessPattern.SET
+    documents_read: int = 0
+    """By the whole query so far."""
 
 
 class Lookahead(msgspec.Struct, array_like=True, frozen=True, tag=7):
@@ -177,6 +179,7 @@ class Lookahead(msgspec.Struct, array_like=True, frozen=True, tag=7):
 
     more: bool
     extra: bytes
+    documents_read: int = 0
 
 
 class QueryFailure(msgspec.Struct, array_like=True, frozen=True, tag=2):

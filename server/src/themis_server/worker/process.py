@@ -256,13 +256,16 @@ class _Execution:
                     execution.can_inline,
                     execution.run.is_replay,
                     execution.pattern,
+                    documents_read=execution.stats.documents_read,
                 )
             )
             if batch.more is False:
                 return
             if batch.more is None:
                 more = batches.has_more()
-                channel.send(Lookahead(more, b"" if more else self._encode_extra(execution)))
+                channel.send(
+                    Lookahead(more, b"" if more else self._encode_extra(execution), execution.stats.documents_read)
+                )
             self._executed_s += time.perf_counter() - self._since_s
             next_command = channel.next_command()
             self._since_s = time.perf_counter()
@@ -306,4 +309,5 @@ def _statement(command: RunQuery) -> Statement:
         idempotency_key=command.idempotency_key,
         atomic=command.atomic,
         scatters=command.scatters,
+        parameterizes=not (command.profile or command.is_fragment),
     )

@@ -163,10 +163,33 @@ async def test_large_documents_and_errors_need_a_worker(node: _Node, params: dic
 
 
 async def test_a_text_that_keeps_exceeding_its_budget_is_attempted_ever_more_rarely(node: _Node) -> None:
-    for _ in range(4):  # attempt, attempt, skip, attempt
-        assert await node.run(BY_KEY, {"key": "large"}) is None
-    assert await node.run(BY_KEY, {"key": "alice"}, prefer_inline=True)
-    assert [await node.run(BY_KEY, {"key": "alice"}) is None for _ in range(4)] == [True, True, False, False]
+    text = f"LET unused = @n {BY_KEY}"
+    for n in range(4):  # attempt, attempt, skip, attempt
+        assert await node.run(text, {"key": "large", "n": n}) is None
+    assert await node.run(text, {"key": "alice", "n": 0}, prefer_inline=True)
+    assert [await node.run(text, {"key": "alice", "n": 0}) is None for _ in range(4)] == [True, True, False, False]
+
+
+async def test_cheap_and_costly_literals_have_separate_histories(node: _Node) -> None:
+    cheap, costly = BY_KEY.replace("@key", "'alice'"), BY_KEY.replace("@key", "'large'")
+    for _ in range(8):
+        assert await node.run(costly, {}) is None
+    assert await node.run(cheap, {})
+    assert await node.exceeds_budget(costly, {})
+
+
+@pytest.mark.parametrize(("documents", "is_paused"), [(10, False), (4000, True)])
+def test_a_cheap_execution_on_a_worker_ends_the_pause(documents: int, is_paused: bool) -> None:
+    statements = StatementCache()
+    *costly, other = [_request(f"RETURN {n}", {}) for n in range(9)]
+    statements.allow_inline(costly[0])
+    history = statements.history(other)
+    assert history is not None
+    for request in costly:
+        statements.record_failure(request, history)
+        statements.record_worker(request, 5000)
+    statements.record_worker(other, documents)
+    assert history.skip() == is_paused
 
 
 @pytest.mark.parametrize(

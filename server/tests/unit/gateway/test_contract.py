@@ -33,6 +33,7 @@ from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.read_session import BarrierRequired, query_collection
 from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.retry import is_rejection
 from themis_server.gateway.sampling import sample_fields_of
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
@@ -222,6 +223,15 @@ async def query_write(node, n):
     assert summary.written == 1
 
 
+async def direct_write(node, n):
+    handle = await node.gateway.resolver.resolve(BACKGROUND, USERS, Action.WRITE)
+    result = await node.entities.write_once(handle, uuid(1), EntityWrite(WriteOp.PUT, KEY, b'{"n":%d}' % n))
+    if isinstance(result, ThemisServerError):
+        if not is_rejection(result):
+            raise result
+        await query_write(node, n)
+
+
 async def transaction(node, n):
     items = [TransactionItem(WriteOp.PUT, urn(number), b'{"n":%d}' % n) for number in range(1, n + 1)]
     await node.gateway.transactions.execute(BACKGROUND, items, f"transaction {n}")
@@ -271,7 +281,15 @@ READS = [
     change_feed,
     *LOCAL_READS,
 ]
-WRITES = [(put, get), (patch, get), (batch_put, get), (query_write, get), (transaction, get), (append, points)]
+WRITES = [
+    (put, get),
+    (patch, get),
+    (batch_put, get),
+    (query_write, get),
+    (direct_write, get),
+    (transaction, get),
+    (append, points),
+]
 UNNAMED_WRITES = [(bulk_load, get), (swap_record, read_record), (batch_put, global_lookup)]
 """These resolve no name or need an index, so they do not follow a collection that is created again."""
 

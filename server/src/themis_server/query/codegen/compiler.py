@@ -16,6 +16,7 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution import (
     access,
     aggregation,
+    direct_write,
     distinct,
     document_join,
     fulltext_search,
@@ -59,6 +60,7 @@ _TOO_MANY_NESTED: Final = "too many nested parentheses"
 _MODULES: Final = (
     access,
     writer,
+    direct_write,
     gather,
     index_scan,
     intervals,

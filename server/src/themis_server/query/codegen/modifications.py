@@ -20,6 +20,9 @@ _GROUPING_WEIGHT: Final = 2
 
 def emit_modify(block: BlockWriter, step: Modify) -> None:
     """Generate a `Modify` step."""
+    if step.is_direct and step.source is None:
+        _emit_direct(block, step)
+        return
     write = block.write
     collection, options = write.constant(step.collection), write.constant(step.options)
     returns_rows = not all([isinstance(later, SourceTracking) for later in block.later_steps()])
@@ -41,6 +44,13 @@ def emit_modify(block: BlockWriter, step: Modify) -> None:
         call = f"{writer}.update({rows}, replaces={step.kind == 'replace'})"
     old, new = block.local(step.old), block.local(step.new)
     block.loop_over([old, new, *([] if step.source is None else ["_"]), *carried], call)
+
+
+def _emit_direct(block: BlockWriter, step: Modify) -> None:
+    key = step.document if step.key is None and step.kind != "insert" else step.key
+    row, returns_rows = ", ".join(_values(block, key, step.document)), bool(block.later_steps())
+    call = f"write_document(run, {block.write.constant(step)}, ({row},), returns_rows={returns_rows})"
+    block.loop_over([block.local(step.old), block.local(step.new)], call)
 
 
 def emit_track_source(block: BlockWriter, step: SourceTracking) -> None:

@@ -119,7 +119,7 @@ class WriteBuffer:
         self.completed: dict[WriteId, bytes] = {}
         self._store = store
         self._limits = limits
-        self._first_placeholder = prefix * 10**_POSITION_DIGITS
+        self._first_placeholder = first_placeholder(prefix)
         self._collections: dict[tuple[str, str], Collection] = {}
         self._entries: dict[DocumentId, _Entry] = {}
         self._reads: dict[DocumentId, int] = {}
@@ -283,6 +283,11 @@ class WriteBuffer:
                     Operation(number, "delete" if entry.base_version else "check", uuid, entry.base_version)
                 )
         return operations
+
+
+def first_placeholder(prefix: int) -> int:
+    """Return the placeholder for the revision of the first written document."""
+    return int(prefix * 10**_POSITION_DIGITS)
 
 
 def with_revisions(json: bytes, prefix: bytes, versions: Sequence[int]) -> bytes:

@@ -23,6 +23,7 @@ and fragmentation after them. The examples in the rules' docstrings are EXPLAIN 
     count_rewrites       counting without reading or retaining rows
     group_projection     collects only the used attributes of a group's rows
     modify_by_key        retains only the keys of documents to be modified
+    direct_write         sends a single write without reading its document
     subquery_caching     evaluates uncorrelated subqueries once
     fragmentation        splits a plan for distributed execution
     scans                helpers for rules that rewrite scans
@@ -36,6 +37,7 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.query.optimizer.count_rewrites import count_from_statistics, count_groups
+from themis_server.query.optimizer.direct_write import write_directly
 from themis_server.query.optimizer.edge_index import select_edge_indexes
 from themis_server.query.optimizer.fulltext_search import select_fulltext_search
 from themis_server.query.optimizer.geo_index import select_geo_index, select_geo_nearest
@@ -89,6 +91,7 @@ RULES: Final = (
     Rule("count-without-reading", count_from_statistics),
     Rule("count-by-index", select_index_count),
     Rule("change-by-key", modify_by_key),
+    Rule("write-directly", write_directly),
     Rule("ask-once", cache_subqueries),
 )
 READ_USED_ATTRIBUTES: Final = "read-used-attributes"

@@ -381,6 +381,8 @@ class Modify(Step, frozen=True):
     """Whether an upsert replaces the match instead of merging into it."""
     source: Variable | None = None
     """The source row of each row, if the plan tracks them."""
+    is_direct: bool = False
+    """Whether it is the statement's only data access, and has exactly one input row."""
 
 
 class SourceTracking(Step, frozen=True):
