@@ -114,6 +114,7 @@ PATHS: Final = (
     _rule("match-before-joining", "join"),
     _rule("nearest-first", "nearest"),
     _rule("nearest-places-first", "nearest_places"),
+    _rule("normalize", "by_index"),
     _rule("route-by-index", "by_value", "hashed"),
     _rule("run-at-the-data", "scan", "split"),
     _rule("search-by-words", "text_search"),

@@ -113,6 +113,7 @@ class FragmentRequest(msgspec.Struct, frozen=True):
     snapshot: SnapshotRef | None = None
     table_epoch: int = 0
     principal: Principal = NOBODY
+    now_ms: int = 0
 
 
 class FragmentResponse(msgspec.Struct, frozen=True):
@@ -331,6 +332,7 @@ def _to_wire(request: QueryRequest) -> FragmentRequest:
         snapshot,
         request.table_epoch,
         request.principal,
+        request.now_ms,
     )
 
 
@@ -352,6 +354,7 @@ def _from_wire(fragment: FragmentRequest) -> QueryRequest:
         use_cache=fragment.remembers,
         fragment_shards=fragment.shards,
         table_epoch=fragment.table_epoch,
+        now_ms=fragment.now_ms,
         profile=fragment.profile,
         principal=fragment.principal,
     )

@@ -341,6 +341,7 @@ class QueryDataService:
 
     async def _gather(self, request: Gather) -> FragmentRows | None:
         assert self._fragments is not None, "only a query with fragments is split"
+        self._fragments.set_time(request.now_ms)
         if request.source is not None:
             return await self._fragments.next_of(request.source)
         if request.task and not self._is_closed:

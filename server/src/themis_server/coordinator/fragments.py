@@ -151,6 +151,10 @@ class Fragments:
         self._batch_rows = _BATCH_ROWS
         self._separate: list[Fragments] = []
 
+    def set_time(self, now_ms: int) -> None:
+        """Give the fragments, before they start, the query's value of `DATE_NOW()`."""
+        self._request = msgspec.structs.replace(self._request, now_ms=now_ms)
+
     def for_task(self, task: bytes, consistency: Consistency) -> Fragments:
         """Return fragments on the same nodes that run a search task."""
         request = msgspec.structs.replace(self._request, text=TASK_TEXT, params=task, consistency=consistency)

@@ -254,7 +254,7 @@ class InlineExecutor:
             prefers_barrier=history.needs_barrier,
             looked_up=looked_up,
         )
-        return self._evaluate(request, store, direct, self._clock.unix_ms())
+        return self._evaluate(request, store, direct, request.now_ms or self._clock.unix_ms())
 
     async def _scattered_attempt(
         self, request: QueryRequest, reads: ReadSession, direct: DirectWriter, deadline_s: float

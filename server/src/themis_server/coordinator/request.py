@@ -48,6 +48,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """For a fragment of a distributed query, the numbers of the shards that it reads."""
     table_epoch: int = 0
     """For a fragment, the epoch of the shard map that gives those shards their ranges."""
+    now_ms: int = 0
+    """For a fragment, the value of `DATE_NOW()`."""
     idempotency_key: str | None = None
     atomic: bool = False
     """Whether to fail rather than write in parts."""

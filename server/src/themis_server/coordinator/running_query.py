@@ -216,6 +216,7 @@ class RunningQuery:
             rules=request.rules,
             use_cache=request.use_cache,
             is_fragment=bool(request.fragment_shards),
+            now_ms=request.now_ms,
             fragment_count=self.data.fragment_count,
             is_snapshot=request.is_snapshot,
             scatters=self.data.scatters,

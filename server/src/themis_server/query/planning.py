@@ -1,8 +1,8 @@
 """Turns a statement into a compiled plan (parse, plan, optimize, generate code), through an LRU plan cache.
 
 A cached plan is reused while its inputs are unchanged: the collections and graphs it resolved, the types of its bind
-parameters, and the values of the parameters embedded in it (a LIMIT, a collection name). A text has a
-plan for each combination of those values. An inline plan also serves as a template for other namespaces.
+parameters, the values of those embedded in it (a LIMIT, a collection name) and the results of its `guards`. A text has
+a plan for each combination of those. An inline plan also serves as a template for other namespaces.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from themis_server.lru import LruCache
 from themis_server.query.codegen.compiler import Program, compile_plan
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.profiling import Profiler
+from themis_server.query.guards import ONE_VARIANT, ConstantEvaluator, PlanVariants
 from themis_server.query.optimizer import (
     NEED_LOCAL_FILES,
     READ_USED_ATTRIBUTES,
@@ -26,10 +27,11 @@ from themis_server.query.optimizer import (
 )
 from themis_server.query.optimizer.fragmentation import fragment_of, is_ranked, split_plan
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
+from themis_server.query.optimizer.normalization import NORMALIZE, normalize
 from themis_server.query.parameterization import is_simple
 from themis_server.query.parser import parse
 from themis_server.query.plan_templates import PlanTemplate
-from themis_server.query.planner.analysis import is_pure
+from themis_server.query.planner.analysis import is_deterministic
 from themis_server.query.planner.builder import PlanBuilder, with_full_count
 from themis_server.query.planner.data_access import AccessPattern, access_pattern, data_accesses
 from themis_server.query.planner.inline_checks import can_inline
@@ -119,8 +121,7 @@ class Plan(NamedTuple):
         )
 
 
-_embedded_names: Final[LruCache[tuple[Any, ...], tuple[str, ...]]] = LruCache(PLAN_CACHE_SIZE)
-"""The parameters whose values a statement's plans depend on."""
+_variants: Final[LruCache[tuple[Any, ...], PlanVariants]] = LruCache(PLAN_CACHE_SIZE)
 _plan_cache: Final[LruCache[tuple[Any, ...], Plan]] = LruCache(PLAN_CACHE_SIZE)
 _templates: Final[LruCache[tuple[Any, ...], tuple[PlanTemplate[Plan], ...]]] = LruCache(PLAN_CACHE_SIZE, weigh=len)
 
@@ -145,7 +146,8 @@ def plan_query(statement: Statement, run: Run) -> Plan:
         *params,
         *map(type, params.values()),
     )
-    variant = _with_values(key, _embedded_names.get(key), params)
+    variants = _variants.get(key) or ONE_VARIANT
+    variant = variants.key(key, params)
     plan = _plan_cache.get((variant, store.namespace))
     if (plan is None or not _is_valid(plan, run)) and (plan := _from_template(variant, run)) is not None:
         _plan_cache.put((variant, store.namespace), plan)
@@ -153,10 +155,10 @@ def plan_query(statement: Statement, run: Run) -> Plan:
         for number, detail in plan.warnings:
             run.warn(number, detail)
         return plan
-    plan, fixed = _build_plan(statement, run)
+    plan, parameters = _build_plan(statement, run)
     if len(statement.text) <= CACHED_CHARACTERS_MAX:
-        _embedded_names.put(key, names := tuple(sorted(fixed)))
-        variant = _with_values(key, names, params)
+        _variants.put(key, variants := variants.including(parameters))
+        variant = variants.key(key, params)
         if statement.is_inline:  # a worker's plan should suit the sizes of its own collections
             template = PlanTemplate(plan, plan.collections)
             _templates.put(variant, (template, *(_templates.get(variant) or ()))[:_TEMPLATES_MAX])
@@ -181,11 +183,6 @@ def _from_template(variant: tuple[Any, ...], run: Run) -> Plan | None:
     return None
 
 
-def _with_values(key: tuple[Any, ...], names: tuple[str, ...] | None, params: Mapping[str, Any]) -> tuple[Any, ...]:
-    """Add the embedded parameters to a key, as text because `[True] == [1]`."""
-    return (key, names, *[repr(params[name]) for name in names]) if names else key
-
-
 def _is_valid(plan: Plan, run: Run) -> bool:
     found, graphs, store = plan.collections, plan.graphs, run.store
     return list(map(store.collection, found)) == list(found.values()) and (
@@ -193,7 +190,7 @@ def _is_valid(plan: Plan, run: Run) -> bool:
     )
 
 
-def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
+def _build_plan(statement: Statement, run: Run) -> tuple[Plan, Parameters]:
     parameters, store = Parameters(statement.params), run.store
     builder = PlanBuilder(parameters, run)
     block = builder.block(parse(statement.text))
@@ -210,6 +207,9 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
             )
         enabled -= NEED_LOCAL_FILES
     optimizer = Optimizer(enabled)
+    if NORMALIZE in enabled and (normalized := normalize(block, ConstantEvaluator(parameters))) is not block:
+        optimizer.applied.append(NORMALIZE)
+        block = normalized
     if (
         LARGEST_FIRST in enabled
         and store.fragment_count == 1
@@ -251,10 +251,12 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, set[str]]:
             scatters=statement.scatters,
         ),
         list(run.warnings),
-        tuple(sorted([collection.id for collection in collections.read.values()])) if is_pure(unoptimized) else None,
+        tuple(sorted([collection.id for collection in collections.read.values()]))
+        if is_deterministic(unoptimized)
+        else None,
         can_inline(block),
         () if statement.is_fragment else vector_searches(unoptimized),
         access_pattern(data_accesses(block)),
         is_simple(block) and not vector_searches(unoptimized),
     )
-    return plan, parameters.fixed
+    return plan, parameters

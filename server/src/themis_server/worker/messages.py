@@ -52,6 +52,8 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     use_cache: bool = False
     """Whether column files may be used and built."""
     is_fragment: bool = False
+    now_ms: int = 0
+    """For a fragment, the value of `DATE_NOW()`."""
     fragment_count: int = 1
     has_all_shards: bool = False
     """Whether this node has a replica of every shard."""
@@ -518,6 +520,7 @@ class Gather(msgspec.Struct, array_like=True, frozen=True, tag=30):
     """Get those of a search task instead: start this one or, if empty, continue the last."""
     source: int | None = None
     """Get only those of the fragment with this number."""
+    now_ms: int = 0
 
 
 Outcome = (

@@ -230,7 +230,8 @@ class _Execution:
             runtime_per_write_s=request.runtime_per_write_s,
             transaction_limits=request.transaction_limits,
         )
-        statement, now_ms = _statement(request), time.time_ns() // _NS_PER_MS
+        statement, now_ms = _statement(request), request.now_ms or time.time_ns() // _NS_PER_MS
+        store.now_ms = now_ms
         if request.explain:
             plan = query_plan(engine.explain(statement, store, now_ms=now_ms, random=Random(), spill=spill))
             channel.send(Rows(_encode(plan), 1, False, b"{}", private_bytes=self._memory.private_bytes()))

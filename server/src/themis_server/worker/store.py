@@ -158,6 +158,8 @@ class NodeStore:
         self._routed = RoutedLookups(channel)
         self.namespace = namespace
         self.fragment_count = fragment_count
+        self.now_ms = 0
+        """The query's value of `DATE_NOW()`, which its fragments share."""
         self.has_all_data = has_all_data
         self._channel = channel
         self._shards = {slot: shards}
@@ -172,7 +174,9 @@ class NodeStore:
 
     def gather(self, source: int | None = None) -> Iterator[FragmentRows]:
         """Yield the rows of the query's fragments as they arrive."""
-        while (found := _gathering.decode(self._call(Gather(self._channel.next_number(), None, source)))) is not None:
+        while (
+            found := _gathering.decode(self._call(Gather(self._channel.next_number(), None, source, self.now_ms)))
+        ) is not None:
             yield found
 
     def gather_task(self, task: bytes) -> Iterator[FragmentRows]:

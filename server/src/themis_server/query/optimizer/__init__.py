@@ -3,6 +3,13 @@
 `RULES` are applied once each, in order, to every block, innermost first. `planning` applies join ordering before them
 and fragmentation after them. The examples in the rules' docstrings are EXPLAIN output, checked by a test.
 
+    normalization        brings a plan into canonical form before all else, with the next five
+    subquery_flattening  merges subqueries into the loops over them
+    alias_inlining       replaces variables by their definitions
+    simplification       decides constant conditions, and reduces equivalent expressions to one form
+    bound_hoisting       evaluates subqueries before the scans that they bound
+    implied_filters      transitive equalities, and conditions on unnested arrays
+    predicates           helpers that build and negate conditions
     predicate_pushdown   moves filters towards the scans
     key_lookup           primary key lookups
     index_fields         the index field that an expression reads
@@ -50,6 +57,7 @@ from themis_server.query.optimizer.index_selection import select_index
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST
 from themis_server.query.optimizer.key_lookup import select_key_lookup
 from themis_server.query.optimizer.modify_by_key import modify_by_key
+from themis_server.query.optimizer.normalization import NORMALIZE
 from themis_server.query.optimizer.ordered_scans import select_ordered_index
 from themis_server.query.optimizer.predicate_pushdown import push_down_predicates
 from themis_server.query.optimizer.sort_reduction import remove_constant_sort_keys, use_top_k_sort
@@ -105,7 +113,9 @@ NEED_LOCAL_FILES: Final = frozenset(
 )
 """Rules whose access paths exist only in the present state, and so not in a snapshot of all shards."""
 
-RULE_NAMES: Final = frozenset({LARGEST_FIRST, READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, *[rule.name for rule in RULES]})
+RULE_NAMES: Final = frozenset(
+    {NORMALIZE, LARGEST_FIRST, READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, *[rule.name for rule in RULES]}
+)
 
 
 def enabled_rules(switches: Iterable[str]) -> frozenset[str]:

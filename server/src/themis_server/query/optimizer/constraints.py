@@ -6,8 +6,8 @@ that are equivalent even in their warnings have been reduced to one before (see 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterable, Sequence
-from itertools import zip_longest
+import itertools
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from themis_server.indexes.secondary.entries import Field
@@ -99,6 +99,17 @@ def is_independent(node: Node, document: Variable) -> bool:
     )
 
 
+def _for_any(element: Variable, array: Node, terms: Conjunction) -> Iterator[Term]:
+    """Generalize terms that hold for some element of a known array: `field == element` becomes `field IN array`."""
+    for term in terms:
+        if element.id not in used_variables(term.value):
+            yield term
+        elif term.operator == "==" and is_infallible(term.value):
+            yield term._replace(
+                operator="IN", value=Expansion(array, returns=substituted(term.value, element, Current()))
+            )
+
+
 class PredicateAnalyzer:
     """Derives terms on the given fields of one document."""
 
@@ -109,6 +120,7 @@ class PredicateAnalyzer:
         self._fields = fields
         self._arrays: dict[int, Node] = {}
         """The array of each variable that stands for one of its elements. Their ids are negative."""
+        self._element_ids = itertools.count(-1, -1)
         self._steps = 0
         self.is_exact = True
         """Whether all results so far are equivalent to their conditions."""
@@ -205,6 +217,10 @@ class PredicateAnalyzer:
             case Call("POSITION", (array, one, Literal(True))) if operator in MIRRORED:
                 absent = [self._compare(result, operator, value) for result in (NULL, Literal(value=-1))]
                 return self._lossy(self._any([*absent, self._relate(one, "IN", array)]))
+            case Call("TO_STRING", (text,)) if operator == "STARTS_WITH":
+                return self._any([self._precondition(call("IS_ARRAY", value)), self._compare(text, "PREFIX", value)])
+            case Call("TO_STRING", (text,)) if operator in _PATTERNS:
+                return self._compare(text, operator, value)
             case Call() if operator == "==":
                 return self._lossy(self._call_equals(subject, value))
         return self._unknown()
@@ -229,7 +245,7 @@ class PredicateAnalyzer:
             columns = [Expansion(of=value, each=Index(Element(), at)) for at in positions]
             return self._all([self._compare(item, "IN", one) for item, one in zip(items, columns, strict=True)])
         given = items_of(value)
-        pairs = list(zip_longest(items, given or [Index(value, at) for at in positions], fillvalue=NULL))
+        pairs = list(itertools.zip_longest(items, given or [Index(value, at) for at in positions], fillvalue=NULL))
         equal = [self._compare(item, "==", one) for item, one in pairs]
         if operator == "==":
             return self._all(equal)
@@ -286,6 +302,8 @@ class PredicateAnalyzer:
             case Array() if items := items_of(array):
                 self._steps += len(items)
                 return self._any(map(analyze, items)) if self._steps <= _STEPS_MAX else self._unknown()
+            case Binary("||", of, Array(())) | Ternary(of, None, Array(())) | Call("NOT_NULL", (of, Array(()))):
+                return self._exists(of, analyze)
             case Expansion(of, 1, where, None, None, returns, each):
 
                 def expanded(one: Node) -> Disjunction:
@@ -304,7 +322,9 @@ class PredicateAnalyzer:
                     return self._all([passes, analyze(substituted(value, variable, one))])
 
                 return self._lossy(self._exists(source, selected))
-        element = Variable(id=-1 - len(self._arrays), name="")
+        element = Variable(id=next(self._element_ids), name="")
+        if self._is_independent(array):
+            return self._lossy([tuple(_for_any(element, array, terms)) for terms in analyze(element)])
         self._arrays[element.id] = array
         found = analyze(element)
         return found if all(any(term.element == element.id for term in one) for one in found) else self._lossy(found)

@@ -13,6 +13,7 @@ from themis_server.query.optimizer.constraints import (
     DISJUNCTS_MAX,
     ID,
     KEY,
+    REFERENCE,
     Conjunction,
     Disjunction,
     PredicateAnalyzer,
@@ -49,6 +50,19 @@ def candidate_ranges(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]
 def range_of(index: Index, scan: Scan, conditions: Sequence[Node]) -> IndexRange | None:
     """Return the tightest range or union of ranges in one index; None if the conditions do not narrow it."""
     return _range_in(index, _implied(scan, conditions, [index]))
+
+
+def indexed_fields(scan: Scan) -> set[Field]:
+    """Return the fields of all indexes of a scan's collection."""
+    return {field for index in scan.collection.indexes for field in _fields(index)}
+
+
+def constrains_indexed_field(scan: Scan, condition: Node) -> bool:
+    """Whether a condition may help to find a scan's documents by key or in an index."""
+    implied = PredicateAnalyzer(
+        scan.variable, {KEY, ID, REFERENCE, *indexed_fields(scan)}, has_subqueries=True
+    ).implied_by([condition])
+    return any(term.field for terms in implied for term in terms)
 
 
 def _fields(index: Index) -> list[Field]:

@@ -92,6 +92,12 @@ def key_term(term: Term, collection: str) -> Term | None:
             key = Ternary(has_prefix, key, Ternary(binary(term.value, "<", prefix), NULL, Array(())))
         case "STARTS_WITH" | "PREFIX" | "LIKE":
             key = Ternary(has_prefix, key, Literal("%" if term.operator == "LIKE" else ""))
+        case "=~":
+            is_anchored = binary(
+                call("LEFT", term.value, Literal(len(collection) + 2)), "==", Literal(f"^{collection}/")
+            )
+            rest = call("SUBSTRING", term.value, Literal(len(collection) + 2))
+            key = Ternary(is_anchored, binary(Literal("^"), "+", rest), Literal(""))
         case operator if operator != "==":
             return None
     return Term(KEY, term.operator, key)

@@ -39,6 +39,8 @@ from themis_server.query.tree import (
 )
 from themis_server.query.walk import nodes
 
+CLOCK: Final = "DATE_NOW"
+"""The function that is stable: every node gives it the same value throughout a statement."""
 _COMPARISONS: Final = frozenset({"==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN"})
 _INFALLIBLE_OPERATORS: Final = _COMPARISONS | {"&&", "||", "LIKE", "NOT LIKE"}
 _INFALLIBLE_FUNCTIONS: Final = frozenset(
@@ -82,21 +84,26 @@ def free_variables(block: Block) -> frozenset[int]:
 
 
 def is_pure(node: Node) -> bool:
-    """Whether an expression is deterministic and free of side effects.
+    """Whether an expression is free of side effects, and has one value for the same operands within a statement.
 
     A graph search is not, because it may reach any collection.
     """
     return all(map(_is_pure_itself, nodes(node)))
 
 
+def is_deterministic(node: Node) -> bool:
+    """Whether an expression is pure, and has the same value in a later statement."""
+    return is_pure(node) and not any(isinstance(found, Call) and found.name == CLOCK for found in nodes(node))
+
+
 def is_constant(node: Node) -> bool:
-    """Whether an expression depends only on literals and bind parameters."""
+    """Whether an expression depends only on literals, bind parameters and the statement's time."""
     return is_pure(node) and not any(isinstance(found, Variable | Block) for found in nodes(node))
 
 
 def _is_pure_itself(node: Node) -> bool:
     if isinstance(node, Call):
-        return FUNCTIONS[node.name].is_pure
+        return FUNCTIONS[node.name].is_pure or node.name == CLOCK
     return not node.is_volatile if isinstance(node, Scan) else not isinstance(node, Modify | GraphSearch)
 
 

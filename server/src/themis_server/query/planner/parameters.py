@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
+from collections.abc import Callable, Hashable, Mapping
+from typing import Any, TypeVar
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.planner.steps import Parameter
 from themis_server.query.tree import Bind, BindCollection, Literal
+
+T = TypeVar("T", bound=Hashable)
+Guard = Callable[[Mapping[str, Any]], Hashable]
 
 _SCALARS = (bool, int, float, str, type(None))
 
@@ -20,6 +23,13 @@ class Parameters:
         self._used: set[str] = set()
         self.fixed: set[str] = set()
         """Parameters whose values are embedded in the plan, which is valid only for those values."""
+        self.guards: dict[Hashable, Guard] = {}
+        """The functions of the parameters on whose results the plan relies (see `query.guards`)."""
+
+    def decide(self, name: Hashable, guard: Callable[[Mapping[str, Any]], T]) -> T:
+        """Return the result of a guard. Within one statement, equal names must stand for the same function."""
+        self.guards[name] = guard
+        return guard(self._values)
 
     def value(self, bind: Bind) -> Parameter:
         """Return the plan node for a parameter in an expression."""

@@ -100,11 +100,7 @@ def _is_exact(within: IndexRange, conditions: Sequence[Node], document: Variable
 
 def _is_portable(step: Step) -> bool:
     """Whether another node can evaluate a step on its event loop."""
-    return can_inline(Block(steps=(step,))) and is_pure(_without_clock(step)) and not _reads_collections(step)
-
-
-def _without_clock(node: Node) -> Node:
-    return Literal(value=0) if _is_clock(node) else map_children(node, _without_clock)
+    return can_inline(Block(steps=(step,))) and is_pure(step) and not _reads_collections(step)
 
 
 def _is_clock(node: Node) -> bool:

@@ -6,9 +6,9 @@ import re
 import sys
 from typing import Final
 
-_LIKE_LITERAL: Final = re.compile(r"(?:\\[%_\\]|[^%_])*+")
+_LIKE_LITERAL: Final = re.compile(r"(?:\\[%_\\]|[^%_])*")
 _LIKE_ESCAPE: Final = re.compile(r"\\([%_\\])")
-_REGEX_LITERAL: Final = re.compile(r"(?:\^|\\A)((?:(?:[^][\\^$.*+?(){}]|\\[ -/:-@[-`{-~])(?![*?{]|\\[QE]))*+)")
+_REGEX_LITERAL: Final = re.compile(r"(?:\^|\\A)((?:(?:[^][\\^$.*+?(){}]|\\[ -/:-@[-`{-~])(?![*?{]|\\[QE]))*)")
 _REGEX_ESCAPE: Final = re.compile(r"\\(.)")
 _OTHER_CASES: Final = {"i": "\u0130\u0131", "k": "\u212a", "s": "\u017f"}
 """The characters beyond ASCII that match an ASCII letter when case is ignored."""

@@ -1,0 +1,118 @@
+"""Brings a plan into a canonical form, so that later rules need not know how a query was written."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Hashable
+from itertools import count, islice
+from typing import Any, Final, TypeVar
+
+from msgspec.structs import replace
+
+from themis_server.query.optimizer.alias_inlining import inline_aliases
+from themis_server.query.optimizer.bound_hoisting import hoist_bounds
+from themis_server.query.optimizer.implied_filters import add_implied_filters
+from themis_server.query.optimizer.scans import Steps
+from themis_server.query.optimizer.simplification import Constants, Simplifier
+from themis_server.query.optimizer.subquery_flattening import flatten_subqueries
+from themis_server.query.planner.analysis import has_writing_subquery, is_constant, used_variables
+from themis_server.query.planner.steps import Block, Compute, Filter, Modify, Scan, Sort, Step, Unnest, Variable
+from themis_server.query.tree import Attribute, Literal, Node
+from themis_server.query.walk import map_children, nodes
+
+T = TypeVar("T", bound=Hashable)
+
+NORMALIZE: Final = "normalize"
+_CONSTANT_NODES_MAX: Final = 64
+
+
+def normalize(plan: Block, constants: Constants) -> Block:
+    """Normalization: flatten subqueries, inline aliases, simplify conditions, hoist bounds and add implied filters.
+
+    Query:
+        FOR i IN items LET p = i.price FILTER !(false || p >= 5) RETURN i
+
+    Before:
+        FOR i IN items               about 500 rows; full scan of 500 documents; index price needs an equality or range predicate on price
+          LET p = i.price            about 500 rows
+          FILTER !(false || p >= 5)  about 250 rows
+          RETURN i                   about 250 rows
+
+    After:
+        FOR i IN items        about 165 rows; index range scan using price (price)
+          FILTER i.price < 5  about 165 rows
+          RETURN i            about 165 rows
+
+    Does not apply to a plan without a scan, and moves nothing that has an effect.
+    """  # noqa: E501
+    parts = list(nodes(plan))
+    if not any(isinstance(one, Scan) for one in parts):
+        return plan
+    found = _Normalizer(plan, parts, constants).block(plan, is_nested=False)
+    return plan if found == plan else found
+
+
+class _Normalizer:
+    def __init__(self, plan: Block, parts: list[Node], constants: Constants) -> None:
+        self._uses = Counter([one.id for one in parts if isinstance(one, Variable)])
+        self._ids = count(max(self._uses) + 1)
+        self._uses.subtract(set(self._uses))  # one occurrence is the definition
+        self._documents = {one.variable.id: one.collection for one in parts if isinstance(one, Scan)}
+        self._writes = any(isinstance(one, Modify) for one in parts)
+        self._writes_between_rows = self._writes and any(map(has_writing_subquery, plan.steps))
+        definitions = [one for one in parts if isinstance(one, Compute)]
+        self._simplifier = Simplifier(_ConstantVariables(constants, definitions), self._documents)
+
+    def block(self, block: Block, *, is_nested: bool) -> Block:
+        steps: Steps = tuple([map_children(step, self._subqueries) for step in block.steps])
+        steps = flatten_subqueries(steps, self._uses, is_nested=is_nested, writes=self._writes)
+        if any(isinstance(step, Scan) for step in steps):
+            steps = inline_aliases(steps, self._uses, self._documents)
+            steps = tuple(filter(None, map(self._simplified, steps)))
+            if not self._writes_between_rows:
+                steps = hoist_bounds(steps, self._ids, is_nested=is_nested)
+            steps = add_implied_filters(steps)
+        return replace(block, steps=tuple(map(self._with_simple_source, steps)))
+
+    def _subqueries(self, node: Node) -> Node:
+        return self.block(node, is_nested=True) if isinstance(node, Block) else map_children(node, self._subqueries)
+
+    def _simplified(self, step: Step) -> Step | None:
+        if isinstance(step, Filter):
+            found = self._simplifier.condition(step.condition)
+            return None if isinstance(found, Literal) and found.value is True else replace(step, condition=found)
+        if isinstance(step, Sort):
+            return replace(step, keys=tuple([replace(key, value=self._sort_key(key.value)) for key in step.keys]))
+        return step
+
+    def _with_simple_source(self, step: Step) -> Step:
+        if isinstance(step, Unnest) and not self._documents.keys().isdisjoint(used_variables(step.source)):
+            return replace(step, source=self._simplifier.value(step.source))
+        return step
+
+    def _sort_key(self, node: Node) -> Node:
+        match found := self._simplifier.value(node):
+            case Attribute(Variable(number), "_id") if number in self._documents:
+                return replace(found, name="_key")
+        return found
+
+
+class _ConstantVariables:
+    """Extends `Constants` to the variables that have constant definitions."""
+
+    def __init__(self, constants: Constants, definitions: list[Compute]) -> None:
+        self._constants = constants
+        self._values: dict[int, Node] = {}
+        for one in definitions:
+            if _is_small(one.value) and _is_small(value := self._resolved(one.value)) and is_constant(value):
+                self._values[one.variable.id] = value
+
+    def decide(self, node: Node, outcome: Callable[[Any], T]) -> T | None:
+        return self._constants.decide(self._resolved(node), outcome) if _is_small(node) else None
+
+    def _resolved(self, node: Node) -> Node:
+        return self._values.get(node.id, node) if isinstance(node, Variable) else map_children(node, self._resolved)
+
+
+def _is_small(node: Node) -> bool:
+    return next(islice(nodes(node), _CONSTANT_NODES_MAX, None), None) is None
