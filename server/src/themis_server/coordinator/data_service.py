@@ -6,7 +6,8 @@ import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
-from typing import Any, Final
+from functools import partial
+from typing import Any, Final, get_args
 
 import msgspec
 
@@ -19,6 +20,7 @@ from themis_server.coordinator.query_transaction import QueryTransaction
 from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.spill_quota import SpillQuota
+from themis_server.coordinator.statistics_requests import read_statistics
 from themis_server.derived.registry import DerivedFileRegistry, WatchMarks
 from themis_server.derived.search_indexes import IndexMarks, SearchIndexes
 from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, namespace_converted
@@ -76,6 +78,7 @@ from themis_server.worker.messages import (
     WatchSearchIndex,
     make_reply,
 )
+from themis_server.worker.statistics_messages import StatisticsRequest
 from themis_server.worker.write_messages import (
     ChildrenRequest,
     Commit,
@@ -192,6 +195,7 @@ class QueryDataService:
         self._held: HeldLocks | None = None
         self._is_closed = False
         self._children: AsyncIterator[list[Child]] | None = None
+        statistics = partial(read_statistics, services.gateway.statistics.for_query(reads.shard_map))
         self._handlers: Mapping[type[Request], Callable[[Any], Awaitable[object]]] = {
             FindCollection: self._find,
             ListCollections: self._list,
@@ -212,6 +216,7 @@ class QueryDataService:
             Fetch: self._fetch,
             RoutedLookupRequest: self._routed_lookup,
             CountEntities: self._count,
+            **dict.fromkeys(get_args(StatisticsRequest), statistics),
             RoutingRequest: self._predict_routing,
             ReadPoints: self._points,
             MutationRequest: self._write,

@@ -287,6 +287,7 @@ class InlineExecutor:
             random=_RANDOM,
             fails_on_warning=request.fail_on_warning,
             warnings_max=request.max_warning_count,
+            statistics=store.statistics,
         )
         try:
             with time_slice:

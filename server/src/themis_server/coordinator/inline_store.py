@@ -130,6 +130,7 @@ class InlineStore:
         looked_up: Mapping[tuple[int, RoutedLookup], RoutedMatches | None] = {},
     ) -> None:
         self.namespace = request.namespace
+        self.statistics = sources.gateway.statistics.for_query(reads.shard_map)
         self._sources = sources
         self._request = request
         self._reads = reads

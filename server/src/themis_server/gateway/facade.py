@@ -28,6 +28,7 @@ from themis_server.gateway.scatter import Scatter
 from themis_server.gateway.schemas import SchemaMonitor
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
+from themis_server.gateway.statistics import StatisticsService
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
 from themis_server.gateway.transactions.dropped_indexes import DroppedIndexConstraint
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
@@ -88,6 +89,7 @@ class Gateway:
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)
         self.feeds = FeedReader(resolver, router, shards, clock)
         self._scatter = Scatter(shards, clock)
+        self.statistics = StatisticsService(shards, clock)
         self.schemas = SchemaMonitor(shards)
         self.unique = UniqueConstraint(AliasFinder(catalog_sync.catalog, shards))
         service.constraints += [self.unique, GlobalIndexConstraint()]  # they must see the changes of cascades

@@ -25,6 +25,7 @@ from themis_server.query.scatter.searches import TASK_TEXT, ClusterSearch, run_t
 from themis_server.query.scatter.short_reads import may_be_short, short_or_split
 from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
+from themis_server.query.statistics import StatisticsSource
 from themis_server.query.store import Store, WritingStore
 from themis_server.query.vector_check import check_searches, checked_rows
 from themis_server.query.write_executor import SEED_BITS, WriteExecutor, replay_result
@@ -181,6 +182,7 @@ def explain(
 
 
 def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, spill: SpillSpace | None) -> Run:
+    statistics = store.statistics if isinstance(store, StatisticsSource) else None
     if statement.scatters:
         assert isinstance(store, ProbingStore)
         room = _PROBE_CACHE_BYTES if spill is None else spill.memory_bytes_max // _PROBE_CACHE_SHARE
@@ -193,6 +195,7 @@ def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, sp
         fails_on_warning=statement.fail_on_warning,
         warnings_max=statement.max_warning_count,
         spill=spill,
+        statistics=statistics,
     )
 
 

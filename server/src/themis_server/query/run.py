@@ -11,6 +11,7 @@ import msgspec
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
+from themis_server.query.statistics import Statistics
 from themis_server.query.store import Collection, Store
 
 T = TypeVar("T")
@@ -48,6 +49,7 @@ class Run:
         "random",
         "scatter",
         "spill",
+        "statistics",
         "stats",
         "store",
         "warning_count",
@@ -64,6 +66,7 @@ class Run:
         fails_on_warning: bool = False,
         warnings_max: int = WARNINGS_MAX,
         spill: SpillSpace | None = None,
+        statistics: Statistics | None = None,
     ) -> None:
         """Create the context.
 
@@ -74,11 +77,13 @@ class Run:
             fails_on_warning: whether the first warning ends the query.
             warnings_max: how many warnings are retained.
             spill: where operators put the rows that do not fit in memory; None: they never spill.
+            statistics: what plans are costed from; None: rules alone choose them.
         """
         self.store = store
         self.scatter = store if isinstance(store, ScatterStore) else None
         """The store below any that tracks writes, if it reads by probes."""
         self.spill = spill
+        self.statistics = statistics
         self.now_ms = now_ms
         self.random = random
         self.key_random = random
@@ -98,7 +103,7 @@ class Run:
     def speculative(self) -> Run:
         """Return a context for `ScatterStore.speculate`, whose warnings, counters and reads are not recorded."""
         assert self.scatter is not None
-        return Run(self.scatter, now_ms=self.now_ms, random=self.random, warnings_max=0)
+        return Run(self.scatter, now_ms=self.now_ms, random=self.random, warnings_max=0, statistics=self.statistics)
 
     def shared(self, key: Hashable, make: Callable[[], T]) -> T:
         """Return a value shared by the operators of this execution, creating it on first use."""

@@ -19,6 +19,7 @@ from themis_server.query.run import WARNINGS_MAX
 from themis_server.query.scatter.probes import Probe
 from themis_server.query.store import Collection, SeriesQuery, TransactionLimits
 from themis_server.worker.memory_messages import MemoryRequest, UnmapFiles
+from themis_server.worker.statistics_messages import StatisticsRequest
 from themis_server.worker.write_messages import WriteRequest
 
 LENGTH_BYTES: Final = 4
@@ -556,6 +557,7 @@ Request = (
     | RoutedLookupRequest
     | CountEntities
     | RoutingRequest
+    | StatisticsRequest
     | ShardsRequest
     | ReadPoints
     | WriteRequest

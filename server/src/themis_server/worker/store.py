@@ -65,6 +65,7 @@ from themis_server.worker.remote_scan import RemoteScan
 from themis_server.worker.routed_lookups import RoutedLookups
 from themis_server.worker.search_indexes import SearchIndexProvider
 from themis_server.worker.snapshot import Snapshot
+from themis_server.worker.statistics import WorkerStatistics
 from themis_server.worker.write_messages import (
     ChildrenRequest,
     Commit,
@@ -156,6 +157,7 @@ class NodeStore:
         self._runtime_per_write_s = runtime_per_write_s
         self._fetches = 0
         self._routed = RoutedLookups(channel)
+        self.statistics = WorkerStatistics(channel)
         self.namespace = namespace
         self.fragment_count = fragment_count
         self.now_ms = 0

@@ -29,12 +29,12 @@ def lookup_keys(
     Returns None if the index is incomplete or more than `count_max` entries match.
     """
     layout_keys, prefixes = shard_keys(tuple(shards), collection, index)
-    if not _has_complete(tuple(engine.multi_get(layout_keys)), index):
+    if not has_complete(tuple(engine.multi_get(layout_keys)), index):
         return None
     ranges = [(prefix + start, prefix + end) for start, end in spans for prefix in prefixes]
     entries = engine.keys_within(ranges, count_max + 1)
     # Check again: the index may have been dropped meanwhile.
-    if len(entries) > count_max or not _has_complete(tuple(engine.multi_get(layout_keys)), index):
+    if len(entries) > count_max or not has_complete(tuple(engine.multi_get(layout_keys)), index):
         return None
     return document_keys(entries)
 
@@ -58,7 +58,7 @@ def document_count(engine: KeyReader, shards: Sequence[int], collection: int) ->
 
 def is_complete(engine: KeyReader, shards: Sequence[int], collection: int, index: int) -> bool:
     """Whether the index is complete in all of these shards."""
-    return _has_complete(tuple(engine.multi_get(shard_keys(tuple(shards), collection, index)[0])), index)
+    return has_complete(tuple(engine.multi_get(shard_keys(tuple(shards), collection, index)[0])), index)
 
 
 def uuids_by_span(
@@ -66,10 +66,10 @@ def uuids_by_span(
 ) -> list[bytes] | None:
     """Return the concatenated uuids of the first `count_max` entries of each span; None if the index is incomplete."""
     layout_keys, (prefix,) = shard_keys((shard,), collection, index)
-    if not _has_complete(tuple(engine.multi_get(layout_keys)), index):
+    if not has_complete(tuple(engine.multi_get(layout_keys)), index):
         return None
     found = _entries_by_span(engine, prefix, spans, count_max)
-    if not _has_complete(tuple(engine.multi_get(layout_keys)), index):  # it may have been dropped meanwhile
+    if not has_complete(tuple(engine.multi_get(layout_keys)), index):  # it may have been dropped meanwhile
         return None
     return [b"".join([entry[_UUID] for entry in entries]) if entries else b"" for entries in found]
 
@@ -98,7 +98,7 @@ def shard_keys(shards: tuple[int, ...], collection: int, index: int) -> tuple[li
 
 
 @lru_cache(1024)
-def _has_complete(stored: tuple[bytes | None, ...], index: int) -> bool:
+def has_complete(stored: tuple[bytes | None, ...], index: int) -> bool:
     """Whether the index is complete in all of these stored layouts."""
     return all(
         any(built.index.number == index and built.is_complete for built in layouts.decode(layout).built)
