@@ -16,5 +16,5 @@ async def read_statistics(
     if isinstance(request, DiveRequest):
         return statistics.index_entries(collection, request.ranges)
     if isinstance(request, SampleRequest):
-        return statistics.sample(collection)
+        return Sample(statistics.sample(collection).pairs)
     return CollectionSummary(statistics.documents(collection), statistics.incomplete_indexes(collection))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from functools import partial
 from random import Random
 from typing import Any, Final
@@ -13,6 +13,7 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.journal import Journal
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.explain import ExplainedStep, explain_steps, format_plan, number_steps
+from themis_server.query.index_advisor import IndexSuggestion, suggest_indexes
 from themis_server.query.parameterization import parameterize
 from themis_server.query.parts.executor import Compiler
 from themis_server.query.planner.data_access import AccessPattern
@@ -82,6 +83,7 @@ class Explanation(msgspec.Struct):
     written: list[str]
     warnings: list[tuple[int, str]]
     routing: PredictedRouting | None = None
+    suggested_indexes: list[IndexSuggestion] = []
 
 
 def execute_query(
@@ -117,7 +119,7 @@ def execute_query(
     else:
         rows = read()
     if profiler is not None:
-        explain_profile = partial(_explanation, plan, run, store, statement.params, profiler)
+        explain_profile = _explainer(statement, plan, run, store, profiler)
         return QueryExecution(
             rows, run, run.stats, changes_data=changes_data, explain=explain_profile, pattern=plan.pattern
         )
@@ -171,14 +173,14 @@ def explain(
     run = _new_run(statement, store, now_ms, random, spill)
     plan = plan_query(statement, run)
     if not statement.profile:
-        return _explanation(plan, run, store, statement.params, None)
+        return _explainer(statement, plan, run, store, None)()
     if plan.writes.collections:
         raise QueryError(Number.BAD_PARAMETER, "cannot profile a query that writes; explain it without profile")
     profiler = None if statement.warm_up else Profiler(number_steps(plan.block))
     program = plan.compile_variant(plan.block, profiler, run)
     for _ in program(run, statement.params):
         pass
-    return _explanation(plan, run, store, statement.params, profiler)
+    return _explainer(statement, plan, run, store, profiler)()
 
 
 def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, spill: SpillSpace | None) -> Run:
@@ -199,13 +201,20 @@ def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, sp
     )
 
 
-def _explanation(
-    plan: Plan, run: Run, store: Store, params: Mapping[str, Any], profiler: Profiler | None
-) -> Explanation:
-    count, routing = store.count, None
-    if isinstance(store, ShardedStore):
-        count, routing = store.estimate_count, store.predict_routing(plan.pattern, targets_of(plan.block, run, params))
-    steps = explain_steps(plan.block, count, profiler)
-    warnings = [(int(number), detail) for number, detail in run.warnings]
-    written = sorted(plan.writes.collections)
-    return Explanation(format_plan(steps, routing), steps, plan.rules, plan.read, written, warnings, routing)
+def _explainer(
+    statement: Statement, plan: Plan, run: Run, store: Store, profiler: Profiler | None
+) -> Callable[[], Explanation]:
+    """Return a function that explains a plan, with its measurements so far."""
+    suggested = [] if statement.is_fragment or statement.warm_up else suggest_indexes(statement, run)
+
+    def explanation() -> Explanation:
+        count, routing = store.count, None
+        if isinstance(store, ShardedStore):
+            targets = targets_of(plan.block, run, statement.params)
+            count, routing = store.estimate_count, store.predict_routing(plan.pattern, targets)
+        steps = explain_steps(plan.block, count, profiler)
+        warnings = [(int(number), detail) for number, detail in run.warnings]
+        text, written = format_plan(steps, routing), sorted(plan.writes.collections)
+        return Explanation(text, steps, plan.rules, plan.read, written, warnings, routing, suggested)
+
+    return explanation

@@ -58,6 +58,10 @@ class _HypotheticalStore:
         added = [index for suggestion, index in self._indexes.items() if suggestion.collection == name]
         return found and replace(found, indexes=(*found.indexes, *added))
 
+    def count(self, collection: Collection) -> int:
+        """Exact sizes would take a read of every shard, and decide only among hash joins."""
+        return 0
+
     def __getattr__(self, name: str) -> Any:
         return getattr(self._store, name)
 

@@ -12,12 +12,23 @@ from themis_server.query.store import Collection
 from themis_server.storage.pages import Pair
 
 
+class Distribution(msgspec.Struct, frozen=True, array_like=True):
+    """The values of an expression over a collection, apart from null."""
+
+    distinct: float
+    per_document: float
+    common: dict[int, float] = {}
+    """The fraction of the documents that has each of the most common values, by a hash of the value."""
+    others: float = 0.0
+    """The fraction that has any one other value."""
+
+
 class Sample(msgspec.Struct, frozen=True, array_like=True):
     """Some documents of a collection, chosen regardless of their content."""
 
     pairs: list[Pair]
-    frequencies: dict[str, tuple[float, float]] = {}
-    """Caches the `cost.sampling.Frequencies` of expressions for as long as the sample is used."""
+    distributions: dict[int, Distribution] = {}
+    """Caches what has been computed from it, in one process."""
 
 
 class RangeEstimate(msgspec.Struct, frozen=True, array_like=True):

@@ -46,6 +46,11 @@ def query_plan(explanation: Explanation) -> models.QueryPlan:
         collections=[models.QueryCollection(name=name, access=used[name]) for name in sorted(used)],  # type: ignore[arg-type]
         warnings=_warnings(explanation.warnings),
         routing=None if explanation.routing is None else models.QueryRouting(**asdict(explanation.routing)),
+        suggested_indexes=[
+            models.IndexSuggestion(collection=one.collection, fields=list(one.fields))
+            for one in explanation.suggested_indexes
+        ]
+        or None,
     )
 
 
