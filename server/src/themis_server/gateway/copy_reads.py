@@ -14,6 +14,7 @@ from msgspec.structs import replace
 
 from themis_server.gateway.read_session import ReadSession
 from themis_server.indexes.secondary.entries import Span
+from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.indexing.claims import value_digests
 from themis_server.query.indexing.copies import original_of
@@ -82,6 +83,8 @@ class CopyReader:
 
     async def _read_long(self, lookup: RoutedLookup, shard_id: str, probe: IndexProbe) -> Matches:
         """Repeat a probe that is too long for the shard's event loop."""
+        if probe.order is not None and 0 < (probe.order.surplus_max or 0) <= MATCHES_ALWAYS_ALLOWED:
+            return Matches(Status.TOO_LONG)
         if probe.order is None and not probe.is_count:
             (counted,) = await self._reads.scatter([replace(probe, is_count=True)], (shard_id,), _SHORT_BYTES_MAX)
             if counted.status or counted.count > lookup.matches_max:

@@ -230,9 +230,8 @@ class _Explainer:
             index, ranges = step.index_range.index, (step.index_range, *step.index_range.union)
             route = _route_note(step.index_range.route, is_covered=step.index_range.is_covered)
             if step.index_range.limit is not None:
-                return rows * min(
-                    count, step.index_range.limit
-                ), f"ordered index scan using {index.name}{route}{columns}"
+                note = _ordered_note(step.index_range, f"{route}{columns}")
+                return rows * min(count, step.index_range.limit or count**0.5), note
             selectivity = min(sum(map(_range_selectivity, ranges)), 1)
             indexes = dict.fromkeys([one.index for one in ranges])
             names = " and ".join([f"{one.name} ({', '.join(one.fields)})" for one in indexes])
@@ -346,6 +345,20 @@ class _Explainer:
 
     def _text(self, node: Node) -> str:
         return to_aql(_as_tree(node))
+
+
+def _ordered_note(within: IndexRange, details: str) -> str:
+    ordering = within.ordering
+    assert ordering is not None
+    names = " and ".join(dict.fromkeys([one.index.name for one in (within, *within.union)]))
+    if ordering.ties.skips:
+        return f"index skip scan using {names}{details}{', index-only counts' * ordering.counts_ties}"
+    if ordering.descending and ordering.is_stable:
+        note = f"ordered index scan using {names}{details}"
+    else:
+        note = f"index range scan using {names}{details}, read lazily"
+    others = " or ".join([one.index.name for one in within.alternatives])
+    return f"{note}; or using {others} if that has few matches" if others else note
 
 
 def _route_note(route: IndexRoute | None, *, is_covered: bool = False) -> str:

@@ -27,6 +27,7 @@ from themis_server.query.optimizer import (
 )
 from themis_server.query.optimizer.fragmentation import fragment_of, is_ranked, split_plan
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
+from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_down_limits
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
 from themis_server.query.parameterization import is_simple
 from themis_server.query.parser import parse
@@ -210,6 +211,9 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, Parameters]:
     if NORMALIZE in enabled and (normalized := normalize(block, ConstantEvaluator(parameters))) is not block:
         optimizer.applied.append(NORMALIZE)
         block = normalized
+    if PUSH_DOWN_LIMITS in enabled and (limited := push_down_limits(block, parameters)) != block:
+        optimizer.applied.append(PUSH_DOWN_LIMITS)
+        block = limited
     if (
         LARGEST_FIRST in enabled
         and store.fragment_count == 1

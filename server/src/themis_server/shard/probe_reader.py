@@ -9,7 +9,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from themis_server.indexes.secondary.entries import ScanOrder
+from themis_server.indexes.secondary.entries import ScanOrder, Ties
 from themis_server.indexes.secondary.lookup import (
     MATCHES_ALWAYS_ALLOWED,
     document_key,
@@ -50,6 +50,8 @@ _SCANNED_MAX: Final = 300
 """The size of a small collection, over all shards."""
 _LONG_MATCHES_MAX: Final = 1_000_000
 """The most keys that a long probe returns, over all shards."""
+_UNFILTERED_FACTOR: Final = 4
+"""An ordered probe whose selection cannot be applied sends this many times as much as is wanted."""
 _DEVIATIONS: Final = 5
 _UUID: Final = slice(-16, None)
 
@@ -186,7 +188,8 @@ class ProbeReader:
         return found.matches(len(entries), None)
 
     def _first(self, probe: IndexProbe, order: ScanOrder) -> Matches:
-        if not order.ties.skips:  # otherwise every shard may have every value
+        is_scan_order = not order.descending and order.ties is Ties.SPLIT
+        if not (is_scan_order or order.ties.skips):  # otherwise one shard may have all that is wanted
             surplus_max = order.surplus_max and self._quota(order.surplus_max)
             order = order._replace(wanted=self._quota(order.wanted), surplus_max=surplus_max)
         examined_max = math.inf if order.examined_max is None else order.examined_max * self._share
@@ -199,7 +202,10 @@ class ProbeReader:
                 return TOO_LONG
             if not found.add(batch, list(map(document_key, batch))):
                 return TOO_LONG
-            if order.wanted and (len(found.keys) >= order.wanted or found.read >= examined_max):
+            wanted = order.wanted * (1 if found.is_filtered else _UNFILTERED_FACTOR)
+            if is_scan_order and len(found.keys) > wanted > 0:
+                return found.matches(0, position_of(found.keys[wanted - 1], order), wanted)
+            if wanted and (len(found.keys) >= wanted or found.read >= examined_max):
                 return found.matches(0, max([position_of(key, order) for key in batch]))
         return found.matches(0, None)
 
@@ -243,5 +249,9 @@ class _Documents:
         self._values += values
         return True
 
-    def matches(self, count: int, horizon: bytes | None) -> Matches:
-        return Matches(Status.OK, count, self.keys, self._values, horizon, self.read - len(self.keys))
+    @property
+    def is_filtered(self) -> bool:
+        return self._selection is None or self._select is not None
+
+    def matches(self, count: int, horizon: bytes | None, first: int | None = None) -> Matches:
+        return Matches(Status.OK, count, self.keys[:first], self._values[:first], horizon, self.read - len(self.keys))

@@ -90,7 +90,7 @@ async def five(tmp_path_factory):
             yield cluster, nodes, database
 
 
-async def on_one_node(cluster, text):
+async def on_one_node(cluster, text, **options):
     """Run a query on the state of all shards, which every in-process node stores."""
     node = cluster.nodes["node-1"]
     views = [other.driver.views for other in cluster.nodes.values()]
@@ -103,7 +103,7 @@ async def on_one_node(cluster, text):
         ServedChannel(data.serve), "app", data.shards, lambda: snapshot, has_all_data=True, transaction_limits=limits
     )
     try:
-        return await asyncio.to_thread(run_query, text, store)
+        return await asyncio.to_thread(run_query, text, store, **options)
     finally:
         cursor.release()
         data.close()

@@ -65,7 +65,9 @@ def test_steps_give_the_same_rows_on_one_node_and_on_three(filters: str, rows: l
     [("2", False, [2, 2, 2]), ("2", True, [4, 2, 2]), ("1, null", False, [4, 3, 3]), ("0", True, [4, 0, 0])],
 )
 def test_every_kind_of_limit_is_counted(limit: str, full_count: bool, rows: list[int]) -> None:
-    steps = profile(f"FOR p IN people LIMIT {limit} RETURN p", people(), full_count=full_count).steps
+    steps = profile(
+        f"FOR p IN people LIMIT {limit} RETURN p", people(), full_count=full_count, rules=("-push-down-limits",)
+    ).steps
     assert [step.rows for step in steps] == rows
 
 

@@ -13,7 +13,7 @@ from itertools import chain, groupby, islice
 from operator import itemgetter
 from typing import Final, NamedTuple
 
-from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Ties
+from themis_server.indexes.secondary.entries import FIELDS_MAX, IndexRanges, ScanOrder, Ties
 from themis_server.indexes.secondary.key_encoding import invert, is_scalar_encoding, leading_values
 from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED, document_count, document_key, shard_keys
 from themis_server.storage import keys
@@ -129,6 +129,7 @@ class OrderedEntries:
         while batch := [*batch, *islice(entries, self._size() - len(batch))]:
             values, is_exact = leading_values(entry := batch[-1][_ENTRY], at, fields)
             tie = entry[:at] + b"".join(values)
+            is_exact = scalar_prefix(tie) is not None if ties.skips else is_exact
             can_split = is_exact and (fields < len(descending) or ties is not Ties.WHOLE)
             for _ in range(1 + (_SHORT_TIE if can_split else self._surplus_max)):
                 if (following := next(entries, None)) is None or not following.startswith(tie, _ENTRY_AT):
@@ -149,8 +150,8 @@ class OrderedEntries:
         ties = self._order.ties
         if further:
             return self._sorted(runs, len(tie), further)
-        if ties is Ties.ANY and all(map(is_scalar_encoding, leading_values(tie)[0])):
-            return [[one]]  # equal arrays and objects may differ in their nulls
+        if ties is Ties.ANY:
+            return [[one]]
         return islice(self._scanned(runs), 1 if ties.skips else None)
 
     def _merged(self, runs: list[_Run], descends: bool) -> Iterator[bytes]:
@@ -230,12 +231,17 @@ def position_of(key: bytes, order: ScanOrder) -> bytes:
     return tie + document_key(key) if is_exact and order.ties is Ties.SPLIT else tie
 
 
+def scalar_prefix(entry: bytes, fields: int = FIELDS_MAX) -> bytes | None:
+    """Return the first values of an entry if they are exact scalars. Equal arrays and objects may differ in nulls."""
+    values, is_exact = leading_values(entry, 0, fields)
+    return b"".join(values) if is_exact and all(map(is_scalar_encoding, values)) else None
+
+
 def representatives(entries: Iterable[bytes], order: ScanOrder) -> list[bytes]:
-    """Return the first entry key of each tie in scan order; all, if it is lossy."""
+    """Return the first entry key of each tie in scan order; all, if it has no `scalar_prefix`."""
     found: dict[bytes, bytes] = {}
     for key in sorted(entries, key=document_key):
-        tie, is_exact = tie_of(key[_ENTRY], order.descending)
-        found.setdefault(tie if is_exact else tie + document_key(key), key)
+        found.setdefault(scalar_prefix(key[_ENTRY], len(order.descending)) or key, key)
     return list(found.values())
 
 

@@ -15,7 +15,7 @@ from themis_server.query.codegen.bindings import DocumentBinding, LocalBinding
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import ONCE, FunctionBuilder
 from themis_server.query.codegen.graph import emit_graph_search
-from themis_server.query.codegen.index_scans import emit_fulltext_scan, emit_geo_scan, emit_index_scan
+from themis_server.query.codegen.index_scans import emit_deductions, emit_fulltext_scan, emit_geo_scan, emit_index_scan
 from themis_server.query.codegen.joins import (
     emit_documents,
     emit_key_lookup,
@@ -99,7 +99,9 @@ class BlockWriter:
         self._profiler = profiler
         self._at = 0
         self.sort_buffer = ""
-        """The name of the next SORT's input list, if an ordered scan watches its length to stop early."""
+        """The name of the next SORT's input list, if a search watches its length to stop early."""
+        self.demands: dict[str, tuple[Variable, int]] = {}
+        """The variable and limit of each ordered scan whose consumer is yet to come, by the name of its `Demand`."""
         self._incremental_sort = ""
         """The name of the next SORT's `IncrementalSort`, if it streams."""
         self._is_counted = False
@@ -153,6 +155,8 @@ class BlockWriter:
 
     def _step(self, step: Step) -> None:
         write = self.write
+        if isinstance(step, Sort | Limit | Collect | Result):
+            emit_deductions(self, step)
         match step:
             case Scan():
                 self._scan(step)
@@ -177,6 +181,9 @@ class BlockWriter:
                 self.read(value)
                 expression = write.value(value)
                 write.function.line(f"{(name := self.local(variable))} = {expression}")
+                if step.is_full_count:
+                    write.function.prologue("run.stats.full_count = 0")
+                    write.function.line(f"run.stats.full_count = {name}")
                 if not write.function.has_looped:
                     self._invariant.add(name)
             case Sort():
@@ -244,8 +251,13 @@ class BlockWriter:
         """Whether a LIMIT, here or in an enclosing block, may stop the current loop before its last row."""
         for step in self.later_steps():
             if isinstance(step, Limit | Sort | Collect):
-                return isinstance(step, Limit) or bool(self.sort_buffer or self._incremental_sort)
+                return isinstance(step, Limit) or bool(self.demands or self.sort_buffer or self._incremental_sort)
         return self.repeats or not self._is_output
+
+    def row_batches(self) -> str:
+        """Return the expression for the `RowBatches` of an operator at the current step."""
+        wanted = min([limit for _, limit in self.demands.values()], default=0)
+        return f"RowBatches(run, may_end_early={self.may_end_early()}, wanted={wanted})"
 
     def live_names(self) -> list[str]:
         """Return the Python names that a row must carry to later steps, and drop the block's other variables."""
@@ -255,7 +267,7 @@ class BlockWriter:
         for variable in live:
             self.write.bindings[variable].retain(frozenset(names))
         self._live = live
-        return [name for name in names if name not in self._invariant]
+        return [name for name in (*names, *self.demands) if name not in self._invariant]
 
     def materialize(self, columns: Sequence[str], *after: str) -> tuple[str, list[str]]:
         """Materialize rows of the given columns and the live names in a list, and close the loops.

@@ -4,8 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from msgspec.structs import replace
+
 from themis_server.query.codegen.expressions import ExpressionWriter
-from themis_server.query.planner.steps import GeoRange, IndexRange, Restriction, Scan
+from themis_server.query.optimizer.index_fields import field_of
+from themis_server.query.planner.analysis import is_infallible
+from themis_server.query.planner.steps import AggregateCall, Collect, GeoRange, IndexRange, Restriction, Scan, Step
+from themis_server.query.tree import Node
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
@@ -50,17 +55,44 @@ def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, co
         blocks.read(*pushdown.values, in_loop=False)
         values = ", ".join(map(write.value, pushdown.values))
         found += f".selecting({write.constant(pushdown.text)}, [{values}], {pushdown.stops_after})"
-    if index_range.limit is not None:
-        blocks.sort_buffer = write.name("r")
-        blocks.wrapper.prologue(f"{blocks.sort_buffer} = []")
-        arguments = f"{blocks.sort_buffer}, {index_range.limit}, {emit_lookups(write, index_range)}"
-        return f"{found}.scan_ordered({arguments}, {index_range.sorted_fields}, descends={index_range.descending})"
     candidates = [emit_lookups(write, one) for one in (index_range, *index_range.alternatives)]
     scan = f"{found}.scan([{', '.join(candidates)}])"
+    if index_range.ordering is not None:
+        return f"{_ordered_scan(blocks, step, index_range, found)} or {scan}"
     if not index_range.counted or not blocks.entity(step)[0].is_projected:
         return scan
     blocks.counters[step.variable.id] = found
     return f"{found}.count({emit_lookups(write, index_range)}) or {scan}"
+
+
+def _ordered_scan(blocks: BlockWriter, step: Scan, within: IndexRange, scanner: str) -> str:
+    write, demand = blocks.write, blocks.write.name("t")
+    write.function.line(f"{demand} = Demand({within.limit})")
+    if within.limit:
+        blocks.demands[demand] = step.variable, within.limit
+    members = [emit_lookups(write, replace(one, union=())) for one in (within, *within.union)]
+    alternatives = [emit_lookups(write, one) for one in within.alternatives]
+    lookups = f"[{', '.join(members)}], [{', '.join(alternatives)}]"
+    return f"scan_ordered({scanner}, {demand}, {write.constant(within.ordering)}, {lookups})"
+
+
+def emit_deductions(blocks: BlockWriter, consumer: Step) -> None:
+    """Deduct the row that has reached a step from the `Demand` of each ordered scan before it."""
+    write, demands, blocks.demands = blocks.write, blocks.demands, {}
+    for demand, (document, _) in demands.items():
+        match consumer:
+            case Collect((), (AggregateCall(value=Node() as value),)):
+                blocks.read(value)
+                write.function.line(f"if {write.value(value)} is not None: {demand}.rows -= 1")
+            case Collect(groups):
+                # Fewer keys give fewer groups, so the scan never stops too early.
+                keys = [one.value for one in groups if is_infallible(one.value) or field_of(one.value, document)]
+                blocks.read(*keys)
+                write.function.line(
+                    f"if {demand}.rows > 0: {demand}.count_group([{', '.join(map(write.value, keys))}])"
+                )
+            case _:
+                write.function.line(f"{demand}.rows -= 1")
 
 
 def emit_lookups(write: ExpressionWriter, within: IndexRange) -> str:

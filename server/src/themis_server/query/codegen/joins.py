@@ -43,7 +43,7 @@ def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_equality: bool) -> st
         return f"KeyLookup({arguments})({key})"
     if not _is_key_join(blocks, step):
         return f"{write.once(f'KeyLookup({arguments})')}({key})"
-    options = f"may_end_early={blocks.may_end_early()}, is_equality={is_equality}"
+    options = f"{blocks.row_batches()}, is_equality={is_equality}"
     return blocks.pipe(key, write.once(f"KeyJoin({arguments}, {options})"))
 
 
@@ -83,7 +83,7 @@ def emit_documents(blocks: BlockWriter, step: Step) -> None:
     for call in _document_calls(step):
         blocks.read(*call.arguments)
         arguments = f"({''.join([f'{write.value(argument)}, ' for argument in call.arguments])})"
-        operator = write.once(f"DocumentJoin(run, may_end_early={blocks.may_end_early()})")
+        operator = write.once(f"DocumentJoin(run, {blocks.row_batches()})")
         computed[id(call)] = blocks.pipe(arguments, operator, list(computed.values()))
 
 

@@ -42,7 +42,7 @@ def emit_read_ahead(blocks: BlockWriter, at: int) -> None:
     if any(isinstance(one, Modify) for one in blocks.steps[:at]) or (isinstance(step, Filter) and blocks.counters):
         return
     if steps := _speculated(step, blocks.steps[at + 1 :]):
-        operator = write.once(f"ReadAhead(run, may_end_early={blocks.may_end_early()})")
+        operator = write.once(f"ReadAhead(run, {blocks.row_batches()})")
         blocks.pipe("None", f"partial({operator}, {_emit_copy(blocks, steps)})")
 
 

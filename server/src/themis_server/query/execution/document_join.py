@@ -26,9 +26,9 @@ class DocumentJoin:
     by naming one that the user may not read.
     """
 
-    def __init__(self, run: Run, *, may_end_early: bool) -> None:
+    def __init__(self, run: Run, batches: RowBatches) -> None:
         self._run = run
-        self._batches = RowBatches(run, may_end_early=may_end_early)
+        self._batches = batches
         self._known: dict[_Name, tuple[Collection, DocumentReader]] = {}
 
     def __call__(self, rows: Iterator[tuple[Any, Row]]) -> Iterator[tuple[Any, Row]]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from copy import copy
 from functools import partial
@@ -15,17 +15,15 @@ from msgspec.structs import replace
 from themis_server.indexes.secondary.entries import (
     OVERFLOW_SPAN,
     Index,
-    ScanOrder,
     Span,
     parse_field,
     value_at,
 )
-from themis_server.indexes.secondary.key_encoding import encode_sortable
-from themis_server.indexes.secondary.routes import IndexRoute, Needs
+from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup
 from themis_server.query.execution.documents import FieldReader
 from themis_server.query.execution.intervals import Bound, Lookup, spans_of
 from themis_server.query.execution.numeric_strings import check_ordering, excluded_mismatch, mismatches
-from themis_server.query.execution.routed_scan import ordered_batches, routed
+from themis_server.query.execution.routed_scan import routed
 from themis_server.query.execution.scan import Read, scan_pages
 from themis_server.query.execution.size_checks import NeedsWorker, check_value_size
 from themis_server.query.execution.tracking_store import TrackingStore
@@ -69,11 +67,12 @@ class IndexScanner:
         """`is_joined`: the caller's fallback is a hash table, which is built only once. See `IndexRange`."""
         self._route = route
         self._needs: Needs = "covered" if is_covered else "documents"
-        self._run = run
-        self._collection = collection
-        self._read = read
+        self.run = run
+        self.collection = collection
+        self.read = read
         self._index = index
-        self._is_joined = is_joined
+        self.rejected = 0
+        """How many documents other nodes have dropped by the selection."""
         self.is_counting = False
         """Whether the current rows come from `count`, and so need no filter."""
         self._checked: set[tuple[int, int]] = set()
@@ -87,7 +86,7 @@ class IndexScanner:
 
     def selecting(self, text: str, values: list[Any], stops_after: int | None) -> Self:
         """Push a selection down with the next scan (see `scatter.pushdown`)."""
-        store, collection, self._selection = self._run.store, self._collection, None
+        store, collection, self._selection = self.run.store, self.collection, None
         if self._may_select and (not isinstance(store, TrackingStore) or store.shows_stored(collection)):
             try:
                 params = msgspec.json.encode(check_value_size(values, _SELECTION_BYTES_MAX - len(text)))
@@ -97,24 +96,31 @@ class IndexScanner:
                 self._selection = Selection(text, params, collection.namespace, collection.name, stops_after)
         return self
 
-    def _selected(self) -> AbstractContextManager[None]:
-        if self._selection is None or self._run.scatter is None:
+    def selected(self) -> AbstractContextManager[None]:
+        """Return a context in which index reads carry the selection."""
+        if self._selection is None or self.run.scatter is None:
             return _NO_SELECTION
-        return self._run.scatter.selecting(self._selection, self._count_rejected)
+        return self.run.scatter.selecting(self._selection, self._count_rejected)
 
     def _count_rejected(self, documents: int) -> None:
-        self._run.stats.documents_looked_up += documents
+        self.run.stats.documents_looked_up += documents
+        self.rejected += documents
 
-    def _in_one_round(self, begin: Callable[[IndexScanner], object]) -> None:
-        """A range also probes for mistyped values: load both together."""
+    def in_one_round(self, begin: Callable[[IndexScanner], object]) -> None:
+        """The first read of a range also probes for mistyped values: load both together."""
+        if not self._checked:
+            self.speculate(begin)
 
-        def speculate() -> None:
+    def speculate(self, reads: Callable[[IndexScanner], object]) -> None:
+        """Batch the probes of some reads, which are made with a copy of the scanner."""
+
+        def with_copy() -> None:
             other = copy(self)
-            other._run, other._checked = self._run.speculative(), set(self._checked)
-            begin(other)
+            other.run, other._checked = self.run.speculative(), set(self._checked)
+            reads(other)
 
-        if self._run.scatter is not None and not self._checked:
-            self._run.scatter.speculate(speculate)
+        if self.run.scatter is not None:
+            self.run.scatter.speculate(with_copy)
 
     def scan(self, candidates: Sequence[Sequence[Lookup]]) -> Iterator[Any] | None:
         """Return the documents that one of the candidates finds, each of which is a union of lookups.
@@ -122,60 +128,73 @@ class IndexScanner:
         There may be false positives. Returns None if no candidate is usable and selective. A later one is used only if
         it is far more selective.
         """
-        if self._is_over_budget():
+        if self.is_over_budget():
             return None
-        if self._run.scatter is not None and any(low or high for _, _, low, high in candidates[0]):
-            self._in_one_round(lambda other: other.scan(candidates))
+        if self.run.scatter is not None and any(low or high for _, _, low, high in candidates[0]):
+            self.in_one_round(lambda other: other.scan(candidates))
+        pages = self.pages(candidates)
+        return None if pages is None else chain.from_iterable(map(self.read, pages))
+
+    def pages(self, candidates: Sequence[Sequence[Lookup]]) -> Iterator[Sequence[Pair]] | None:
+        """Like `scan`, without decoding."""
         if self._route is not None and (pairs := self._scan_routed(candidates)) is not None:
-            self._run.stats.documents_looked_up += len(pairs)
-            return iter(self._read(pairs) if pairs else ())
-        usable = [(union, ranges) for union in candidates if (ranges := _ranges(union)) is not None]
+            self.run.stats.documents_looked_up += len(pairs)
+            return iter([pairs] if pairs else ())
+        usable = [(union, ranges) for union in candidates if (ranges := spans_by_index(union)) is not None]
         for fraction in _SELECTIVITY_STEPS if len(usable) > 1 else (SELECTIVITY_MAX,):
             for union, ranges in usable:
-                with self._selected():
+                with self.selected():
                     pages = self._pages(union[0][0], ranges, fraction)
-                if pages is not None and all(starmap(self._check_types, union)):
-                    return chain.from_iterable(map(self._read, count_lookups(self._run, pages)))
+                if pages is not None and all(starmap(self.check_types, union)):
+                    return count_lookups(self.run, pages)
         return None
+
+    def routed(self, union: Sequence[Lookup], ranges: Mapping[int, Sequence[Span]]) -> RoutedLookup | None:
+        """Return the routed read of some lookups, given their spans; None unless they select the same shard."""
+        if self._route is None or len(ranges) != 1:
+            return None
+        first, *others = [equal[: self._route.key_fields] for _, equal, _, _ in union if all(equal)] or [()]
+        is_single = all([repr(other) == repr(first) for other in others])  # as text, because `[True] == [1]`
+        return routed(self._route, first, ranges.get(self._index.number), self._needs) if is_single else None
 
     def _scan_routed(self, candidates: Sequence[Sequence[Lookup]]) -> list[Pair] | None:
         union = candidates[0]
-        ranges = (_ranges(union) or {}).get(self._index.number)
-        if (lookup := routed(self._route, union[0][1], ranges, self._needs)) is None:
+        if (lookup := self.routed(union, spans_by_index(union) or {})) is None:
             return None
         if len(candidates) > 1:
             lookup = replace(lookup, matches_max=_SELECTIVE_MATCHES_MAX)
-        found = self._run.store.routed_lookup(self._collection, lookup)
+        found = self.run.store.routed_lookup(self.collection, lookup)
         if found is None and lookup.route.is_unique:  # that does not depend on the value
             self._route = None
-        return found.pairs if found is not None and all(starmap(self._check_types, union)) else None
+        return found.pairs if found is not None and all(starmap(self.check_types, union)) else None
 
-    def _count_entries(self, equal: Sequence[Sequence[Any]], ranges: Sequence[Span]) -> int | None:
-        store, lookup = self._run.store, routed(self._route, equal, ranges, "count")
-        found = None if lookup is None else store.routed_lookup(self._collection, lookup)
-        return store.index_count(self._collection, self._index.number, ranges) if found is None else found.count
+    def count_entries(self, equal: Sequence[Sequence[Any]], ranges: Sequence[Span]) -> int | None:
+        """Count the entries in spans with the given leading values; None if the index cannot be used."""
+        store, lookup = self.run.store, routed(self._route, equal, ranges, "count")
+        found = None if lookup is None else store.routed_lookup(self.collection, lookup)
+        return store.index_count(self.collection, self._index.number, ranges) if found is None else found.count
 
     def _sample(
         self, index: Index, equal: Sequence[Sequence[Any]], ranges: list[Span]
     ) -> Iterable[Sequence[Pair]] | None:
-        store, lookup = self._run.store, routed(self._route, equal, ranges, "covered") if index == self._index else None
-        if lookup is not None and (found := store.routed_lookup(self._collection, lookup)) is not None:
+        store, lookup = self.run.store, routed(self._route, equal, ranges, "covered") if index == self._index else None
+        if lookup is not None and (found := store.routed_lookup(self.collection, lookup)) is not None:
             return [found.pairs]
-        return store.index_scan(self._collection, index.number, ranges, SELECTIVITY_MAX)
+        return store.index_scan(self.collection, index.number, ranges, SELECTIVITY_MAX)
 
     def _pages(self, first: Index, ranges: dict[int, list[Span]], fraction: float) -> Iterator[Sequence[Pair]] | None:
-        store, read = self._run.store, self._read
+        store, read = self.run.store, self.read
         if len(ranges) > 1:
-            return store.index_union(self._collection, list(ranges.items()), fraction)
+            return store.index_union(self.collection, list(ranges.items()), fraction)
         covered = isinstance(read, FieldReader) and first.covers(read.names)
-        return store.index_scan(self._collection, first.number, ranges[first.number], fraction, covered=covered)
+        return store.index_scan(self.collection, first.number, ranges[first.number], fraction, covered=covered)
 
     def count(self, lookups: Sequence[Lookup]) -> Iterator[Any] | None:
         """Return a row of nulls for each match of disjoint lookups; None if the documents must be read."""
-        assert isinstance(self._read, FieldReader)
+        assert isinstance(self.read, FieldReader)
         index, equal, self.is_counting = self._index, lookups[0][1], False
         exact = [spans_of(*lookup, is_exact=True) for lookup in lookups]
-        if None in exact or self._is_over_budget():
+        if None in exact or self.is_over_budget():
             return None
         ranges = [span for some in exact for span in some or ()]
         # Only their documents tell whether these entries match, or deserve a warning.
@@ -183,14 +202,14 @@ class IndexScanner:
         for mismatch in mismatches(lookups[0][2], lookups[-1][3]):
             doubtful += spans_of(index, equal, Bound(mismatch.low), Bound(mismatch.high)) or ()
         if doubtful:
-            self._in_one_round(lambda other: other.count(lookups))
-        count_entries = partial(self._count_entries, equal)
+            self.in_one_round(lambda other: other.count(lookups))
+        count_entries = partial(self.count_entries, equal)
         if (doubtful and count_entries(doubtful) != 0) or (count := count_entries(ranges)) is None:
             return None
         self.is_counting = True
-        return repeat((None,) * len(self._read.names), count)
+        return repeat((None,) * len(self.read.names), count)
 
-    def _check_types(self, index: Index, equal: Sequence[Sequence[Any]], low: Bound | None, high: Bound | None) -> bool:
+    def check_types(self, index: Index, equal: Sequence[Sequence[Any]], low: Bound | None, high: Bound | None) -> bool:
         """Give the warning that a full scan would give for mistyped values, such as string prices and `price < 100`.
 
         Each field is probed once per query. Returns False if there are so many candidates that a full scan is needed.
@@ -207,55 +226,20 @@ class IndexScanner:
         names = parse_field(index.fields[len(equal)]).names
         read = attributes.reader(names[:1])
         for _, stored in islice(chain.from_iterable(pages), _TYPE_SAMPLE_MAX):
-            check_ordering(self._run, value_at(read.row(stored)[0], names[1:]), mismatch.bound)
+            check_ordering(self.run, value_at(read.row(stored)[0], names[1:]), mismatch.bound)
         return True
 
-    def scan_ordered(
-        self,
-        rows: Sequence[Any],
-        count: int,
-        lookups: Sequence[Lookup],
-        fields: int,
-        *,
-        descends: bool,
-    ) -> Iterator[Any] | None:
-        """Return documents in the order of `fields` index fields until `rows` has `count` entries; None: scan."""
-        (_, equal, low, _), high = lookups[0], lookups[-1][3]
-        ranges = spans_of(self._index, equal, low, high)
-        if not ranges or self._is_over_budget():
-            return None
-        if low or high:
-            self._in_one_round(lambda other: other.scan_ordered((), count, lookups, fields, descends=descends))
-        run, collection = self._run, self._collection
-        fixed_bytes = sum([len(encode_sortable(value)) for (value,) in equal])
-        # The range includes a bound that the filter may exclude.
-        order = ScanOrder(
-            (fixed_bytes,), (descends,) * fields, max(count, 1) + ((high if descends else low) is not None)
-        )
-        with self._selected():
-            unrouted = partial(run.store.ordered_index_scan, collection, [(self._index.number, ranges)], order)
-            if (lookup := routed(self._route, equal, ranges, self._needs)) is None:
-                pages = unrouted()
-            else:
-                pages = ordered_batches(run.store, collection, replace(lookup, order=order), unrouted)
-        if pages is None or not self._check_types(self._index, equal, low, high):
-            return None
-        first = next(pages, ())
-        if first is None:
-            return None
-        return chain.from_iterable(map(self._read, read_until(run, collection, rows, count, chain([first], pages))))
-
-    def _is_over_budget(self) -> bool:
+    def is_over_budget(self) -> bool:
         """Count a probe, and return whether building a hash table has become cheaper."""
         if self._probes_max is None:
             return False
         self._probes += 1
         if self._probes == self._probes_min:
-            self._probes_max = max(self._run.store.count(self._collection) // self._probe_cost, self._probes_min)
+            self._probes_max = max(self.run.store.count(self.collection) // self._probe_cost, self._probes_min)
         return self._probes > self._probes_max
 
 
-def _ranges(union: Sequence[Lookup]) -> dict[int, list[Span]] | None:
+def spans_by_index(union: Sequence[Lookup]) -> dict[int, list[Span]] | None:
     """Return the spans of some lookups by index number; None if one cannot be served, or has no bounds."""
     ranges: dict[int, list[Span]] = {}
     for lookup in union:
@@ -271,7 +255,6 @@ def read_until(
 ) -> Iterator[Sequence[Pair]]:
     """Yield entire batches until `rows` has `count` entries. If that takes too many, scan the rest unordered."""
     seen: set[bytes] = set()
-    total = 0
     for batch in batches:
         if batch is None:
             break
@@ -280,14 +263,21 @@ def read_until(
             seen.update([uuid for uuid, _ in page])
         if len(rows) >= count:
             return
-        if len(seen) > _PROBES_MIN * _PROBE_COST:
-            total = total or run.store.count(collection)
-            if len(seen) > total * SELECTIVITY_MAX:
-                break
+        if is_scan_cheaper(run, collection, len(seen)):
+            break
     else:
         return
     for others in scan_pages(run, collection):
         yield [pair for pair in others if pair[0] not in seen]
+
+
+def is_scan_cheaper(run: Run, collection: Collection, lookups: int) -> bool:
+    """Whether an ordered scan should give up after so many documents."""
+    if lookups <= _PROBES_MIN * _PROBE_COST:
+        return False
+    return lookups > SELECTIVITY_MAX * run.shared(
+        (is_scan_cheaper, collection.id), partial(run.store.count, collection)
+    )
 
 
 def count_lookups(run: Run, pages: Iterable[Sequence[Pair]]) -> Iterator[Sequence[Pair]]:

@@ -28,15 +28,14 @@ _CACHE_WEIGHT: Final = 2
 class KeyJoin:
     """Joins outer rows with the documents of one collection."""
 
-    def __init__(self, run: Run, collection: Collection, read: Read, *, may_end_early: bool, is_equality: bool) -> None:
+    def __init__(self, run: Run, collection: Collection, read: Read, batches: RowBatches, *, is_equality: bool) -> None:
         """`is_equality`: only a document whose `_key` equals the value matches. Otherwise the caller checks again."""
         self._run = run
         self._collection = collection
         self._is_equality = is_equality
         self._lookup = KeyLookup(run, collection, read)
         self._read = read
-        self._may_end_early = may_end_early
-        self._batches = RowBatches(run, may_end_early=may_end_early)
+        self._batches = batches
         self._lookups = 0
         self._lookups_max = math.inf
         """Beyond this many lookups a hash join is cheaper."""
@@ -55,7 +54,7 @@ class KeyJoin:
             self._cache.clear()
             self._lookup.unload()
             keyed = ((key if key.__class__ is str else None, row) for key, row in rows)
-            yield self._table.join(keyed, may_end_early=self._may_end_early)
+            yield self._table.join(keyed, may_end_early=self._batches.may_end_early)
 
     def _prefers_hash_join(self) -> bool:
         return self._lookups > self._lookups_max

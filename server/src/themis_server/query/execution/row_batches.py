@@ -24,11 +24,13 @@ Batch = list[tuple[Any, Row]]
 class RowBatches:
     """Sizes batches by the memory that their rows take, and by the documents that the last one needed."""
 
-    def __init__(self, run: Run, *, may_end_early: bool) -> None:
-        self._may_end_early = may_end_early
+    def __init__(self, run: Run, *, may_end_early: bool, wanted: int = 0) -> None:
+        """`wanted`: how many rows an ordered scan reads at first, if they come from one."""
+        self.may_end_early = may_end_early
+        self._starts_singly = may_end_early and run.scatter is None
         self._batch_rows = KEYS_FIRST
         if run.scatter is not None:  # a round costs more than many documents that turn out not to be needed
-            self._may_end_early, self._batch_rows = False, KEYS_FIRST if may_end_early else _REMOTE_ROWS
+            self._batch_rows = min(wanted or KEYS_FIRST, _REMOTE_ROWS) if may_end_early else _REMOTE_ROWS
         self._rows = 0
         self._watch = MemoryWatch(run.spill)
 
@@ -48,7 +50,7 @@ class RowBatches:
     def _fill(self, batch: Batch, rows: Iterator[tuple[Any, Row]]) -> bool:
         """Collect the next batch; return False if it is the last."""
         size, watch = self._batch_rows, self._watch
-        if self._may_end_early:
+        if self._starts_singly:
             size = 1 if self._rows < _SINGLE_ROWS else min(size, self._rows // 4)
         watch.restart()
         while True:

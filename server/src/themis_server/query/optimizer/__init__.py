@@ -16,7 +16,13 @@ and fragmentation after them. The examples in the rules' docstrings are EXPLAIN 
     constraints          what predicates imply about fields
     index_ranges         the index ranges that constraints select
     index_selection      chooses among those ranges
-    ordered_scans        ordered index scans for sorts with a limit
+    subquery_uses        how much of a subquery an expression needs
+    limit_pushdown       gives subqueries the limits that their uses imply
+    aggregate_splitting  separate subqueries for totals, MIN and MAX
+    late_evaluation      moves LETs behind a LIMIT
+    required_order       the order and limit that later steps require of a scan
+    index_orderings      the index ranges that deliver an order
+    ordered_scans        chooses among those; skip scans
     index_counts         index-only counts
     index_order          sorts that stream from an index
     index_routing        lookups in unique and global indexes that read few shards
@@ -56,9 +62,11 @@ from themis_server.query.optimizer.index_routing import route_index_lookups
 from themis_server.query.optimizer.index_selection import select_index
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST
 from themis_server.query.optimizer.key_lookup import select_key_lookup
+from themis_server.query.optimizer.late_evaluation import evaluate_after_limit
+from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS
 from themis_server.query.optimizer.modify_by_key import modify_by_key
 from themis_server.query.optimizer.normalization import NORMALIZE
-from themis_server.query.optimizer.ordered_scans import select_ordered_index
+from themis_server.query.optimizer.ordered_scans import select_ordered_index, select_skip_scan
 from themis_server.query.optimizer.predicate_pushdown import push_down_predicates
 from themis_server.query.optimizer.sort_reduction import remove_constant_sort_keys, use_top_k_sort
 from themis_server.query.optimizer.subquery_caching import cache_subqueries
@@ -89,15 +97,17 @@ RULES: Final = (
     Rule("filter-before-joining", filter_build_side),
     Rule("match-before-joining", add_semi_joins),
     Rule("sort-without-constants", remove_constant_sort_keys),
+    Rule("evaluate-late", evaluate_after_limit),
     Rule("sort-for-limit", use_top_k_sort),
-    Rule("first-by-index", select_ordered_index),
     Rule("sort-by-index", select_index_order),
     Rule("nearest-places-first", select_geo_nearest),
     Rule("nearest-first", select_vector_search),
     Rule("search-by-words", select_fulltext_search),
+    Rule("first-by-index", select_ordered_index),
+    Rule("distinct-by-index", select_skip_scan),
+    Rule("count-by-index", select_index_count),
     Rule("route-by-index", route_index_lookups),
     Rule("count-without-reading", count_from_statistics),
-    Rule("count-by-index", select_index_count),
     Rule("change-by-key", modify_by_key),
     Rule("write-directly", write_directly),
     Rule("ask-once", cache_subqueries),
@@ -108,13 +118,11 @@ READ_USED_ATTRIBUTES: Final = "read-used-attributes"
 RUN_AT_THE_DATA: Final = "run-at-the-data"
 """Distributed execution, which applies to the entire plan (see `fragmentation`)."""
 
-NEED_LOCAL_FILES: Final = frozenset(
-    {"first-by-index", "sort-by-index", "nearest-first", "search-by-words", "route-by-index"}
-)
+NEED_LOCAL_FILES: Final = frozenset({"sort-by-index", "nearest-first", "search-by-words", "route-by-index"})
 """Rules whose access paths exist only in the present state, and so not in a snapshot of all shards."""
 
 RULE_NAMES: Final = frozenset(
-    {NORMALIZE, LARGEST_FIRST, READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, *[rule.name for rule in RULES]}
+    {NORMALIZE, PUSH_DOWN_LIMITS, LARGEST_FIRST, READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, *[rule.name for rule in RULES]}
 )
 
 

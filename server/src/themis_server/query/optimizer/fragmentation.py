@@ -31,6 +31,7 @@ from themis_server.query.planner.steps import (
     Subplan,
     Variable,
 )
+from themis_server.query.planner.variables import VariableAllocator
 from themis_server.query.tree import Array, Attribute, Node
 from themis_server.query.walk import map_children, nodes
 
@@ -62,17 +63,17 @@ def split_plan(block: Block) -> Block:
     steps = block.steps
     if not (isinstance(steps[0], Scan) and steps[0].key is None and not steps[0].build_keys):
         return block
-    if isinstance(steps[0].index_range, IndexRange) and steps[0].index_range.route is not None:
+    if isinstance(within := steps[0].index_range, IndexRange) and within.route is not None:
         return block
     # The hash tables of later joins are not available in the fragment.
     steps = (msgspec.structs.replace(steps[0], semi_joins=()), *steps[1:])
     match steps:
         case (Scan(order=IndexOrder() as order), Sort(keys), *_):
-            return _split_rows(block, steps[:2], steps[2:], _VariableAllocator(block), order, keys)
+            return _split_rows(block, steps[:2], steps[2:], VariableAllocator(block), order, keys)
     at = 1
     while isinstance(steps[at], Filter | Compute) and _is_local(steps[at]):
         at += 1
-    allocator = _VariableAllocator(block)
+    allocator = VariableAllocator(block)
     following = steps[at]
     if isinstance(following, Collect) and following.into is None and _is_local(following):
         return _split_aggregation(block, steps[:at], following, steps[at + 1 :], allocator)
@@ -81,6 +82,8 @@ def split_plan(block: Block) -> Block:
         pushed = (*pushed, following, Limit(offset=0, count=following.limit))
     elif isinstance(following, Limit) and following.count is not None and not following.full_count:
         pushed = (*pushed, Limit(offset=0, count=following.offset + following.count))
+    elif isinstance(within, IndexRange) and within.limit:  # only later steps can tell the scan when to stop
+        return block
     return _split_rows(block, pushed, steps[at:], allocator)
 
 
@@ -101,24 +104,13 @@ def fragment_of(block: Block) -> Block:
     return first.fragment
 
 
-class _VariableAllocator:
-    """Allocates variables whose ids are unused in a plan."""
-
-    def __init__(self, block: Block) -> None:
-        self._last = max([node.id for node in nodes(block) if isinstance(node, Variable)], default=0)
-
-    def variable(self, name: str) -> Variable:
-        self._last += 1
-        return Variable(id=self._last, name=name)
-
-
 def _is_local(step: Step) -> bool:
     """Whether a step depends only on the current row."""
     return is_pure(step) and not any(isinstance(node, Subplan) for node in nodes(step))
 
 
 def _split_aggregation(
-    block: Block, pushed: tuple[Step, ...], collect: Collect, rest: tuple[Step, ...], allocator: _VariableAllocator
+    block: Block, pushed: tuple[Step, ...], collect: Collect, rest: tuple[Step, ...], allocator: VariableAllocator
 ) -> Block:
     """Split a COLLECT into partial aggregation in the fragment and a final merge."""
     keys = [allocator.variable(group.variable.name) for group in collect.groups]
@@ -147,7 +139,7 @@ def _split_rows(
     block: Block,
     pushed: tuple[Step, ...],
     rest: tuple[Step, ...],
-    allocator: _VariableAllocator,
+    allocator: VariableAllocator,
     order: IndexOrder | None = None,
     keys: tuple[OrderKey, ...] = (),
 ) -> Block:

@@ -2,24 +2,16 @@
 
 from __future__ import annotations
 
-import msgspec
+from collections.abc import Sequence
 
-from themis_server.query.functions.registry import FUNCTIONS
-from themis_server.query.optimizer.index_ranges import (
-    is_exact,
-)
+from msgspec.structs import replace
+
+from themis_server.indexes.secondary.routes import route_rank
+from themis_server.query.optimizer.index_ranges import candidate_ranges, is_exact, route_of
 from themis_server.query.optimizer.scans import Steps, following_conditions, rewrite_scans
-from themis_server.query.planner.analysis import conjuncts, is_infallible, used_variables
-from themis_server.query.planner.steps import (
-    Block,
-    IndexRange,
-    Limit,
-    Result,
-    Scan,
-    Subplan,
-)
-from themis_server.query.tree import Call, Literal, Node
-from themis_server.query.walk import map_children
+from themis_server.query.planner.analysis import conjuncts, used_variables
+from themis_server.query.planner.steps import IndexRange, Limit, Scan
+from themis_server.query.tree import Node
 
 
 def select_index_count(steps: Steps, is_nested: bool) -> Steps:
@@ -45,27 +37,23 @@ def select_index_count(steps: Steps, is_nested: bool) -> Steps:
 
     def rewrite(at: int, scan: Scan) -> Scan:
         within, later = scan.index_range, steps[at + 1 + len(list(following_conditions(steps, at))) :]
-        if not isinstance(within, IndexRange) or within.limit is not None or within.union:
-            return scan
-        if within.route is not None and within.route.is_unique:
+        if not isinstance(within, IndexRange) or within.ordering is not None:
             return scan
         if any(isinstance(step, Limit) or scan.variable.id in used_variables(step) for step in later):
             return scan
-        used = [one for one in following_conditions(steps, at) if scan.variable.id in used_variables(one)]
-        counted = is_exact(within, [part for one in used for part in conjuncts(one)], scan.variable)
-        return msgspec.structs.replace(scan, index_range=msgspec.structs.replace(within, counted=counted))
+        if (exact := exact_range(scan, list(following_conditions(steps, at)))) is None:
+            return scan
+        route = route_of(scan, within)
+        if route is not None and (route.is_unique or route_of(scan, exact) is None):
+            return scan
+        others = [one for one in (replace(within, alternatives=()), *within.alternatives) if one != exact]
+        return replace(scan, index_range=replace(exact, counted=True, alternatives=tuple(others)))
 
-    return rewrite_scans(tuple([map_children(step, _count_subqueries) for step in steps]), rewrite)
+    return rewrite_scans(steps, rewrite)
 
 
-def _count_subqueries(node: Node) -> Node:
-    """In `LENGTH(FOR d ... RETURN d)`, return null instead if the documents can then be counted in an index."""
-    match node:
-        case Call(name, (Subplan(Block((*before, Result(value, False) as result)) as block) as rows,)) if FUNCTIONS[
-            name
-        ].name == "LENGTH" and is_infallible(value):
-            blank = (*before, msgspec.structs.replace(result, value=Literal(value=None, at=value.at)))
-            if (counted := select_index_count(blank, True)) != blank:
-                rows = msgspec.structs.replace(rows, block=msgspec.structs.replace(block, steps=counted))
-                return msgspec.structs.replace(node, arguments=(rows,))
-    return node if isinstance(node, Block) else map_children(node, _count_subqueries)
+def exact_range(scan: Scan, filters: Sequence[Node]) -> IndexRange | None:
+    """Return a range with one entry for each document that passes some filters, if there is one."""
+    conditions = [part for one in filters if scan.variable.id in used_variables(one) for part in conjuncts(one)]
+    found = [one for one in candidate_ranges(scan, conditions) if is_exact(one, conditions, scan.variable)]
+    return max(found, key=lambda one: (route_rank(route_of(scan, one)), not one.index.sparse), default=None)

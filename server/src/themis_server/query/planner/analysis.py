@@ -42,6 +42,7 @@ from themis_server.query.walk import nodes
 CLOCK: Final = "DATE_NOW"
 """The function that is stable: every node gives it the same value throughout a statement."""
 _COMPARISONS: Final = frozenset({"==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN"})
+_READERS: Final = frozenset({"DOCUMENT", "COLLECTION_COUNT"})
 _INFALLIBLE_OPERATORS: Final = _COMPARISONS | {"&&", "||", "LIKE", "NOT LIKE"}
 _INFALLIBLE_FUNCTIONS: Final = frozenset(
     {"IS_NULL", "IS_BOOL", "IS_NUMBER", "IS_STRING", "IS_ARRAY", "IS_OBJECT", "TO_BOOL", "TO_NUMBER", "TO_STRING"}
@@ -94,6 +95,14 @@ def is_pure(node: Node) -> bool:
 def is_deterministic(node: Node) -> bool:
     """Whether an expression is pure, and has the same value in a later statement."""
     return is_pure(node) and not any(isinstance(found, Call) and found.name == CLOCK for found in nodes(node))
+
+
+def only_reads(node: Node) -> bool:
+    """Whether it has no effect, so that it need not be evaluated if its value is not used."""
+    return all(
+        _is_pure_itself(one) or isinstance(one, GraphSearch) or (isinstance(one, Call) and one.name in _READERS)
+        for one in nodes(node)
+    )
 
 
 def is_constant(node: Node) -> bool:

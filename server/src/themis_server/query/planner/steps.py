@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Literal as OneOf
 
-from themis_server.indexes.secondary.entries import Index
+from themis_server.indexes.secondary.entries import Index, Ties
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.store import Collection
 from themis_server.query.tree import Node
@@ -62,6 +62,22 @@ class Restriction(Node, frozen=True):
     """Whether the filter warns if it orders a numeric string against a number."""
 
 
+class Ordering(Node, frozen=True):
+    """How an index range and its union are read in order."""
+
+    fixed_fields: tuple[int, ...]
+    """For each of those ranges, the number of index fields before the sorted ones."""
+    descending: tuple[bool, ...]
+    """The direction of each sorted field. Without any, documents come in scan order."""
+    ties: Ties
+    is_stable: bool = True
+    """Whether the order within a tie matters."""
+    starts_first: bool = False
+    """Whether it is tried before the alternatives."""
+    counts_ties: bool = False
+    """Whether a skip scan repeats each document as often as its tie has entries."""
+
+
 class IndexRange(Node, frozen=True):
     """A range of a secondary index.
 
@@ -77,11 +93,9 @@ class IndexRange(Node, frozen=True):
     """A condition without which this range is empty, whatever its `union` has."""
     unless: Node | None = None
     """A condition under which matches lie outside the range and its `union`, so that they cannot be used."""
+    ordering: Ordering | None = None
     limit: int | None = None
-    """If set, the scan is in index order and only this many rows are needed."""
-    descending: bool = False
-    sorted_fields: int = 0
-    """With `limit`: how many fields after `equal` determine the order."""
+    """With `ordering`: how many rows or groups are needed; 0 for all values of a skip scan."""
     alternatives: tuple[IndexRange, ...] = ()
     """Other usable indexes. The most selective depends on the values, so it is chosen at run time."""
     union: tuple[IndexRange, ...] = ()
@@ -261,6 +275,8 @@ class Compute(Step, frozen=True):
 
     variable: Variable
     value: Node
+    is_full_count: bool = False
+    """Whether the value is also the query's `full_count`."""
 
 
 class OrderKey(Node, frozen=True):

@@ -80,7 +80,9 @@ def _pushdown(scan: Scan, following: Sequence[Step]) -> Pushdown | None:
             clauses.append(f"LET v{step.variable.id} = {translator.text(step.value)}")
             translator.local.add(step.variable.id)
             continue
-        if isinstance(step, Sort) and step.limit is not None and within.limit is None:
+        if within.ordering is not None:  # its probes have their own limit
+            break
+        if isinstance(step, Sort) and step.limit is not None:
             keys = [translator.text(key.value) + " DESC" * key.descending for key in step.keys]
             clauses.append(f"SORT {', '.join(keys)} LIMIT {(limit := step.limit)}")
         elif isinstance(step, Limit) and step.count is not None and not step.full_count:

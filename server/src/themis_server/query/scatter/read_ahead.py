@@ -19,11 +19,11 @@ StepCopy = Callable[[Run, Batch], Iterable[Any]]
 class ReadAhead:
     """The operator before one step. It passes its rows on unchanged."""
 
-    def __init__(self, run: Run, *, may_end_early: bool) -> None:
+    def __init__(self, run: Run, batches: RowBatches) -> None:
         assert run.scatter is not None
         self._run = run
         self._store = run.scatter
-        self._batches = RowBatches(run, may_end_early=may_end_early)
+        self._batches = batches
         self._sources: set[Source] = set()
         self._unused: set[Source] = set()
         """Those that the last batch did not read after all, as when a join has changed to a hash table."""

@@ -18,12 +18,14 @@ from themis_server.query.engine import Statement, explain
 from themis_server.query.optimizer import READ_USED_ATTRIBUTES, RULE_NAMES, RULES, RUN_AT_THE_DATA
 from themis_server.query.optimizer.fragmentation import split_plan
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
+from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_down_limits
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
 
 PAGE = Path(__file__).parents[5] / "docs/reference/optimizer-rules.md"
 IMPLEMENTATIONS = {rule.name: rule.apply for rule in RULES} | {
     LARGEST_FIRST: order_joins,
     NORMALIZE: normalize,
+    PUSH_DOWN_LIMITS: push_down_limits,
     RUN_AT_THE_DATA: split_plan,
     READ_USED_ATTRIBUTES: projection,
 }

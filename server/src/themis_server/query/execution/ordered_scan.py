@@ -1,0 +1,211 @@
+"""Reads an index in sort order until the plan has enough rows.
+
+Filters may drop most of those documents, where another index would find the few that pass. Estimates cannot tell
+whether the two are correlated, so they compete: the ordered scan reads as many documents as the others are known to
+have entries, and that bound grows until one side finishes. The total is within a small factor of the better choice.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain, product, starmap
+from typing import Any, Final
+
+from msgspec.structs import replace
+
+from themis_native import KeySet
+from themis_server.indexes.secondary.entries import OVERFLOW_SPAN, IndexRanges, ScanOrder, Span, Ties
+from themis_server.indexes.secondary.key_encoding import encode_sortable
+from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED
+from themis_server.query.execution.index_scan import IndexScanner, count_lookups, is_scan_cheaper, spans_by_index
+from themis_server.query.execution.intervals import Lookup, spans_of
+from themis_server.query.execution.routed_scan import Batches, ordered_batches
+from themis_server.query.execution.scan import scan_pages
+from themis_server.query.execution.tie_counter import TieCounter
+from themis_server.query.planner.steps import Ordering
+from themis_server.storage.pages import Pair, paged
+
+_FIRST_BOUND: Final = 100
+_GROWTH: Final = 4
+_HEAD_START: Final = 16
+"""An ordered scan that starts first reads this many documents more than are wanted, before it has to compete."""
+_DISTINCT_VALUES_MAX: Final = 256
+"""A skip scan without a limit gives up beyond this. Each value takes a seek in every shard."""
+_ROUTED_TIES_MAX: Final = 200
+"""The copies of a global index are not in scan order, so a tie is read whole. A longer one is read in all shards."""
+
+
+class Demand:
+    """How many more rows the consumer needs of one ordered scan. It travels with them, as joins may delay them."""
+
+    __slots__ = ("_groups", "rows")
+
+    def __init__(self, rows: int) -> None:
+        self.rows = rows
+        self._groups: KeySet | None = None
+
+    def count_group(self, key: list[Any]) -> None:
+        """Deduct a row if it is the first of its group."""
+        if self._groups is None:
+            self._groups = KeySet()
+        self.rows -= self._groups.add(key)
+
+
+def scan_ordered(
+    scanner: IndexScanner,
+    demand: Demand,
+    ordering: Ordering,
+    members: Sequence[Sequence[Lookup]],
+    alternatives: Sequence[Sequence[Lookup]],
+) -> Iterator[Any] | None:
+    """Return documents until a demand is met, or all for a demand of 0; None if they must be read in another way.
+
+    `members` has the lookups of each range of a union, and `alternatives` those of each competing index.
+    """
+    if scanner.is_over_budget():
+        return None
+    scan = _OrderedScan(scanner, demand.rows, ordering, members, alternatives)
+    if scanner.run.scatter is not None and scan.needs_checks:
+        scanner.in_one_round(
+            lambda other: next(_OrderedScan(other, demand.rows, ordering, members, alternatives).batches(), None)
+        )
+    batches = scan.batches()
+    if (first := next(batches, ())) is None:
+        return None
+    return chain.from_iterable(scan.rows(demand, chain([first], batches)))
+
+
+class _OrderedScan:
+    """One execution of an ordered scan."""
+
+    def __init__(
+        self,
+        scanner: IndexScanner,
+        wanted: int,
+        ordering: Ordering,
+        members: Sequence[Sequence[Lookup]],
+        alternatives: Sequence[Sequence[Lookup]],
+    ) -> None:
+        self._scanner = scanner
+        self._wanted = wanted
+        self._ordering = ordering
+        self._members = members
+        self._lookups = list(chain.from_iterable(members))
+        self._alternatives = alternatives
+        self._seen: set[bytes] = set()
+        self._is_ordered = True
+        """False once an alternative has won."""
+
+    @property
+    def needs_checks(self) -> bool:
+        """Whether it also looks for mistyped values or overflow entries."""
+        lookups = chain(self._lookups, *self._alternatives)
+        return any([low or high or "[*]" in "".join(index.fields) for index, _, low, high in lookups])
+
+    def rows(self, demand: Demand, batches: Batches) -> Iterator[Iterable[Any]]:
+        """Yield the rows of whole batches until the demand is met. If that takes too many, yield the rest unordered."""
+        scanner, seen, run = self._scanner, self._seen, self._scanner.run
+        counter = None
+        if self._ordering.counts_ties:
+            counter = TieCounter(scanner, self._lookups[0], len(self._ordering.descending))
+        read = scanner.read if counter is None else counter.read
+        for batch in batches:
+            if batch is None:
+                break
+            if counter is not None and self._is_ordered and not counter.count(batch := list(batch)):
+                break
+            for page in count_lookups(run, paged(batch)):
+                yield read([pair for pair in page if pair[0] not in seen] if seen else page)
+                seen.update([uuid for uuid, _ in page])
+            if not self._is_ordered or not self._wanted or demand.rows <= 0:
+                return
+            if is_scan_cheaper(run, scanner.collection, len(seen)):
+                break
+        else:
+            return
+        for page in scanner.pages([self._lookups, *self._alternatives]) or scan_pages(run, scanner.collection):
+            yield read([pair for pair in page if pair[0] not in seen])
+
+    def batches(self) -> Batches:
+        """Return batches in order. The last may be all matches of an alternative."""
+        return self._competing() if self._alternatives else self._ordered()
+
+    def _competing(self) -> Batches:
+        scanner, ordered, bound = self._scanner, None, max(_FIRST_BOUND, _GROWTH * self._wanted)
+        budget, rejected = self._wanted + _HEAD_START if self._ordering.starts_first else 0, scanner.rejected
+        while True:
+            while len(self._seen) + scanner.rejected - rejected >= budget:
+                for union in self._alternatives:
+                    if (matches := self._matches_within(union, bound)) is not None:
+                        self._is_ordered = False
+                        yield matches
+                        return
+                budget, bound = bound, _GROWTH * bound
+            ordered = ordered or self._ordered(budget)
+            try:
+                yield next(ordered)
+            except StopIteration:
+                return
+
+    def _matches_within(self, union: Sequence[Lookup], entries_max: int) -> Iterable[Pair] | None:
+        """Return all documents that some lookups find, unless they have more than about so many entries."""
+        if (ranges := spans_by_index(union)) is None:
+            return None
+        order = ScanOrder((0,) * sum(map(len, ranges.values())), (), 0, surplus_max=entries_max)
+        if (lookup := self._scanner.routed(union, ranges)) is not None:
+            found = self._scanner.run.store.routed_lookup(self._scanner.collection, replace(lookup, order=order))
+            matches: Iterable[Pair] | None = None if found is None else found.pairs
+        else:
+            matches = next(self._unrouted(list(ranges.items()), order), ())
+        return matches if matches is not None and all(starmap(self._scanner.check_types, union)) else None
+
+    def _ordered(self, examined_max: int | None = None) -> Batches:
+        scanner, ordering = self._scanner, self._ordering
+        if (spans := self._spans()) is None:
+            return iter([None])
+        if not spans:
+            return iter(())
+        # The overflow entry of a document with a very long array does not tell its place in the order.
+        arrays = [at for at, some in spans.items() if ordering.descending and some.pop(OVERFLOW_SPAN, None) is not None]
+        ranges = {index: list(some) for index, some in spans.items()}
+        fixed_bytes = tuple([size for some in spans.values() for size in some.values()])
+        surplus_max = (examined_max and MATCHES_ALWAYS_ALLOWED) if self._wanted else _DISTINCT_VALUES_MAX
+        order = ScanOrder(fixed_bytes, ordering.descending, self._wanted, ordering.ties, surplus_max, examined_max)
+        if (lookup := scanner.routed(self._lookups, ranges)) is None:
+            batches = self._unrouted(list(ranges.items()), order)
+        else:
+            routed = order._replace(examined_max=None)
+            if order.ties is Ties.SPLIT and ordering.is_stable:
+                routed = routed._replace(ties=Ties.WHOLE, surplus_max=_ROUTED_TIES_MAX)
+            batches = ordered_batches(
+                scanner.run.store,
+                scanner.collection,
+                replace(lookup, order=routed),
+                lambda: self._unrouted(list(ranges.items()), order),
+            )
+        if any(map(self._has_overflow, arrays)) or not all(starmap(scanner.check_types, self._lookups)):
+            return iter([None])
+        return batches
+
+    def _unrouted(self, ranges: IndexRanges, order: ScanOrder) -> Batches:
+        with self._scanner.selected():
+            return self._scanner.run.store.ordered_index_scan(self._scanner.collection, ranges, order) or iter([None])
+
+    def _has_overflow(self, index: int) -> bool:
+        pages = self._scanner.run.store.index_scan(self._scanner.collection, index, [OVERFLOW_SPAN], 0.0)
+        return pages is None or any(pages)
+
+    def _spans(self) -> dict[int, dict[Span, int]] | None:
+        """Return the spans by index number, each with its fixed bytes; None if an index cannot serve its lookup."""
+        found: dict[int, dict[Span, int]] = {}
+        for fixed, lookups in zip(self._ordering.fixed_fields, self._members, strict=True):
+            for index, equal, low, high in lookups:
+                if (spans := spans_of(index, equal, low, high)) is None:
+                    return None
+                prefixes = list(product(*equal[:fixed])) if spans else []
+                for values in prefixes:
+                    if len(prefixes) > 1:
+                        spans = spans_of(index, [*zip(values), *equal[fixed:]], low, high) or []
+                    size = sum(map(len, map(encode_sortable, values)))
+                    found.setdefault(index.number, {}).update(dict.fromkeys(spans, size))
+        return found
