@@ -796,8 +796,8 @@ errors:
   - code: transaction_conflict
     status: 409
     title: Transaction conflict
-    meaning: An entity does not have the version that the transaction expects. `urn` names it, and `version` is its current version, or null if there is no entity. Nothing was written.
-    cause: Another client changed the entity after the transaction read it.
+    meaning: An entity does not have the version that the transaction expects. `urn` names it, and `version` is its current version, or null if there is no entity. Without `urn`, the data of one of its queries has changed. Nothing was written.
+    cause: Another client changed the data after the transaction read it.
     remedy: Run the whole transaction again, reads included, with a new Idempotency-Key. `run_transaction` in the SDKs does so.
     retryable: "no"
     example:

@@ -366,6 +366,7 @@ paths:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxLagMs'
         - $ref: '#/components/parameters/Session'
+        - $ref: '#/components/parameters/Transaction'
       requestBody:
         description: The URNs to read, up to 10,000.
         required: true
@@ -583,6 +584,117 @@ paths:
                         version: 347839217668096
                       - urn: urn:themis:document:default:customers:550e8400-e29b-41d4-a716-446655440000
                         version: 347839217650000
+
+  /transactions/query:
+    post:
+      operationId: queryInTransaction
+      tags: [Transactions]
+      summary: Run an AQL statement in a transaction.
+      description: |
+        The statement sees the writes in `operations`, and writes nothing itself. Add the response's `transaction.writes`
+        to the transaction's operations, and send its `transaction.reads` with the commit. The error of a statement that
+        fails may have `reads` too. In a read-only transaction the statement reads the snapshot of `token`.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: transaction
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: {by_hand: [run_transaction]}
+      x-themis-errors: [$every, $body, $query, $read, stale_epoch, metadata_unavailable, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, invalid_urn, invalid_name, collection_model_mismatch, query_conflict, entity_not_found, transaction_conflict, transaction_too_large, rate_limited]
+      requestBody:
+        description: The statement, and the transaction so far.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/TransactionQuery'}
+            examples:
+              booking:
+                summary: The first statement of a transaction.
+                value:
+                  statement:
+                    query: 'INSERT {court: @court} INTO bookings'
+                    params: {court: 3}
+      responses:
+        '200':
+          description: The first rows, and what the statement adds to the transaction.
+          headers:
+            Themis-Session: {$ref: '#/components/headers/Themis-Session'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QueryResult'}
+              examples:
+                inserted:
+                  value:
+                    query_id: node-1-7f3a9c01
+                    results: []
+                    extra:
+                      warnings: []
+                      stats: {writes_executed: 1, writes_ignored: 0, documents_scanned: 0, documents_looked_up: 0, execution_time_s: 0.001, memory_bytes_max: 0}
+                    transaction:
+                      read_count: 0
+                      writes:
+                        - op: put
+                          urn: urn:themis:document:default:bookings:550e8400-e29b-41d4-a716-446655440000
+                          doc: {court: 3}
+
+  /transactions/begin:
+    post:
+      operationId: beginTransaction
+      tags: [Transactions]
+      summary: Begin a read-only transaction, or one that keeps conflicting.
+      description: |
+        Other transactions need no begin. With `read_only`, the token names a snapshot, which any node can read until it
+        has been idle for 45 s. With `retry`, the request waits its turn and reserves what the last attempt used: other
+        writers then wait for the commit or rollback, for at most 5 s. Only a writer of a namespace reserves its data.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: transaction
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: {by_hand: [run_transaction]}
+      x-themis-errors: [$every, $body, $read, $snapshot_read, metadata_unavailable, invalid_urn, transaction_too_large, rate_limited]
+      requestBody:
+        description: Either `read_only` or `retry`.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/TransactionBegin'}
+            examples:
+              report:
+                summary: A read-only transaction.
+                value: {read_only: true}
+      responses:
+        '200':
+          description: The transaction has begun.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TransactionHandle'}
+              examples:
+                begun:
+                  value: {token: k6FzxBAAAQIDBAUGBwgJCgsMDQ4P}
+
+  /transactions/rollback:
+    post:
+      operationId: rollbackTransaction
+      tags: [Transactions]
+      summary: Release the snapshot or the reservation of a transaction.
+      description: Both also expire by themselves. A transaction without a token needs no rollback.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: query
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: {by_hand: [run_transaction]}
+      x-themis-errors: [$every, $body, not_ready]
+      requestBody:
+        description: The transaction.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/TransactionRollback'}
+            examples:
+              begun:
+                value: {token: k6FzxBAAAQIDBAUGBwgJCgsMDQ4P}
+      responses:
+        '204':
+          description: The transaction holds nothing.
 
   /namespaces:
     get:
@@ -5412,6 +5524,13 @@ components:
       required: false
       schema: {type: integer, format: int64, minimum: 0, maximum: 3600000}
       example: 500
+    Transaction:
+      name: Themis-Transaction
+      in: header
+      description: The token of a read-only transaction, whose snapshot is read whatever `consistency` says.
+      required: false
+      schema: {type: string}
+      example: k6FzxBAAAQIDBAUGBwgJCgsMDQ4P
     Session:
       name: Themis-Session
       in: header
@@ -6082,6 +6201,89 @@ components:
         mode:
           description: How the operations relate to each other; by default `simultaneous`. All nodes must run release 0.5.
           $ref: '#/components/schemas/TransactionMode'
+        reads:
+          type: array
+          description: The `reads` of the transaction's statements. If any of that data has changed, the error is transaction_conflict.
+          maxItems: 20000
+          items: {type: string, description: Those of one statement.}
+        token: {type: string, description: 'The token of its reservation, which the request releases.'}
+    TransactionQuery:
+      type: object
+      description: A statement of a transaction.
+      additionalProperties: false
+      required: [statement]
+      properties:
+        statement: {description: The query. Its `options.consistency` does not apply., $ref: '#/components/schemas/QueryRequest'}
+        operations:
+          type: array
+          description: The transaction's writes so far, in order. Checks and `if_match` are left to the commit.
+          maxItems: 20000
+          items: {$ref: '#/components/schemas/TransactionOperation'}
+        read_count: {description: That of the previous statement., $ref: '#/components/schemas/Count'}
+        token: {type: string, description: 'The token of the transaction, if it has one.'}
+    TransactionEffects:
+      type: object
+      description: What a statement adds to its transaction.
+      required: [read_count, writes]
+      properties:
+        reads: {type: string, description: 'What it has read, in an opaque form; missing if nothing.'}
+        read_count: {description: How many documents and index ranges the commit validates one by one so far., $ref: '#/components/schemas/Count'}
+        writes:
+          type: array
+          description: Puts and deletes to append to the transaction's operations.
+          items: {$ref: '#/components/schemas/TransactionWrite'}
+    TransactionWrite:
+      type: object
+      description: A write of a statement, with the members of a TransactionOperation.
+      required: [op, urn]
+      properties:
+        op: {description: '`put` or `delete`.', $ref: '#/components/schemas/TransactionOp'}
+        urn: {description: The entity., $ref: '#/components/schemas/Urn'}
+        doc: {description: The document of a put., $ref: '#/components/schemas/Document'}
+        name: {type: string, description: "The entity's name, if it has one."}
+        is_update: {type: boolean, description: To be sent back with the put.}
+    TransactionBegin:
+      type: object
+      description: How a transaction begins.
+      additionalProperties: false
+      properties:
+        read_only: {type: boolean, description: Whether to open a snapshot.}
+        retry: {description: The attempt that has just conflicted., $ref: '#/components/schemas/TransactionRetry'}
+    TransactionRetry:
+      type: object
+      description: What the last attempt of a transaction used.
+      additionalProperties: false
+      required: [conflicts, duration_ms]
+      properties:
+        conflicts: {description: 'How many attempts have conflicted. From 5 on, whole collections are reserved.', $ref: '#/components/schemas/Count'}
+        duration_ms: {description: How long an attempt takes. The lease of the reservation follows from it., $ref: '#/components/schemas/Count'}
+        read:
+          type: array
+          description: The entities that it read by key.
+          maxItems: 20000
+          items: {$ref: '#/components/schemas/UrnText'}
+        written:
+          type: array
+          description: The entities that it wrote.
+          maxItems: 20000
+          items: {$ref: '#/components/schemas/UrnText'}
+        reads:
+          type: array
+          description: The `reads` of its statements.
+          maxItems: 20000
+          items: {type: string, description: Those of one statement.}
+    TransactionHandle:
+      type: object
+      description: What a transaction holds in the cluster.
+      properties:
+        token: {type: string, description: Names its snapshot or its reservation; missing if it has neither.}
+    TransactionRollback:
+      type: object
+      description: A transaction to end.
+      additionalProperties: false
+      required: [token]
+      properties:
+        token: {type: string, description: Its token.}
     TransactionMode:
       type: string
       enum: [simultaneous, sequential, collapsed, preview]
@@ -6113,6 +6315,7 @@ components:
         if_match:
           description: The version that the entity must have; 0 if it must not exist.
           $ref: '#/components/schemas/ExpectedVersion'
+        is_update: {type: boolean, description: 'For a put, whether an AQL UPDATE derived it from the stored document, so that a cleared reference gets no default.'}
     TransactionOp:
       type: string
       enum: [check, put, patch, delete]
@@ -7370,7 +7573,7 @@ components:
         cache: {type: boolean, description: 'Whether the result cache and the column cache may be used. A cached result is used only while its inputs are unchanged. Default: true.'}
         idle_ttl_s: {type: integer, format: int32, minimum: 1, maximum: 3600, description: "The cursor's idle timeout in seconds. Default: 60."}
         optimizer: {description: The optimizer settings., $ref: '#/components/schemas/QueryOptimizer'}
-        atomic: {type: boolean, description: 'Whether a query that cannot commit as one transaction fails with nothing written, instead of writing in parts. Default: false.'}
+        atomic: {type: boolean, description: 'Whether the query is one strictly serializable transaction. One that is too large then fails with nothing written, instead of writing in parts. Default: false.'}
     QueryOptimizer:
       type: object
       description: The optimizer settings. No rule ever changes a result.
@@ -7400,6 +7603,7 @@ components:
         cursor: {type: string, description: The cursor for the next rows; missing in the last response.}
         count: {description: 'The total number of rows, if requested.', $ref: '#/components/schemas/Count'}
         extra: {description: 'Warnings, statistics and the profile.', $ref: '#/components/schemas/QueryExtra'}
+        transaction: {description: Only in the first response of a statement in a transaction that may write., $ref: '#/components/schemas/TransactionEffects'}
     QueryExtra:
       type: object
       description: A query's warnings, statistics and profile so far.
@@ -8903,6 +9107,7 @@ components:
         line: {type: integer, format: int32, description: 'The line in the query, from 1.', minimum: 1, maximum: 2147483647}
         column: {type: integer, format: int32, description: 'The column in that line, in characters, from 1.', minimum: 1, maximum: 2147483647}
         writes_executed: {description: How many documents a query had written before it failed., $ref: '#/components/schemas/Count'}
+        reads: {type: string, description: What a statement in a transaction had read before it failed. Send it with the commit.}
         index: {type: string, description: 'With unique_violation, the name of the index.'}
         fields:
           type: array

@@ -400,6 +400,9 @@ _CLUSTER = [
 OIDC_LOGIN = {"code": "wrong", "code_verifier": "x" * 43, "redirect_uri": "http://127.0.0.1/console/"}
 
 # Bodies that are valid, with what they are sent to: the start of what every operation with a body must refuse.
+EXPIRED_TOKEN = "k6FyxBAAAAAAAAAAAAAAAAAAAAAAkA=="
+"""That of a reservation which holds nothing."""
+
 BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "pollChanges": ({"since": "now"}, {"namespace": "spec", "collection": "docs"}),
     "putEntity": ({}, {"urn": urn()}),
@@ -411,6 +414,9 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "batchPut": ({"items": []}, {}),
     "batchDelete": ({"urns": []}, {}),
     "commitTransaction": ({"operations": []}, {}),
+    "queryInTransaction": ({"statement": {"query": "RETURN 1"}}, {}),
+    "beginTransaction": ({"read_only": False}, {}),
+    "rollbackTransaction": ({"token": EXPIRED_TOKEN}, {}),
     "createNamespace": ({"name": "x"}, {}),
     "logIn": ({"user": "x", "password": "x"}, {}),
     "logInWithOidc": (OIDC_LOGIN, {}),

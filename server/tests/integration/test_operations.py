@@ -112,6 +112,7 @@ ELSEWHERE = {
     "patchByKey": {"invalid_body", "document_too_large"},
     "insertEntity": {"invalid_body", "document_too_large", "namespace_not_found", "precondition_failed"},
     "queryAql": QUERY_ENDS | {"json_too_deep", "reserved_attribute", "idempotency_key_reused"},
+    "queryInTransaction": QUERY_ENDS | {"transaction_conflict"},  # it needs a write during the statement
     "queryNext": QUERY_ENDS,
     "queryExplain": QUERY_ENDS,
     "createExport": QUERY_ENDS,

@@ -50,3 +50,43 @@ _ROWS: list[tuple[int | str, Any]] = [
 ]
 
 TRANSACTION_CASES = [Case("commitTransaction", expect, make) for expect, make in _ROWS]
+
+
+def statement(query: str = "RETURN 1", *operations: dict[str, Any]) -> Call:
+    return call({"statement": {"namespace": "spec", "query": query}, "operations": list(operations)})
+
+
+def _statement_against_a_schema(stage: Stage) -> Call:
+    collection = stage.new_collection()
+    stage.client.call("setSchema", {"schema": {"required": ["a"]}}, namespace="spec", collection=collection, expect=200)
+    return statement(f"INSERT {{}} INTO `{collection}`")
+
+
+def _rollback(stage: Stage) -> Call:
+    return call(stage.client.call("beginTransaction", {"read_only": True}, expect=200).json())
+
+
+_STATEMENTS: list[tuple[int | str, Any]] = [
+    (200, lambda _: statement("FOR d IN docs LIMIT 1 UPDATE d WITH {a: 1} IN docs RETURN NEW", put({}))),
+    ("query_failed", lambda _: statement("FOR d IN docs RETURN FAIL(d._key)")),
+    ("query_limit", lambda _: statement("RETURN 1" + " " * MIB)),
+    ("query_conflict", lambda _: statement("FOR i IN 1..2 INSERT {_key: 'twice'} INTO docs")),
+    ("entity_not_found", lambda _: statement("RETURN 1", {"op": "patch", "urn": urn(), "doc": {}})),
+    ("schema_violation", _statement_against_a_schema),
+    ("invalid_urn", lambda _: statement("RETURN 1", put({}, "x"))),
+    ("invalid_name", lambda _: statement("RETURN 1", put({}, name="another"))),
+    ("collection_model_mismatch", lambda _: statement("RETURN 1", put({}, OTHER_MODEL))),
+    ("document_not_object", lambda _: statement("RETURN 1", put([]))),
+    ("reserved_attribute", lambda _: statement("RETURN 1", put({"_key": "a"}))),
+    ("integer_out_of_range", lambda _: statement("RETURN 1", put({"a": 1 << 64}))),
+    ("document_too_large", lambda _: statement("RETURN 1", put({"a": "x" * MIB}))),
+    ("json_too_deep", lambda _: statement("RETURN 1", put({"a": json.loads("[" * 65 + "]" * 65)}))),
+]
+_RETRY = {"conflicts": 2, "duration_ms": 0}
+
+TRANSACTION_CASES += [
+    *[Case("queryInTransaction", expect, make) for expect, make in _STATEMENTS],
+    Case("beginTransaction", 200, lambda _: call({"retry": {**_RETRY, "written": [urn()]}})),
+    Case("beginTransaction", "invalid_urn", lambda _: call({"retry": {**_RETRY, "read": ["x"]}})),
+    Case("rollbackTransaction", 204, _rollback),
+]

@@ -501,7 +501,8 @@ export const ErrorCode = {
   /**
    * 409: An entity does not have the version that the transaction expects.
    * `urn` names it, and `version` is its current version, or null if there is
-   * no entity. Nothing was written.
+   * no entity. Without `urn`, the data of one of its queries has changed.
+   * Nothing was written.
    *
    * What to do: Run the whole transaction again, reads included, with a new
    * Idempotency-Key. `run_transaction` in the SDKs does so.

@@ -168,6 +168,7 @@ export type {
   CollectionOptions,
   CollectionSchema,
   DiskStatus,
+  Document,
   Duplicate,
   EdgeDefinition,
   FieldSample,
@@ -242,6 +243,8 @@ export type {
   ShardChanged,
   ShardCount,
   TokenRange,
+  TransactionEffects,
+  TransactionWrite,
   UnreachableNode,
   UnusedIndex,
   User,
@@ -1095,8 +1098,9 @@ export interface QueryOptions extends WriteOptions {
   readonly optimizer?: QueryOptimizer;
 
   /**
-   * Whether a query that cannot commit as one transaction fails with nothing
-   * written, instead of writing in parts. Default: false.
+   * Whether the query is one strictly serializable transaction. One that is too
+   * large then fails with nothing written, instead of writing in parts.
+   * Default: false.
    */
   readonly atomic?: boolean;
 }

@@ -751,6 +751,12 @@ export interface TransactionOperation {
 
   /** The version that the entity must have; 0 if it must not exist. */
   readonly if_match?: number;
+
+  /**
+   * For a put, whether an AQL UPDATE derived it from the stored document, so
+   * that a cleared reference gets no default.
+   */
+  readonly is_update?: boolean;
 }
 
 /** What to write, and what must not have changed. */
@@ -763,6 +769,210 @@ export interface TransactionRequest {
    * nodes must run release 0.5.
    */
   readonly mode?: TransactionMode;
+
+  /**
+   * The `reads` of the transaction's statements. If any of that data has
+   * changed, the error is transaction_conflict.
+   */
+  readonly reads?: readonly string[];
+
+  /** The token of its reservation, which the request releases. */
+  readonly token?: string;
+}
+
+/** The optimizer settings. No rule ever changes a result. */
+export interface QueryOptimizer {
+  /**
+   * `-name` disables a rule and `+name` enables it; `-all` and `+all` apply to
+   * all. They take effect in order.
+   */
+  readonly rules?: readonly string[];
+}
+
+/** Query execution options; omitted ones follow the server's configuration. */
+export interface QueryOptions {
+  /**
+   * Whether to report in `stats.full_count` the number of rows without the last
+   * LIMIT.
+   */
+  readonly full_count?: boolean;
+
+  /**
+   * Whether to report the total number of rows in `count`, which computes them
+   * all first.
+   */
+  readonly count?: boolean;
+
+  /** Whether to measure each step. */
+  readonly profile?: boolean;
+
+  /** Whether rows are computed as they are fetched. Default: true. */
+  readonly stream?: boolean;
+
+  /** The limit on execution time in milliseconds. */
+  readonly max_runtime_ms?: number;
+
+  /** The memory limit in bytes. */
+  readonly memory_limit?: number;
+
+  /** Whether a warning fails the query. */
+  readonly fail_on_warning?: boolean;
+
+  /** The maximum number of warnings returned. Default: 10. */
+  readonly max_warning_count?: number;
+
+  /**
+   * The read consistency level, as for entities. With `snapshot` the query and
+   * its cursor read one state of all shards, and it must not write. Default:
+   * strong.
+   */
+  readonly consistency?: ReadLevel;
+
+  /**
+   * With bounded consistency, how far behind a replica may be, in milliseconds.
+   * Default: 5000.
+   */
+  readonly max_lag_ms?: number;
+
+  /**
+   * Whether the result cache and the column cache may be used. A cached result
+   * is used only while its inputs are unchanged. Default: true.
+   */
+  readonly cache?: boolean;
+
+  /** The cursor's idle timeout in seconds. Default: 60. */
+  readonly idle_ttl_s?: number;
+
+  /** The optimizer settings. */
+  readonly optimizer?: QueryOptimizer;
+
+  /**
+   * Whether the query is one strictly serializable transaction. One that is too
+   * large then fails with nothing written, instead of writing in parts.
+   * Default: false.
+   */
+  readonly atomic?: boolean;
+}
+
+/** A query. */
+export interface QueryRequest {
+  /** The AQL query. */
+  readonly query: string;
+
+  /**
+   * Its bind parameters: the value of `@name` under `name`, and the collection
+   * for `@@name` under `@name`.
+   */
+  readonly params?: Record<string, unknown>;
+
+  /** The namespace of the collections. Default: `default`. */
+  readonly namespace?: string;
+
+  /** The maximum number of rows per response. Default: 1000. */
+  readonly batch_size?: number;
+
+  /**
+   * An id by which the query can be stopped before its first response. By
+   * default the server generates one.
+   */
+  readonly query_id?: string;
+
+  /** Its execution options. */
+  readonly options?: QueryOptions;
+}
+
+/** A statement of a transaction. */
+export interface TransactionQuery {
+  /** The query. Its `options.consistency` does not apply. */
+  readonly statement: QueryRequest;
+
+  /**
+   * The transaction's writes so far, in order. Checks and `if_match` are left
+   * to the commit.
+   */
+  readonly operations?: readonly TransactionOperation[];
+
+  /** That of the previous statement. */
+  readonly read_count?: number;
+
+  /** The token of the transaction, if it has one. */
+  readonly token?: string;
+}
+
+/** A write of a statement, with the members of a TransactionOperation. */
+export interface TransactionWrite {
+  /** `put` or `delete`. */
+  readonly op: string;
+
+  /** The entity. */
+  readonly urn: string;
+
+  /** The document of a put. */
+  readonly doc?: Document;
+
+  /** The entity's name, if it has one. */
+  readonly name?: string;
+
+  /** To be sent back with the put. */
+  readonly is_update?: boolean;
+}
+
+/** What a statement adds to its transaction. */
+export interface TransactionEffects {
+  /** What it has read, in an opaque form; missing if nothing. */
+  readonly reads?: string;
+
+  /**
+   * How many documents and index ranges the commit validates one by one so far.
+   */
+  readonly read_count: number;
+
+  /** Puts and deletes to append to the transaction's operations. */
+  readonly writes: readonly TransactionWrite[];
+}
+
+/** What the last attempt of a transaction used. */
+export interface TransactionRetry {
+  /**
+   * How many attempts have conflicted. From 5 on, whole collections are
+   * reserved.
+   */
+  readonly conflicts: number;
+
+  /**
+   * How long an attempt takes. The lease of the reservation follows from it.
+   */
+  readonly duration_ms: number;
+
+  /** The entities that it read by key. */
+  readonly read?: readonly string[];
+
+  /** The entities that it wrote. */
+  readonly written?: readonly string[];
+
+  /** The `reads` of its statements. */
+  readonly reads?: readonly string[];
+}
+
+/** How a transaction begins. */
+export interface TransactionBegin {
+  /** Whether to open a snapshot. */
+  readonly read_only?: boolean;
+
+  /** The attempt that has just conflicted. */
+  readonly retry?: TransactionRetry;
+}
+
+/** What a transaction holds in the cluster. */
+export interface TransactionHandle {
+  /** Names its snapshot or its reservation; missing if it has neither. */
+  readonly token?: string;
+}
+
+/** A transaction to end. */
+export interface TransactionRollback {
+  /** Its token. */
+  readonly token: string;
 }
 
 /** The outcome of one operation. */
@@ -2305,106 +2515,6 @@ export interface GraphPathList {
   readonly paths: readonly GraphPath[];
 }
 
-/** The optimizer settings. No rule ever changes a result. */
-export interface QueryOptimizer {
-  /**
-   * `-name` disables a rule and `+name` enables it; `-all` and `+all` apply to
-   * all. They take effect in order.
-   */
-  readonly rules?: readonly string[];
-}
-
-/** Query execution options; omitted ones follow the server's configuration. */
-export interface QueryOptions {
-  /**
-   * Whether to report in `stats.full_count` the number of rows without the last
-   * LIMIT.
-   */
-  readonly full_count?: boolean;
-
-  /**
-   * Whether to report the total number of rows in `count`, which computes them
-   * all first.
-   */
-  readonly count?: boolean;
-
-  /** Whether to measure each step. */
-  readonly profile?: boolean;
-
-  /** Whether rows are computed as they are fetched. Default: true. */
-  readonly stream?: boolean;
-
-  /** The limit on execution time in milliseconds. */
-  readonly max_runtime_ms?: number;
-
-  /** The memory limit in bytes. */
-  readonly memory_limit?: number;
-
-  /** Whether a warning fails the query. */
-  readonly fail_on_warning?: boolean;
-
-  /** The maximum number of warnings returned. Default: 10. */
-  readonly max_warning_count?: number;
-
-  /**
-   * The read consistency level, as for entities. With `snapshot` the query and
-   * its cursor read one state of all shards, and it must not write. Default:
-   * strong.
-   */
-  readonly consistency?: ReadLevel;
-
-  /**
-   * With bounded consistency, how far behind a replica may be, in milliseconds.
-   * Default: 5000.
-   */
-  readonly max_lag_ms?: number;
-
-  /**
-   * Whether the result cache and the column cache may be used. A cached result
-   * is used only while its inputs are unchanged. Default: true.
-   */
-  readonly cache?: boolean;
-
-  /** The cursor's idle timeout in seconds. Default: 60. */
-  readonly idle_ttl_s?: number;
-
-  /** The optimizer settings. */
-  readonly optimizer?: QueryOptimizer;
-
-  /**
-   * Whether a query that cannot commit as one transaction fails with nothing
-   * written, instead of writing in parts. Default: false.
-   */
-  readonly atomic?: boolean;
-}
-
-/** A query. */
-export interface QueryRequest {
-  /** The AQL query. */
-  readonly query: string;
-
-  /**
-   * Its bind parameters: the value of `@name` under `name`, and the collection
-   * for `@@name` under `@name`.
-   */
-  readonly params?: Record<string, unknown>;
-
-  /** The namespace of the collections. Default: `default`. */
-  readonly namespace?: string;
-
-  /** The maximum number of rows per response. Default: 1000. */
-  readonly batch_size?: number;
-
-  /**
-   * An id by which the query can be stopped before its first response. By
-   * default the server generates one.
-   */
-  readonly query_id?: string;
-
-  /** Its execution options. */
-  readonly options?: QueryOptions;
-}
-
 /** A request for the next rows of a query. */
 export interface QueryNext {
   /**
@@ -2630,6 +2740,11 @@ export interface QueryResult {
 
   /** Warnings, statistics and the profile. */
   readonly extra: QueryExtra;
+
+  /**
+   * Only in the first response of a statement in a transaction that may write.
+   */
+  readonly transaction?: TransactionEffects;
 }
 
 /** A running or finished query. */
@@ -4585,6 +4700,12 @@ export interface Problem {
 
   /** How many documents a query had written before it failed. */
   readonly writes_executed?: number;
+
+  /**
+   * What a statement in a transaction had read before it failed. Send it with
+   * the commit.
+   */
+  readonly reads?: string;
 
   /** With unique_violation, the name of the index. */
   readonly index?: string;

@@ -14,6 +14,9 @@ export type OperationId =
   | "batchPut"
   | "batchDelete"
   | "commitTransaction"
+  | "queryInTransaction"
+  | "beginTransaction"
+  | "rollbackTransaction"
   | "listNamespaces"
   | "createNamespace"
   | "getNamespace"
@@ -208,6 +211,30 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     path: "/transactions",
     idempotent: false,
     isKeyed: true,
+    isRead: false,
+  },
+  queryInTransaction: {
+    operationId: "queryInTransaction",
+    method: "POST",
+    path: "/transactions/query",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  beginTransaction: {
+    operationId: "beginTransaction",
+    method: "POST",
+    path: "/transactions/begin",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  rollbackTransaction: {
+    operationId: "rollbackTransaction",
+    method: "POST",
+    path: "/transactions/rollback",
+    idempotent: true,
+    isKeyed: false,
     isRead: false,
   },
   listNamespaces: {

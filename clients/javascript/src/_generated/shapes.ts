@@ -138,8 +138,11 @@ import type {
   ShardCount,
   TokenRange,
   Topology,
+  TransactionEffects,
+  TransactionHandle,
   TransactionResponse,
   TransactionResult,
+  TransactionWrite,
   UnreachableNode,
   UnusedIndex,
   User,
@@ -208,6 +211,104 @@ export const isTransactionResult: Shape<TransactionResult> = record<TransactionR
 
 export const isTransactionResponse: Shape<TransactionResponse> = record<TransactionResponse>({
   items: list(isTransactionResult),
+});
+
+export const isQueryWarning: Shape<QueryWarning> = record<QueryWarning>({
+  code: integer,
+  message: text,
+});
+
+export const isQueryRouting: Shape<QueryRouting> = record<QueryRouting>({
+  strategy: text,
+  shards: integer,
+  nodes: integer,
+  rounds: optional(integer),
+});
+
+export const isQueryStats: Shape<QueryStats> = record<QueryStats>({
+  writes_executed: integer,
+  writes_ignored: integer,
+  documents_scanned: integer,
+  documents_looked_up: integer,
+  full_count: optional(integer),
+  execution_time_s: number,
+  memory_bytes_max: integer,
+  from_cache: optional(flag),
+  writes_in_parts: optional(flag),
+  spilled_bytes: optional(integer),
+  routing: optional(isQueryRouting),
+});
+
+export const isUnusedIndex: Shape<UnusedIndex> = record<UnusedIndex>({
+  index: text,
+  reason: text,
+});
+
+export const isQueryStep: Shape<QueryStep> = record<QueryStep>({
+  id: integer,
+  depth: integer,
+  operation: text,
+  text: text,
+  note: text,
+  rows_estimated: optional(integer),
+  rows: optional(integer),
+  time_s: optional(number),
+  full_scan: optional(flag),
+  unused_indexes: optional(list(isUnusedIndex)),
+  runtime_changes: optional(list(text)),
+});
+
+export const isQueryCollection: Shape<QueryCollection> = record<QueryCollection>({
+  name: text,
+  access: text,
+});
+
+export const isIndexSuggestion: Shape<IndexSuggestion> = record<IndexSuggestion>({
+  collection: text,
+  fields: list(text),
+});
+
+export const isQueryPlan: Shape<QueryPlan> = record<QueryPlan>({
+  text: text,
+  steps: list(isQueryStep),
+  rules: list(text),
+  collections: list(isQueryCollection),
+  warnings: list(isQueryWarning),
+  routing: optional(isQueryRouting),
+  suggested_indexes: optional(list(isIndexSuggestion)),
+});
+
+export const isQueryExtra: Shape<QueryExtra> = record<QueryExtra>({
+  warnings: list(isQueryWarning),
+  stats: isQueryStats,
+  plan: optional(isQueryPlan),
+});
+
+export const isTransactionWrite: Shape<TransactionWrite> = record<TransactionWrite>({
+  op: text,
+  urn: text,
+  doc: optional(isObject),
+  name: optional(text),
+  is_update: optional(flag),
+});
+
+export const isTransactionEffects: Shape<TransactionEffects> = record<TransactionEffects>({
+  reads: optional(text),
+  read_count: integer,
+  writes: list(isTransactionWrite),
+});
+
+export const isQueryResult: Shape<QueryResult> = record<QueryResult>({
+  query_id: text,
+  results: list(anything),
+  cursor: optional(text),
+  count: optional(integer),
+  extra: isQueryExtra,
+  transaction: optional(isTransactionEffects),
+});
+
+export const isTransactionHandle: Shape<TransactionHandle> = record<TransactionHandle>({
+  token: optional(text),
 });
 
 export const isNamespaceOptions: Shape<NamespaceOptions> = record<NamespaceOptions>({
@@ -487,85 +588,6 @@ export const isSeriesFound: Shape<SeriesFound> = record<SeriesFound>({
 
 export const isPointsFound: Shape<PointsFound> = record<PointsFound>({
   series: list(isSeriesFound),
-});
-
-export const isQueryWarning: Shape<QueryWarning> = record<QueryWarning>({
-  code: integer,
-  message: text,
-});
-
-export const isQueryRouting: Shape<QueryRouting> = record<QueryRouting>({
-  strategy: text,
-  shards: integer,
-  nodes: integer,
-  rounds: optional(integer),
-});
-
-export const isQueryStats: Shape<QueryStats> = record<QueryStats>({
-  writes_executed: integer,
-  writes_ignored: integer,
-  documents_scanned: integer,
-  documents_looked_up: integer,
-  full_count: optional(integer),
-  execution_time_s: number,
-  memory_bytes_max: integer,
-  from_cache: optional(flag),
-  writes_in_parts: optional(flag),
-  spilled_bytes: optional(integer),
-  routing: optional(isQueryRouting),
-});
-
-export const isUnusedIndex: Shape<UnusedIndex> = record<UnusedIndex>({
-  index: text,
-  reason: text,
-});
-
-export const isQueryStep: Shape<QueryStep> = record<QueryStep>({
-  id: integer,
-  depth: integer,
-  operation: text,
-  text: text,
-  note: text,
-  rows_estimated: optional(integer),
-  rows: optional(integer),
-  time_s: optional(number),
-  full_scan: optional(flag),
-  unused_indexes: optional(list(isUnusedIndex)),
-  runtime_changes: optional(list(text)),
-});
-
-export const isQueryCollection: Shape<QueryCollection> = record<QueryCollection>({
-  name: text,
-  access: text,
-});
-
-export const isIndexSuggestion: Shape<IndexSuggestion> = record<IndexSuggestion>({
-  collection: text,
-  fields: list(text),
-});
-
-export const isQueryPlan: Shape<QueryPlan> = record<QueryPlan>({
-  text: text,
-  steps: list(isQueryStep),
-  rules: list(text),
-  collections: list(isQueryCollection),
-  warnings: list(isQueryWarning),
-  routing: optional(isQueryRouting),
-  suggested_indexes: optional(list(isIndexSuggestion)),
-});
-
-export const isQueryExtra: Shape<QueryExtra> = record<QueryExtra>({
-  warnings: list(isQueryWarning),
-  stats: isQueryStats,
-  plan: optional(isQueryPlan),
-});
-
-export const isQueryResult: Shape<QueryResult> = record<QueryResult>({
-  query_id: text,
-  results: list(anything),
-  cursor: optional(text),
-  count: optional(integer),
-  extra: isQueryExtra,
 });
 
 export const isQueryStopped: Shape<QueryStopped> = record<QueryStopped>({

@@ -240,12 +240,19 @@ __all__ = [
     "TimeUnit",
     "TokenRange",
     "Topology",
+    "TransactionBegin",
+    "TransactionEffects",
+    "TransactionHandle",
     "TransactionMode",
     "TransactionOp",
     "TransactionOperation",
+    "TransactionQuery",
     "TransactionRequest",
     "TransactionResponse",
     "TransactionResult",
+    "TransactionRetry",
+    "TransactionRollback",
+    "TransactionWrite",
     "UnencryptedFile",
     "UnreachableNode",
     "UnusedIndex",
@@ -586,6 +593,11 @@ class TransactionOperation(
     if_match: Annotated[int, msgspec.Meta(ge=0, le=9007199254740991)] | msgspec.UnsetType = msgspec.UNSET
     """The version that the entity must have; 0 if it must not exist."""
 
+    is_update: bool | msgspec.UnsetType = msgspec.UNSET
+    """For a put, whether an AQL UPDATE derived it from the stored document, so that a cleared reference gets no
+    default.
+    """
+
 
 class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """What to write, and what must not have changed."""
@@ -595,6 +607,191 @@ class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
 
     mode: TransactionMode | msgspec.UnsetType = msgspec.UNSET
     """How the operations relate to each other; by default `simultaneous`. All nodes must run release 0.5."""
+
+    reads: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """The `reads` of the transaction's statements. If any of that data has changed, the error is
+    transaction_conflict.
+    """
+
+    token: str | msgspec.UnsetType = msgspec.UNSET
+    """The token of its reservation, which the request releases."""
+
+
+class QueryOptimizer(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """The optimizer settings. No rule ever changes a result."""
+
+    rules: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """`-name` disables a rule and `+name` enables it; `-all` and `+all` apply to all. They take effect in order."""
+
+
+class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """Query execution options; omitted ones follow the server's configuration."""
+
+    full_count: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether to report in `stats.full_count` the number of rows without the last LIMIT."""
+
+    count: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether to report the total number of rows in `count`, which computes them all first."""
+
+    profile: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether to measure each step."""
+
+    stream: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether rows are computed as they are fetched. Default: true."""
+
+    max_runtime_ms: Annotated[int, msgspec.Meta(ge=1, le=86400000)] | msgspec.UnsetType = msgspec.UNSET
+    """The limit on execution time in milliseconds."""
+
+    memory_limit: Annotated[int, msgspec.Meta(ge=1048576, le=9007199254740991)] | msgspec.UnsetType = msgspec.UNSET
+    """The memory limit in bytes."""
+
+    fail_on_warning: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether a warning fails the query."""
+
+    max_warning_count: Annotated[int, msgspec.Meta(ge=0, le=1000)] | msgspec.UnsetType = msgspec.UNSET
+    """The maximum number of warnings returned. Default: 10."""
+
+    consistency: ReadLevel | msgspec.UnsetType = msgspec.UNSET
+    """The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all
+    shards, and it must not write. Default: strong.
+    """
+
+    max_lag_ms: Annotated[int, msgspec.Meta(ge=0, le=3600000)] | msgspec.UnsetType = msgspec.UNSET
+    """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
+
+    cache: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether the result cache and the column cache may be used. A cached result is used only while its inputs are
+    unchanged. Default: true.
+    """
+
+    idle_ttl_s: Annotated[int, msgspec.Meta(ge=1, le=3600)] | msgspec.UnsetType = msgspec.UNSET
+    """The cursor's idle timeout in seconds. Default: 60."""
+
+    optimizer: QueryOptimizer | msgspec.UnsetType = msgspec.UNSET
+    """The optimizer settings."""
+
+    atomic: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether the query is one strictly serializable transaction. One that is too large then fails with nothing
+    written, instead of writing in parts. Default: false.
+    """
+
+
+class QueryRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A query."""
+
+    query: Annotated[str, msgspec.Meta(min_length=1)]
+    """The AQL query."""
+
+    params: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
+    """Its bind parameters: the value of `@name` under `name`, and the collection for `@@name` under `@name`."""
+
+    namespace: (
+        Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """The namespace of the collections. Default: `default`."""
+
+    batch_size: Annotated[int, msgspec.Meta(ge=1, le=100000)] | msgspec.UnsetType = msgspec.UNSET
+    """The maximum number of rows per response. Default: 1000."""
+
+    query_id: (
+        Annotated[str, msgspec.Meta(min_length=1, max_length=128, pattern=r"^[A-Za-z0-9._-]+\Z")] | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """An id by which the query can be stopped before its first response. By default the server generates one."""
+
+    options: QueryOptions | msgspec.UnsetType = msgspec.UNSET
+    """Its execution options."""
+
+
+class TransactionQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A statement of a transaction."""
+
+    statement: QueryRequest
+    """The query. Its `options.consistency` does not apply."""
+
+    operations: list[TransactionOperation] | msgspec.UnsetType = msgspec.UNSET
+    """The transaction's writes so far, in order. Checks and `if_match` are left to the commit."""
+
+    read_count: Annotated[int, msgspec.Meta(ge=0, le=9007199254740991)] | msgspec.UnsetType = msgspec.UNSET
+    """That of the previous statement."""
+
+    token: str | msgspec.UnsetType = msgspec.UNSET
+    """The token of the transaction, if it has one."""
+
+
+class TransactionWrite(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """A write of a statement, with the members of a TransactionOperation."""
+
+    op: TransactionOp
+    """`put` or `delete`."""
+
+    urn: str
+    """The entity."""
+
+    doc: Document | msgspec.UnsetType = msgspec.UNSET
+    """The document of a put."""
+
+    name: str | None = None
+    """The entity's name, if it has one."""
+
+    is_update: bool | None = None
+    """To be sent back with the put."""
+
+
+class TransactionEffects(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """What a statement adds to its transaction."""
+
+    reads: str | None = None
+    """What it has read, in an opaque form; missing if nothing."""
+
+    read_count: int
+    """How many documents and index ranges the commit validates one by one so far."""
+
+    writes: list[TransactionWrite]
+    """Puts and deletes to append to the transaction's operations."""
+
+
+class TransactionRetry(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """What the last attempt of a transaction used."""
+
+    conflicts: Annotated[int, msgspec.Meta(ge=0, le=9007199254740991)]
+    """How many attempts have conflicted. From 5 on, whole collections are reserved."""
+
+    duration_ms: Annotated[int, msgspec.Meta(ge=0, le=9007199254740991)]
+    """How long an attempt takes. The lease of the reservation follows from it."""
+
+    read: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """The entities that it read by key."""
+
+    written: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """The entities that it wrote."""
+
+    reads: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """The `reads` of its statements."""
+
+
+class TransactionBegin(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """How a transaction begins."""
+
+    read_only: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether to open a snapshot."""
+
+    retry: TransactionRetry | msgspec.UnsetType = msgspec.UNSET
+    """The attempt that has just conflicted."""
+
+
+class TransactionHandle(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """What a transaction holds in the cluster."""
+
+    token: str | None = None
+    """Names its snapshot or its reservation; missing if it has neither."""
+
+
+class TransactionRollback(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """A transaction to end."""
+
+    token: str
+    """Its token."""
 
 
 class TransactionResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2120,92 +2317,6 @@ class GraphPathList(msgspec.Struct, kw_only=True, frozen=True):
     """The paths, the best first."""
 
 
-class QueryOptimizer(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """The optimizer settings. No rule ever changes a result."""
-
-    rules: list[str] | msgspec.UnsetType = msgspec.UNSET
-    """`-name` disables a rule and `+name` enables it; `-all` and `+all` apply to all. They take effect in order."""
-
-
-class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """Query execution options; omitted ones follow the server's configuration."""
-
-    full_count: bool | msgspec.UnsetType = msgspec.UNSET
-    """Whether to report in `stats.full_count` the number of rows without the last LIMIT."""
-
-    count: bool | msgspec.UnsetType = msgspec.UNSET
-    """Whether to report the total number of rows in `count`, which computes them all first."""
-
-    profile: bool | msgspec.UnsetType = msgspec.UNSET
-    """Whether to measure each step."""
-
-    stream: bool | msgspec.UnsetType = msgspec.UNSET
-    """Whether rows are computed as they are fetched. Default: true."""
-
-    max_runtime_ms: Annotated[int, msgspec.Meta(ge=1, le=86400000)] | msgspec.UnsetType = msgspec.UNSET
-    """The limit on execution time in milliseconds."""
-
-    memory_limit: Annotated[int, msgspec.Meta(ge=1048576, le=9007199254740991)] | msgspec.UnsetType = msgspec.UNSET
-    """The memory limit in bytes."""
-
-    fail_on_warning: bool | msgspec.UnsetType = msgspec.UNSET
-    """Whether a warning fails the query."""
-
-    max_warning_count: Annotated[int, msgspec.Meta(ge=0, le=1000)] | msgspec.UnsetType = msgspec.UNSET
-    """The maximum number of warnings returned. Default: 10."""
-
-    consistency: ReadLevel | msgspec.UnsetType = msgspec.UNSET
-    """The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all
-    shards, and it must not write. Default: strong.
-    """
-
-    max_lag_ms: Annotated[int, msgspec.Meta(ge=0, le=3600000)] | msgspec.UnsetType = msgspec.UNSET
-    """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
-
-    cache: bool | msgspec.UnsetType = msgspec.UNSET
-    """Whether the result cache and the column cache may be used. A cached result is used only while its inputs are
-    unchanged. Default: true.
-    """
-
-    idle_ttl_s: Annotated[int, msgspec.Meta(ge=1, le=3600)] | msgspec.UnsetType = msgspec.UNSET
-    """The cursor's idle timeout in seconds. Default: 60."""
-
-    optimizer: QueryOptimizer | msgspec.UnsetType = msgspec.UNSET
-    """The optimizer settings."""
-
-    atomic: bool | msgspec.UnsetType = msgspec.UNSET
-    """Whether a query that cannot commit as one transaction fails with nothing written, instead of writing in parts.
-    Default: false.
-    """
-
-
-class QueryRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """A query."""
-
-    query: Annotated[str, msgspec.Meta(min_length=1)]
-    """The AQL query."""
-
-    params: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
-    """Its bind parameters: the value of `@name` under `name`, and the collection for `@@name` under `@name`."""
-
-    namespace: (
-        Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
-        | msgspec.UnsetType
-    ) = msgspec.UNSET
-    """The namespace of the collections. Default: `default`."""
-
-    batch_size: Annotated[int, msgspec.Meta(ge=1, le=100000)] | msgspec.UnsetType = msgspec.UNSET
-    """The maximum number of rows per response. Default: 1000."""
-
-    query_id: (
-        Annotated[str, msgspec.Meta(min_length=1, max_length=128, pattern=r"^[A-Za-z0-9._-]+\Z")] | msgspec.UnsetType
-    ) = msgspec.UNSET
-    """An id by which the query can be stopped before its first response. By default the server generates one."""
-
-    options: QueryOptions | msgspec.UnsetType = msgspec.UNSET
-    """Its execution options."""
-
-
 class QueryNext(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
     """A request for the next rows of a query."""
 
@@ -2406,6 +2517,9 @@ class QueryResult(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
 
     extra: QueryExtra
     """Warnings, statistics and the profile."""
+
+    transaction: TransactionEffects | None = None
+    """Only in the first response of a statement in a transaction that may write."""
 
 
 class QueryInfo(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -4356,6 +4470,9 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     writes_executed: int | None = None
     """How many documents a query had written before it failed."""
+
+    reads: str | None = None
+    """What a statement in a transaction had read before it failed. Send it with the commit."""
 
     index: str | None = None
     """With unique_violation, the name of the index."""

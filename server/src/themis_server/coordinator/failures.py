@@ -61,7 +61,8 @@ def from_outcome(outcome: Outcome, request: QueryRequest, query_id: str) -> Them
     if outcome.number == Number.LOCKED:
         return outcome_unknown(outcome.detail)
     written = {"writes_executed": outcome.written} if outcome.written else {}
-    return ThemisServerError(_code(outcome), outcome.detail, error_num=outcome.number, **position, **written)
+    reads = {"reads": outcome.reads} if outcome.reads else {}
+    return ThemisServerError(_code(outcome), outcome.detail, error_num=outcome.number, **position, **written, **reads)
 
 
 def _code(outcome: QueryFailure) -> ErrorCode:

@@ -151,7 +151,7 @@ class QueryForwarder:
 
 def _may_write(request: QueryRequest) -> bool:
     """Whether a query has a write keyword, if only in a string: the rule by which the SDKs retry."""
-    return not request.explain and _WRITE_KEYWORD.search(request.text) is not None
+    return not request.explain and request.transaction is None and _WRITE_KEYWORD.search(request.text) is not None
 
 
 class _Execution:

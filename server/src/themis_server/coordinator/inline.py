@@ -53,6 +53,8 @@ from themis_server.query.planning import Plan, Statement, plan_query
 from themis_server.query.run import Run
 from themis_server.query.scatter.store import LongReadError, ScatterStore, SpeculationLimitError
 from themis_server.query.store import CommitStatus
+from themis_server.query.transactions.recording_store import RestartError
+from themis_server.query.transactions.statement import record_reads
 from themis_server.shard.scatter import LocalReader
 from themis_server.storage.engine import EngineError
 from themis_server.worker.api_models import query_extra
@@ -79,6 +81,7 @@ _OVER_BUDGET: Final = (
     EngineError,
     RecursionError,
     LongReadError,
+    RestartError,
     SpeculationLimitError,
 )
 _FOR_A_WORKER_TO_REPORT: Final = (QueryError, ThemisServerError, Conflict)
@@ -135,7 +138,8 @@ class InlineExecutor:
             (len(request.text) <= TEXT_MAX or sum(map(len, split_literals(request.text)[0])) <= TEXT_MAX)
             and len(request.params) <= PARAMS_BYTES_MAX
             and request.idempotency_key is None
-            and not (request.explain or request.profile or request.is_snapshot)
+            and not (request.explain or request.profile)
+            and (not request.is_snapshot or request.is_in_read_only_transaction)
             and self._sources.limits.inline_s > 0
         )
 
@@ -292,6 +296,8 @@ class InlineExecutor:
         try:
             with time_slice:
                 statement = _statement(request, scatters=scatter is not None)
+                if request.validates_reads:
+                    record_reads(run, store, request.transaction)
                 plan = plan_query(statement, run)
                 if not plan.can_inline:
                     raise NeedsWorker
@@ -306,6 +312,7 @@ class InlineExecutor:
                     rows_max=request.rows_max,
                     bytes_max=self._bytes_max,
                     admits_direct=direct.admits,
+                    transaction=request.transaction,
                 )
         finally:
             store.close()
@@ -323,6 +330,7 @@ def _statement(request: QueryRequest, *, scatters: bool) -> Statement:
         full_count=request.full_count,
         rules=request.rules,
         is_fragment=is_fragment,
+        is_snapshot=request.is_snapshot,
         is_inline=True,
         scatters=scatters,
     )
@@ -337,7 +345,9 @@ async def _prefetch(missing: NeedsFetch, reads: ReadSession, prefetched: Prefetc
 
 
 async def _commit(store: InlineStore, commit: StagedCommit, reads: ReadSession) -> tuple[CommitStatus, Sequence[int]]:
-    request = Commit(0, tuple(commit.collections), tuple(commit.operations), None, commit.is_observed)
+    request = Commit(
+        0, tuple(commit.collections), tuple(commit.operations), None, commit.is_observed, reads=commit.reads
+    )
     result = await store.transaction.commit(request, reads.provenance)
     return result.status, result.versions
 
@@ -355,4 +365,13 @@ def _rows(attempt: _Attempt, json: bytes) -> Rows:
             stats.documents_looked_up,
             attempt.execution_s,
         )
-    return Rows(json, count, False, extra, count, reads=attempt.plan.depends_on, pattern=attempt.plan.pattern)
+    return Rows(
+        json,
+        count,
+        False,
+        extra,
+        count,
+        reads=attempt.plan.depends_on,
+        pattern=attempt.plan.pattern,
+        effects=run.effects,
+    )

@@ -13,6 +13,7 @@ import msgspec
 from themis_server.clock import Clock
 from themis_server.coordinator import failures
 from themis_server.coordinator.admission import AdmissionQueue
+from themis_server.coordinator.atomic_requests import serializable
 from themis_server.coordinator.data_service import DataServices, QueryDataService
 from themis_server.coordinator.finished import FinishedQueries
 from themis_server.coordinator.fragments import FragmentRunner
@@ -153,6 +154,9 @@ class QueryManager:
         """
         if self.is_closing:
             raise shutting_down()
+        is_atomic = request.atomic and not (request.explain or request.fragment_shards)
+        if is_atomic and self._data.gateway.router.has(Feature.TRANSACTION_QUERIES):
+            request = serializable(request)
         reads, history, cached = self._reads(request), self._inline.history(request), None
         if rounds:
             reads.trace.complete(rounds)
@@ -195,7 +199,7 @@ class QueryManager:
         if self.is_closing:
             raise shutting_down()
         token = secrets.token_hex(_TOKEN_BYTES)
-        if request.is_snapshot and not request.fragment_shards:
+        if request.is_snapshot and request.consistency.snapshot is None:
             return await self._run_in_snapshot(request, token, reads.trace.completed)
         if request.idempotency_key is not None:  # only a worker checks the key's earlier use
             query, batch = await self._first_batch(request, token, reads)

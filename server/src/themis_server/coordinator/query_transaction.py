@@ -18,17 +18,20 @@ from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action, CollectionHandle
-from themis_server.gateway.transactions.attempts import LEASE_MS
+from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS
 from themis_server.gateway.transactions.placeholders import Placeholders
+from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.service import Options, Report, is_conflict
+from themis_server.gateway.transactions.tokens import ReservationToken
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction
 from themis_server.gateway.write import Applied, EntityWrite
 from themis_server.metadata.catalog import Collection
 from themis_server.query.constraint_values import constrained_values, constraint_fields
 from themis_server.query.store import CommitResult, CommitStatus, Mutation, Operation, TransactionLimits
+from themis_server.query.transactions.reads import StatementReads
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
 from themis_server.storage.placement import entity_placement
-from themis_server.worker.write_messages import Commit, DocumentLock, ValidationRequest
+from themis_server.worker.write_messages import Commit, DocumentLock, LastWriteRequest, ValidationRequest
 
 _OPS: Final = {"put": WriteOp.PUT, "delete": WriteOp.DELETE, "check": WriteOp.CHECK}
 _RETRIED: Final = {
@@ -53,6 +56,7 @@ class QueryTransaction:
         self.record: QueryRecord | None = None
         """That of the query's idempotency key, which is read before anything is locked or committed."""
         self._locked: Transaction | None = None
+        self._reservation: ReservationToken | None = None
         self._schemas: dict[int, int] = {}
         """The revision of the schema whose defaults the query has seen, by collection id."""
         self._is_closed = False
@@ -78,6 +82,9 @@ class QueryTransaction:
         locked, self._locked = self._locked, None
         if locked is not None:
             self._service.driver.start_release(locked.coordinator)
+        reservation, self._reservation = self._reservation, None
+        if reservation is not None:
+            self._gateway.reservations.release(reservation)
 
     def _bounded_context(self) -> RequestContext:
         """Return the context with the query's deadline."""
@@ -116,13 +123,28 @@ class QueryTransaction:
         self._unlock()
         prefixes = [max(collection.id, 0).to_bytes(4) for collection in request.collections]
         keys = [prefixes[number] + uuid for number, uuid in request.keys if request.collections[number].id > 0]
-        if not keys:
-            return
-        anchor = min(map(entity_placement, keys)) if self.record is None else identity_of(self.record.name, b"").anchor
-        lease_ms = LEASE_MS + int(request.evaluation_s * _LEASE_MS_PER_S)
-        self._locked = await self._service.begin_locked(self._bounded_context(), anchor, keys, lease_ms)
+        context, lease_ms = self._bounded_context(), LEASE_MS + int(request.evaluation_s * _LEASE_MS_PER_S)
+        if request.reads is not None:
+            reads = await self._read_set(request.reads)
+            self._reservation = await self._gateway.reservations.reserve(
+                context, reads, keys, request.conflicts, min(lease_ms, LEASE_MAX_MS)
+            )
+        elif keys:
+            record = self.record
+            anchor = min(map(entity_placement, keys)) if record is None else identity_of(record.name, b"").anchor
+            self._locked = await self._service.begin_locked(context, anchor, keys, lease_ms)
         if self._is_closed:
             self._unlock()
+
+    async def last_write(self, request: LastWriteRequest) -> int:
+        """Return the digest of a collection's last writes."""
+        handle = await self._writer.resolve(self._context, request.collection, Action.READ)
+        return await self._gateway.scanner.last_write(handle.collection.id)
+
+    async def _read_set(self, reads: StatementReads) -> ReadSet:
+        read_set = ReadSet(self._gateway.resolver, self._context)
+        await read_set.add([reads])
+        return read_set
 
     async def commit(self, request: Commit, provenance: Provenance) -> CommitResult:
         """Commit operations, and release the locks.
@@ -158,7 +180,7 @@ class QueryTransaction:
         for namespace in {collection.namespace for collection in collections if collection.id <= 0}:
             await self._writer.require_room(namespace, list(map(_entity_write, operations)))
         positions = [at for at, one in enumerate(operations) if collections[one.collection].id > 0]
-        if not positions:
+        if not positions and not request.reads:
             return CommitResult(CommitStatus.COMMITTED)
         existing = tuple([operations[at] for at in positions])
         dry_run = msgspec.structs.replace(request, operations=existing, receipt=None, is_dry_run=True)
@@ -194,6 +216,7 @@ class QueryTransaction:
         return True
 
     async def _run(self, request: Commit, items: Sequence[Item], provenance: Provenance) -> Report:
+        reads = await self._read_set(request.reads) if request.reads else None
         time_limit, receipt = self.time_limit, request.receipt
         if self._is_closed or (time_limit is not None and time_limit.expired()):
             raise ThemisServerError(ErrorCode.QUERY_STOPPED, "the query ended before its commit")
@@ -204,6 +227,8 @@ class QueryTransaction:
             placeholders=_placeholders(items, request.operations),
             is_dry_run=request.is_dry_run,
             cascades_max=request.cascades_max,
+            reads=reads,
+            reservation=b"" if self._reservation is None else self._reservation.id,
         )
         if receipt is not None:
             assert self.record is not None
@@ -211,7 +236,7 @@ class QueryTransaction:
             options = options._replace(identity=identity, value=self.record.stamped(receipt.value))
         context, when = self._bounded_context(), None if time_limit is None else time_limit.when()
         locked, self._locked = self._locked, None
-        if request.is_part or request.is_dry_run:
+        if request.is_part or request.is_dry_run or not (items or receipt):
             return await self._service.run(context, items, options, provenance, locked)
         self._set_time_limit(None)
         self.is_in_doubt = True

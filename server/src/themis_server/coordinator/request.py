@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 import msgspec
 
+from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 
@@ -56,6 +57,15 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     principal: Principal = NOBODY
     runtime_per_write_s: float = 0.0
     """What each document written in parts adds to `runtime_s`."""
+    validates_reads: bool = False
+    """Whether a commit validates all its reads: its own, or that of its `transaction`."""
+    transaction: OpenTransaction | None = None
+
+    @property
+    def is_in_read_only_transaction(self) -> bool:
+        """Whether it came with its snapshot."""
+        snapshot = self.consistency.snapshot
+        return snapshot is not None and snapshot.catalog_revision is not None and not self.fragment_shards
 
     @property
     def is_snapshot(self) -> bool:

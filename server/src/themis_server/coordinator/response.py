@@ -34,4 +34,6 @@ def encode_response(request: QueryRequest, query_id: str, rows: Rows, cursor: st
         head += f'"count":{rows.count},'
     # Only the node knows the routing. The warnings before `stats` cannot match, because their quotes are escaped.
     extra = rows.extra.replace(b'"stats":{', b'"stats":{"routing":%b,' % routing, 1)
+    if rows.effects:
+        extra += b',"transaction":' + rows.effects
     return b"".join([head.encode(), b'"results":[', rows.json, b'],"extra":', extra, b"}"])

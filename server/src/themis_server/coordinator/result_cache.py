@@ -117,7 +117,7 @@ class ResultCache:
             self._entries.put(key, entry)
 
     def _is_cacheable(self, request: QueryRequest) -> bool:
-        return bool(self._bytes_max) and request.use_cache and not request.fragment_shards
+        return bool(self._bytes_max) and request.use_cache and not (request.fragment_shards or request.validates_reads)
 
 
 def _as_cached(rows: Rows) -> Rows:

@@ -225,6 +225,8 @@ class RunningQuery:
             runtime_per_write_s=request.runtime_per_write_s,
             idempotency_key=None if request.fragment_shards else request.idempotency_key,
             atomic=request.atomic,
+            validates_reads=request.validates_reads,
+            transaction=request.transaction,
             slot=self.data.slot,
             transaction_limits=self.data.transaction.limits(limits.row_bytes_max),
         )

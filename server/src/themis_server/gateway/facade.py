@@ -28,6 +28,7 @@ from themis_server.gateway.scatter import Scatter
 from themis_server.gateway.schemas import SchemaMonitor
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
+from themis_server.gateway.snapshots.pinned import PinnedSnapshots
 from themis_server.gateway.statistics import StatisticsService
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
 from themis_server.gateway.transactions.dropped_indexes import DroppedIndexConstraint
@@ -35,7 +36,9 @@ from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKe
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceValidator
 from themis_server.gateway.transactions.global_indexes.constraint import GlobalIndexConstraint
 from themis_server.gateway.transactions.operations import Transactions
+from themis_server.gateway.transactions.pending_writes import PendingWrites
 from themis_server.gateway.transactions.recovery import TransactionRecovery
+from themis_server.gateway.transactions.reservations import Reservations
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.unique.aliases import AliasFinder
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
@@ -78,6 +81,8 @@ class Gateway:
         service.constraints.append(foreign_keys)
         self.references = ReferenceValidator(catalog_sync.catalog, router, shards, service, clock)
         self.transactions = Transactions(resolver, service, foreign_keys, shards.routing.me)
+        self.pending_writes = PendingWrites(resolver, service, foreign_keys, commands)
+        self.reservations = Reservations(resolver, shards.routing, service.driver, self.access, clock)
         self.transaction_recovery = TransactionRecovery(shards, service.driver, clock)
         self.writes = WritePath(retrier, router, shards, commands, service, quotas)
         self.entities = Entities(resolver, router, shards, self.writes)
@@ -87,6 +92,7 @@ class Gateway:
         self.batches = Batches(resolver, router, shards, writer, clock, response_bytes_max=response_bytes_max)
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)
+        self.pinned_snapshots = PinnedSnapshots(self.snapshots, shards.routing, catalog_sync, clock)
         self.feeds = FeedReader(resolver, router, shards, clock)
         self._scatter = Scatter(shards, clock)
         self.statistics = StatisticsService(shards, clock)

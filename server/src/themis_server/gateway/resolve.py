@@ -12,7 +12,7 @@ import msgspec
 
 from themis_server._generated.urn import parse_prefix
 from themis_server.clock import Clock
-from themis_server.errors import ThemisServerError, namespace_converted, namespace_converting
+from themis_server.errors import ThemisServerError, namespace_converted, namespace_converting, snapshot_lost
 from themis_server.gateway.access import AccessControl, AccessEvent
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
 from themis_server.gateway.context import RequestContext
@@ -91,7 +91,8 @@ class Resolver:
             collection = self._catalog.collections.get(name.namespace, {}).get(name.collection)
         if collection is None or not self._access.admits(context.principal, _ROLES[action], collection.namespace):
             return None
-        if (self._catalog.converting or collection.record.converted) and self._refusal(context, action, collection):
+        may_refuse = self._catalog.converting or collection.record.converted or context.consistency.snapshot
+        if may_refuse and self._refusal(context, action, collection):
             return None
         return CollectionHandle(context, name, action, collection, self._catalog.revision)
 
@@ -126,12 +127,28 @@ class Resolver:
         return CollectionHandle(context, name, action, collection, revision)
 
     def _refusal(self, context: RequestContext, action: Action, collection: Collection) -> ThemisServerError | None:
-        """Return why a conversion forbids an action, if it does."""
+        """Return why a conversion or the age of a snapshot forbids an action, if it does."""
+        if (snapshot := context.consistency.snapshot) is not None and snapshot.catalog_revision is not None:
+            dropped_at = self._catalog.dropped_at.peek((collection.namespace, collection.name)) or 0
+            if dropped_at > snapshot.catalog_revision:
+                return snapshot_lost(f"{collection.name} has been dropped and created again")
         if _ROLES[action] != "reader" and collection.namespace in self._catalog.converting:
             return namespace_converting(collection.namespace)
         if (converted := collection.record.converted) is not None and converted.min_version > context.min_version:
             return namespace_converted(collection.namespace)
         return None
+
+    def graph_collections(
+        self, context: RequestContext, namespace: str, name: str
+    ) -> tuple[tuple[str, ...], tuple[str, ...]] | None:
+        """Return the edge and the vertex collections of a graph; None if the caller can see no such graph."""
+        if not self._access.allows(context.principal, "reader", namespace):
+            return None
+        try:
+            record = self._catalog.graphs.get(namespace, name).record
+        except ThemisServerError:
+            return None
+        return record.edge_collections, record.vertex_collections
 
     async def require_creatable(self, context: RequestContext, prefix: str) -> None:
         """Raise as `resolve` does for a caller who may not create a collection."""

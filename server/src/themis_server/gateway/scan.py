@@ -6,6 +6,7 @@ import heapq
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from typing import NamedTuple, TypeVar
 
+from themis_server.gateway.commands import rules_too_old
 from themis_server.gateway.index_progress import build_progress
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import CollectionHandle, Resolver
@@ -13,6 +14,7 @@ from themis_server.gateway.routing.node_calls import STATUS_TIMEOUT_S
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.shards import Shards
+from themis_server.indexes.secondary.range_reads import DIGEST_MASK, version_digest
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG, Consistency
 
@@ -127,6 +129,15 @@ class Scanner:
             versions.append((shard_id, tuple(counted.versions)))
             totals = [total + count for total, count in zip(totals, counted.counts, strict=True)]
         return tuple(sorted(versions)) if all(totals) else None
+
+    async def last_write(self, collection: int) -> int:
+        """Return the digest of `Measure.LAST_WRITE` for a collection."""
+        digest = 0
+        for _, counted in self._shards.responses(await self._shards.count([collection], STRONG)):
+            if counted.versions is None:
+                raise rules_too_old()
+            digest += version_digest(counted.versions[0])
+        return digest & DIGEST_MASK
 
     async def shard_totals(self, collections: Iterable[Collection]) -> dict[str, int | None]:
         """Return each shard's entity count over some collections; None for a shard that does not respond in time."""

@@ -26,6 +26,7 @@ import msgspec
 
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError, model_mismatch, namespace_converting, namespace_not_found
+from themis_server.lru import LruCache
 from themis_server.metadata import access
 from themis_server.metadata.catalog_barrier import CATCH_UP_S, CHANGED, CatalogBarrier
 from themis_server.metadata.catalog_records import (
@@ -96,6 +97,8 @@ class Catalog:
         """Each gets the id of every collection that is created, changed or dropped."""
         self.namespaces: dict[str, Namespace] = {}
         self.collections: dict[str, dict[str, Collection]] = {}
+        self.dropped_at = LruCache[tuple[str, str], int](10_000)
+        """The revisions of recent drops, by namespace and name."""
         self.by_prefix: dict[str, Collection] = {}
         """Collections by normalized URN prefix (the URN without its UUID); used by every request."""
         self.by_id: dict[int, Collection] = {}
@@ -257,6 +260,7 @@ class Catalog:
             self._notify(old.id)
             self._stale_keys.add(namespace)
         if data is None:
+            self.dropped_at.put((namespace, name), revision)
             if not siblings:
                 del self.collections[namespace]
             return

@@ -9,6 +9,7 @@ decided, and are not part of the topology.
 from __future__ import annotations
 
 import asyncio
+from collections import deque
 from typing import Final, Literal, TypeAlias
 from weakref import WeakValueDictionary
 
@@ -330,6 +331,8 @@ class TopologyView:
         self._changed = asyncio.Event()
         self._released = False
         self._maps: WeakValueDictionary[int, ShardMap] = WeakValueDictionary()
+        self._recent_maps = deque[ShardMap](maxlen=16)
+        """A read-only transaction may come back to any node with the map of its snapshot."""
         self._set_map(topology)
         self._set(topology)
 
@@ -345,9 +348,10 @@ class TopologyView:
         self.shard_map = self._maps[self.table_epoch] = ShardMap(
             self.table_epoch, self.table, shards, topology.min_version
         )
+        self._recent_maps.append(self.shard_map)
 
     def shard_map_at(self, table_epoch: int) -> ShardMap | None:
-        """Return the current shard map, or an earlier one that something on this node still uses."""
+        """Return the current shard map, or a recent one, or one that something on this node still uses."""
         return self._maps.get(table_epoch)
 
     def update(self, topology: Topology) -> None:

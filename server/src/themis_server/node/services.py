@@ -34,6 +34,7 @@ from themis_server.api.handlers.saved_queries import SavedQueryHandlers
 from themis_server.api.handlers.schemas import SchemaHandlers
 from themis_server.api.handlers.system import SystemHandlers
 from themis_server.api.handlers.timeseries import TimeSeriesHandlers
+from themis_server.api.handlers.transaction_queries import TransactionQueryHandlers
 from themis_server.api.handlers.transactions import TransactionHandlers
 from themis_server.api.handlers.vector import VectorHandlers
 from themis_server.api.placement import PlacementHints
@@ -297,7 +298,8 @@ def build_services(components: Components) -> Services:
         SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
         SystemHandlers(components.topology, components.standing, components.why_not_ready, components.instruments),
         admin,
-        QueryHandlers(queries, forwarder, cluster_queries, config.query, strict_json=limits.strict_json),
+        aql := QueryHandlers(queries, forwarder, cluster_queries, config.query, strict_json=limits.strict_json),
+        TransactionQueryHandlers(gateway, aql, rules, limits),
         GraphHandlers(
             gateway,
             changes,

@@ -3,6 +3,8 @@
 A conflict repeats the evaluation, with the same time and random numbers. If conflicts recur, the documents are locked
 first. A constraint is checked only by the commit, so `ignoreErrors` and UPSERT also take another evaluation, which
 knows the violating writes.
+
+With a `Run.recorder` the commit validates all reads, and not only those by key (see `query.transactions`).
 """
 
 from __future__ import annotations
@@ -30,7 +32,17 @@ from themis_server.query.execution.write_log import BATCH_MAX, WriteLog
 from themis_server.query.execution.writer import Conflict
 from themis_server.query.planner.write_analysis import WriteSummary
 from themis_server.query.run import Run
-from themis_server.query.store import Collection, CommitStatus, Operation, Refusal, TransactionLimits, WritingStore
+from themis_server.query.store import (
+    Collection,
+    CommitResult,
+    CommitStatus,
+    Operation,
+    Receipt,
+    Refusal,
+    TransactionLimits,
+    WritingStore,
+)
+from themis_server.query.transactions.reads import StatementReads
 
 _LOCK_WRITES_AFTER: Final = 2
 """Conflicts, after which the written and the contended documents are locked. A large query locks after the first."""
@@ -52,6 +64,9 @@ class StagedCommit(NamedTuple):
     operations: list[Operation]
     is_observed: bool
     prefix: bytes
+    rows: bytes
+    """As a JSON array."""
+    reads: StatementReads | None
 
 
 class AtomicExecutor:
@@ -65,13 +80,14 @@ class AtomicExecutor:
         limits: TransactionLimits,
         journal: Journal | None,
         findings: Findings,
+        prefix: int = 0,
     ) -> None:
         self._run = run
         self._store = store
         self._writes = writes
         self._limits = limits
         self._journal = journal
-        self._prefix = run.key_random.choice(PREFIXES)
+        self._prefix = prefix or run.key_random.choice(PREFIXES)
         self._findings = findings
         self._suspected: dict[WriteId, Refusal] = {}
         self._conflicts = 0
@@ -105,6 +121,7 @@ class AtomicExecutor:
 
     def _begin(self) -> WriteBuffer:
         run, store, writes = self._run, self._store, self._writes
+        run.begin_evaluation()
         buffer = WriteBuffer(store, self._limits, self._prefix, self._findings, is_observed=writes.is_observed)
         log = WriteLog(store, None, retains=False, independent=None)
         run.store = TrackingStore(
@@ -117,6 +134,7 @@ class AtomicExecutor:
             key_seed=self._findings.key_seed,
         )
         run.on_key_reads = buffer.record_reads
+        buffer.checks_reads = run.recorder is None
         return buffer
 
     def stage(self, evaluate: Callable[[], list[Any]]) -> StagedCommit:
@@ -129,11 +147,11 @@ class AtomicExecutor:
             raise needs_revisions()
         buffer = self._begin()
         buffer.may_store_revisions = False  # that takes a request to the store
-        self._evaluate(evaluate, buffer)
+        json = self._evaluate(evaluate, buffer)
         if not buffer.validates_reads:
             raise too_large("reads too many documents by key")
         operations = buffer.operations([*written, *buffer.checked]) if (written := buffer.written) else []
-        return StagedCommit(buffer.collections(), operations, buffer.is_observed, buffer.prefix)
+        return StagedCommit(buffer.collections(), operations, buffer.is_observed, buffer.prefix, json, self._reads())
 
     def _evaluate(self, evaluate: Callable[[], list[Any]], buffer: WriteBuffer) -> bytes:
         try:
@@ -151,9 +169,14 @@ class AtomicExecutor:
         self, evaluate: Callable[[], list[Any]], buffer: WriteBuffer, find_offenders: Callable[[], bool]
     ) -> list[msgspec.Raw] | None:
         """Evaluate and commit once; None if that has to be repeated, but not because of a conflict."""
-        json = self._evaluate(evaluate, buffer)
+        try:
+            json = self._evaluate(evaluate, buffer)
+        except QueryError:
+            if self._reads() and self._send(buffer, [], None).status is CommitStatus.CONFLICT:
+                raise Conflict from None  # the error may be an effect of inconsistent reads
+            raise
         written = buffer.written
-        if not written and self._journal is None:
+        if not written and self._journal is None and not self._reads():
             return decode_rows(json)
         if written and not buffer.validates_reads:
             self._run.notify(
@@ -178,10 +201,7 @@ class AtomicExecutor:
             warnings = [(int(number), detail) for number, detail in run.warnings]
             prefix = buffer.prefix if buffer.prefix in json else b""
             receipt = journal.receipt(Result(run.stats, warnings, compress_rows([json]), placeholder_prefix=prefix))
-        self._holds_locks = False
-        result = self._store.commit(
-            buffer.collections(), buffer.operations(documents), receipt, is_observed=buffer.is_observed
-        )
+        result = self._send(buffer, documents, receipt)
         match result.status:
             case CommitStatus.COMMITTED:
                 return result.versions
@@ -203,6 +223,16 @@ class AtomicExecutor:
                     )
                 self._findings.completed = buffer.completed
         return None
+
+    def _reads(self) -> StatementReads | None:
+        return None if self._run.recorder is None else self._run.recorder.reads()
+
+    def _send(self, buffer: WriteBuffer, documents: list[DocumentId], receipt: Receipt | None) -> CommitResult:
+        self._holds_locks = False
+        commit = buffer.collections(), buffer.operations(documents), receipt
+        if (recorder := self._run.recorder) is None:
+            return self._store.commit(*commit, is_observed=buffer.is_observed)
+        return recorder.validator.commit(*commit, is_observed=buffer.is_observed, reads=recorder.reads())
 
     def _record_refusals(self, buffer: WriteBuffer, refusals: dict[WriteId, Refusal]) -> None:
         """An UPSERT may have missed a concurrent insert, so its violation counts only if it recurs on newer data."""
@@ -226,7 +256,10 @@ class AtomicExecutor:
             operations = buffer.operations(dict.fromkeys([*written, *buffer.stale, *checked]))
             keys = [(operation.collection, operation.uuid) for operation in operations]
             self._holds_locks = True
-            self._store.lock_documents(buffer.collections(), keys, took_s)
+            if (recorder := self._run.recorder) is None:
+                self._store.lock_documents(buffer.collections(), keys, took_s)
+            else:
+                recorder.validator.lock_documents(buffer.collections(), keys, took_s, recorder.reads(), self._conflicts)
 
     def _unlock(self) -> None:
         if self._holds_locks:

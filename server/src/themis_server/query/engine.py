@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from functools import partial
 from random import Random
-from typing import Any, Final
+from typing import Any, Final, cast
 
 import msgspec
 
@@ -28,6 +28,9 @@ from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.statistics import StatisticsSource
 from themis_server.query.store import Store, WritingStore
+from themis_server.query.transactions.execution import validated_rows
+from themis_server.query.transactions.recording_store import Validator
+from themis_server.query.transactions.statement import record_reads, reporting_reads
 from themis_server.query.vector_check import check_searches, checked_rows
 from themis_server.query.write_executor import SEED_BITS, WriteExecutor, replay_result
 
@@ -97,9 +100,12 @@ def execute_query(
     journal = _open_journal(statement, run)
     if journal is not None and journal.record.result is not None:
         return QueryExecution(replay_result(journal, run), run, run.stats, changes_data=True)
+    if statement.validates_reads:
+        record_reads(run, cast("Validator", store), statement.transaction)
     if statement.parameterizes:
         statement = _parameterized(statement, run)
-    plan = plan_query(statement, run)
+    with reporting_reads(run, statement.transaction):
+        plan = plan_query(statement, run)
     profiler = Profiler(number_steps(plan.block)) if statement.profile else None
 
     def compiler(block: Block) -> Callable[[], Iterator[Any]]:
@@ -111,7 +117,9 @@ def execute_query(
         return compiler(plan.block)()
 
     changes_data = bool(plan.writes.collections)
-    if changes_data:
+    if statement.validates_reads:
+        rows = validated_rows(statement, run, plan, profiler, journal)
+    elif changes_data:
         check_searches(run, plan.vector_searches, statement.params)
         rows = _run_writes(plan, run, compiler, journal, atomic=statement.atomic)
     elif plan.vector_searches:

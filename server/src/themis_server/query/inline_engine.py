@@ -8,13 +8,15 @@ from typing import Any, NamedTuple
 import msgspec
 
 from themis_server.query.atomic_executor import AtomicExecutor, StagedCommit, encode_rows
-from themis_server.query.execution.direct_write import DirectWrite, staged_writes
+from themis_server.query.execution.direct_write import DirectWrite, NotDirectError, staged_writes
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.execution.write_buffer import Findings
 from themis_server.query.planner.steps import Modify
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.store import WritingStore
+from themis_server.query.transactions.pending import OpenTransaction
+from themis_server.query.transactions.statement import evaluate_statement
 from themis_server.query.vector_check import check_searches, checked_rows
 
 
@@ -34,11 +36,22 @@ def evaluate(
     rows_max: int,
     bytes_max: int,
     admits_direct: Callable[[Modify], bool] = lambda _: False,
+    transaction: OpenTransaction | None = None,
 ) -> Evaluation:
     """Compute all rows; raises `NeedsWorker` if there are too many, or whatever the query raises.
 
     A write that is planned as direct takes that path if `admits_direct` agrees; it may raise `NotDirectError`.
     """
+    encoded: list[bytes] = []
+
+    def evaluate_rows() -> list[Any]:
+        run.clear_shared()
+        encoded.extend(_encode(plan.program(run, params), rows_max, bytes_max))
+        return list(map(msgspec.Raw, encoded))
+
+    if transaction is not None:
+        check_searches(run, plan.vector_searches, params)
+        return Evaluation(evaluate_statement(plan, run, transaction, evaluate_rows)[1:-1], len(encoded))
     if not plan.writes.collections:
         if plan.vector_searches:
             rows = checked_rows(lambda: plan.program(run, params), run, plan.vector_searches, params)
@@ -48,22 +61,18 @@ def evaluate(
         return Evaluation(b",".join(encoded), len(encoded))
     for step in () if plan.writes.computes_with_revisions else plan.block.steps:
         if isinstance(step, Modify) and step.is_direct and admits_direct(step):
+            run.begin_evaluation()
             encoded = _encode(plan.program(run, params), rows_max, bytes_max)
+            if run.recorder is not None and run.recorder.reads():
+                raise NotDirectError
             return Evaluation(b",".join(encoded), len(encoded), *staged_writes(run))
     store: WritingStore = run.store  # type: ignore[assignment]  # checking the protocol costs as much as the query
     if store.transaction_limits is None or plan.writes.exclusive:
         raise NeedsWorker
     check_searches(run, plan.vector_searches, params)
-    encoded = []
-
-    def evaluate_rows() -> list[Any]:
-        run.clear_shared()
-        encoded.extend(_encode(plan.program(run, params), rows_max, bytes_max))
-        return list(map(msgspec.Raw, encoded))
-
     findings = Findings(run.key_random)
     commit = AtomicExecutor(run, store, plan.writes, store.transaction_limits, None, findings).stage(evaluate_rows)
-    return Evaluation(b",".join(encoded), len(encoded), commit if commit.operations else None)
+    return Evaluation(b",".join(encoded), len(encoded), commit if commit.operations or commit.reads else None)
 
 
 def _encode(rows: Iterable[Any], rows_max: int, room: int) -> list[bytes]:

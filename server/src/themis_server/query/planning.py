@@ -42,6 +42,7 @@ from themis_server.query.planner.vector_searches import VectorSearch, vector_sea
 from themis_server.query.planner.write_analysis import WriteSummary, summarize_writes, with_volatile_scans
 from themis_server.query.run import WARNINGS_MAX, Run
 from themis_server.query.store import Collection, Graph
+from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.query.walk import nodes
 from themis_server.storage.placement import slot_of
 
@@ -77,6 +78,9 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     """Whether it reads indexes by probes (see `query.scatter`)."""
     parameterizes: bool = False
     """Whether `execute_query` may replace its literals with bind parameters."""
+    validates_reads: bool = False
+    """Whether a commit validates all its reads: its own, or that of its `transaction`."""
+    transaction: OpenTransaction | None = None
 
 
 class Plan(NamedTuple):
@@ -204,7 +208,9 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, Parameters]:
     if statement.is_snapshot:
         if writes.collections:
             raise QueryError(
-                Number.BAD_PARAMETER, "a query that writes cannot run with consistency=snapshot; use consistency=strong"
+                Number.BAD_PARAMETER,
+                "a query that writes cannot run with consistency=snapshot or in a read-only transaction; "
+                "use consistency=strong, or a transaction without read_only",
             )
         enabled -= NEED_LOCAL_FILES
     optimizer = Optimizer(enabled)

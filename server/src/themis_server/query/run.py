@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from random import Random
-from typing import Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 import msgspec
 
@@ -13,6 +13,9 @@ from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.statistics import Statistics
 from themis_server.query.store import Collection, Store
+
+if TYPE_CHECKING:  # it computes index entries, whose expressions need a `Run`
+    from themis_server.query.transactions.recording_store import RecordingStore
 
 T = TypeVar("T")
 
@@ -41,12 +44,14 @@ class Run:
 
     __slots__ = (
         "_shared",
+        "effects",
         "fails_on_warning",
         "is_replay",
         "key_random",
         "now_ms",
         "on_key_reads",
         "random",
+        "recorder",
         "scatter",
         "spill",
         "statistics",
@@ -82,6 +87,10 @@ class Run:
         self.store = store
         self.scatter = store if isinstance(store, ScatterStore) else None
         """The store below any that tracks writes, if it reads by probes."""
+        self.recorder: RecordingStore | None = None
+        """Set if a commit validates the reads."""
+        self.effects = b""
+        """In an open transaction, the JSON of the `TransactionEffects` once the statement is evaluated."""
         self.spill = spill
         self.statistics = statistics
         self.now_ms = now_ms
@@ -103,7 +112,22 @@ class Run:
     def speculative(self) -> Run:
         """Return a context for `ScatterStore.speculate`, whose warnings, counters and reads are not recorded."""
         assert self.scatter is not None
-        return Run(self.scatter, now_ms=self.now_ms, random=self.random, warnings_max=0, statistics=self.statistics)
+        other = Run(self.scatter, now_ms=self.now_ms, random=self.random, warnings_max=0, statistics=self.statistics)
+        other.recorder = self.recorder  # for the same estimates
+        return other
+
+    def begin_evaluation(self) -> None:
+        """If reads are recorded, start again with none; raises `RestartError`."""
+        if self.recorder is not None:
+            self.recorder.begin_evaluation()
+            if self.scatter is not None and not self.scatter.is_speculative:
+                self.scatter.cache.invalidate()  # it is older than the reservation, and than the last writes
+
+    def estimated_count(self, collection: Collection) -> int:
+        """Return the size of a collection for choosing an access path. No result may depend on it."""
+        if self.recorder is not None:
+            return self.recorder.estimated_count(collection)
+        return self.store.count(collection)
 
     def shared(self, key: Hashable, make: Callable[[], T]) -> T:
         """Return a value shared by the operators of this execution, creating it on first use."""

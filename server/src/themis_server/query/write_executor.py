@@ -53,7 +53,7 @@ def replay_result(journal: Journal, run: Run) -> Iterator[Any]:
     result = journal.record.result
     assert result is not None
     run.is_replay = True
-    _copy_stats(run.stats, result.stats)
+    copy_stats(run.stats, result.stats)
     run.warnings = [(Number(number), detail) for number, detail in result.warnings]
     if result.error is not None:
         number, detail, at = result.error
@@ -261,7 +261,7 @@ class WriteExecutor:
         run = self._run
         run.random = Random(checkpoint.seed)
         run.warnings, run.warning_count = list(checkpoint.warnings), checkpoint.warning_count
-        _copy_stats(run.stats, checkpoint.stats)
+        copy_stats(run.stats, checkpoint.stats)
 
 
 def _json_array(rows: Iterable[Any]) -> Iterator[bytes]:
@@ -271,6 +271,7 @@ def _json_array(rows: Iterable[Any]) -> Iterator[bytes]:
     yield b"]"
 
 
-def _copy_stats(stats: Stats, to: Stats) -> None:
+def copy_stats(stats: Stats, to: Stats) -> None:
+    """Set counters in place, since others refer to them."""
     for name, value in msgspec.structs.asdict(to).items():
         setattr(stats, name, value)

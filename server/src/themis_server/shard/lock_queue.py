@@ -11,8 +11,9 @@ Source: Rosenkrantz, Stearns and Lewis, "System Level Concurrency Control for Di
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Iterator
-from typing import Final, NamedTuple
+from collections.abc import Awaitable, Callable, Iterable, Iterator
+from dataclasses import dataclass, field
+from typing import Final
 
 from themis_server.clock import Clock
 from themis_server.errors import lock_timeout
@@ -20,6 +21,7 @@ from themis_server.shard.apply_notifier import ApplyNotifier
 from themis_server.shard.read_guard import View
 from themis_server.statemachine.command import Commit, Locked, Mutate, Prepare, Result
 from themis_server.statemachine.intents import Locks, locks_of
+from themis_server.statemachine.read_checks import RangeLocks, overlap
 
 _WAIT_WITHOUT_LOCKS_S: Final = 0.5
 """Below the dispatcher's first timeout, so that a remote caller gets a definite answer."""
@@ -28,12 +30,25 @@ _WAIT_FOR_OLDER_S: Final = 0.005
 """Not zero, because the holder has usually committed already and is about to release its locks."""
 
 
-class _Waiter(NamedTuple):
+@dataclass(eq=False, slots=True)
+class _Waiter:
+    command: Mutate | Prepare | Commit
     transaction: bytes
     priority: bytes
     locks: Locks
     takes_locks: bool
     holds_locks: bool
+    reserved: RangeLocks = field(default_factory=dict)
+    holders: set[bytes] = field(default_factory=set)
+    """See `Locked.holders`: only the state machine can tell which documents are in a range."""
+
+    def competes_with(self, other: _Waiter) -> bool:
+        if self.locks.conflict_with(other.locks):
+            return True
+        if not self.reserved or other.reserved:
+            return overlap(self.reserved, other.reserved)
+        # One reservation after another must not keep a writer out of their range.
+        return bool(other.holders) and any(int.from_bytes(key[:4]) in self.reserved for key in other.locks.exclusive)
 
 
 class LockQueue:
@@ -51,7 +66,10 @@ class LockQueue:
         return bool(self._waiters) and not self._is_free(self._waiter(command))
 
     async def propose_when_free(
-        self, command: Mutate | Prepare | Commit, propose: Callable[[], Awaitable[Result | None]]
+        self,
+        command: Mutate | Prepare | Commit,
+        propose: Callable[[], Awaitable[Result | None]],
+        holders: Iterable[bytes] = (),
     ) -> Result | None:
         """Propose a command once its locks are free, and return its result.
 
@@ -59,6 +77,7 @@ class LockQueue:
             ThemisServerError: lock_timeout; the command had no effect.
         """
         waiter, began_s = self._waiter(command), self._clock.monotonic_s()
+        waiter.holders.update(holders)
         self._waiters.append(waiter)
         try:
             while (left_s := began_s + self._patience_s(waiter) - self._clock.monotonic_s()) > 0:
@@ -67,6 +86,7 @@ class LockQueue:
                 result = await propose()
                 if not isinstance(result, Locked):
                     return result
+                waiter.holders.update(result.holders)
         finally:
             self._waiters.remove(waiter)
             self._applied.notify()
@@ -75,10 +95,14 @@ class LockQueue:
     def _waiter(self, command: Mutate | Prepare | Commit) -> _Waiter:
         locks = locks_of(command)
         if isinstance(command, Mutate):
-            return _Waiter(b"", (self._clock.unix_ms() * 1000).to_bytes(8), locks, False, False)
+            return _Waiter(command, b"", (self._clock.unix_ms() * 1000).to_bytes(8), locks, False, False)
         if isinstance(command, Prepare):
-            return _Waiter(command.transaction, command.priority, locks, True, command.holds_locks)
-        return _Waiter(command.transaction, command.priority, locks, False, bool(command.transaction))
+            reads = command.write_set.reads
+            reserved = reads.range_locks() if reads is not None and command.is_reservation else {}
+            # A transaction with a reservation has had its turn, and the queue may be waiting for it.
+            queues = command.is_reservation or not command.write_set.reservation
+            return _Waiter(command, command.transaction, command.priority, locks, queues, command.holds_locks, reserved)
+        return _Waiter(command, command.transaction, command.priority, locks, False, bool(command.transaction))
 
     def _is_free(self, waiter: _Waiter) -> bool:
         # Runs for every waiter after every apply, so it must stop at the first blocker.
@@ -88,12 +112,16 @@ class LockQueue:
         """Yield the priorities of the lock holders and of the older waiters that a waiter conflicts with."""
         intents = self._view.intents
         for intent in intents:
-            if intent.transaction != waiter.transaction and intent.locks.conflict_with(waiter.locks):
+            if (
+                intent.transaction in waiter.holders
+                or intent.locks.conflict_with(waiter.locks)
+                or (intent.is_reservation and overlap(intent.ranges, waiter.reserved))
+            ) and not intent.yields_to(waiter.command):
                 yield intent.priority
         # A transaction with locks here goes ahead, as the queue may be waiting for it.
         if waiter.takes_locks and not any(intent.transaction == waiter.transaction for intent in intents):
             for other in self._waiters:
-                if other.priority < waiter.priority and other.locks.conflict_with(waiter.locks):
+                if other.priority < waiter.priority and waiter.competes_with(other):
                     yield other.priority
 
     def _patience_s(self, waiter: _Waiter) -> float:

@@ -62,6 +62,8 @@ class SnapshotRef(msgspec.Struct, frozen=True):
     id: bytes
     nodes: dict[int, str]
     table_epoch: int
+    catalog_revision: int | None = None
+    """For a transaction, which resolves names long after it began: the catalog revision at that time."""
 
 
 class Consistency(NamedTuple):

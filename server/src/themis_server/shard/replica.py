@@ -142,7 +142,7 @@ class Replica:
         if isinstance(result, Fenced):
             result = await self._propose_after_cutover(encoded, result)
         if isinstance(result, Locked):
-            result = await self._lock_queue.propose_when_free(command, partial(self.propose, encoded))
+            result = await self._lock_queue.propose_when_free(command, partial(self.propose, encoded), result.holders)
         if command.points and isinstance(result, MutateResult) and result.outcomes[-1].status == Status.APPENDED:
             for row in () if result.replayed else command.points:
                 self.appended_bytes[row.collection] += len(row.row)
@@ -157,7 +157,7 @@ class Replica:
         result: Result | None = Locked() if must_queue else await propose()
         if isinstance(result, Locked):
             assert isinstance(command, Prepare | Commit)
-            result = await self._lock_queue.propose_when_free(command, propose)
+            result = await self._lock_queue.propose_when_free(command, propose, result.holders)
         if isinstance(result, StepResult):
             return result
         raise key_reused() if isinstance(result, KeyReused) else self._write_error(result)

@@ -9,7 +9,7 @@ import asyncio
 import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import chain, islice
 from typing import Final, TypeVar
 
@@ -27,6 +27,7 @@ from themis_server.shard.snapshot_wire import (
     FindCommitted,
     Hold,
     OpenIntent,
+    Pin,
     ReadEvents,
     Release,
     Renew,
@@ -42,6 +43,8 @@ T = TypeVar("T")
 
 VIEWS_MAX: Final = 64
 """Open snapshots per node. Each pins the memtables and files of its moment."""
+PINS_MAX: Final = 256
+"""Read-only transactions. The least recently used gives way to a new one, so abandoned ones block nobody."""
 VIEW_IDLE_S: Final = 60.0
 """A view that is neither read nor renewed for this long is discarded: the node that opened it is gone."""
 _ORIGIN_S: Final = 5.0
@@ -78,6 +81,8 @@ class _OpenView:
     """By group; they read from the view."""
     versions: Mapping[int, int]
     expiry: asyncio.TimerHandle
+    ids: set[bytes]
+    """Of all the snapshots that share the storage."""
 
 
 class SnapshotViews:
@@ -92,6 +97,7 @@ class SnapshotViews:
         """For each holder, the term in which this node led each group when the hold began."""
         self._origins: dict[str, float] = {}
         self._views: dict[bytes, _OpenView] = {}
+        self._pins: set[bytes] = set()
 
     @property
     def count(self) -> int:
@@ -118,6 +124,8 @@ class SnapshotViews:
                 return self._events(snapshot, step)
             case Renew():
                 self._use(snapshot)
+            case Pin():
+                self._pin(self._use(snapshot), step.id)
             case Release():
                 self._release(snapshot)
         return SnapshotResult()
@@ -125,7 +133,7 @@ class SnapshotViews:
     # Capturing
 
     def _hold(self, snapshot: bytes, step: Hold) -> SnapshotResult:
-        if len(self._views) + len(self.hold.holders) >= VIEWS_MAX:
+        if len(self._views) - len(self._pins) + len(self.hold.holders) >= VIEWS_MAX:
             raise ThemisServerError(
                 ErrorCode.TOO_MANY_REQUESTS,
                 f"a node already has {VIEWS_MAX} open snapshots, which is the limit; finish or close their cursors",
@@ -167,6 +175,7 @@ class SnapshotViews:
             {replica.group: replica.reading_from(reader) for replica in replicas},
             {shard.group: shard.version for shard in shards},
             self._expire_later(snapshot),
+            {snapshot},
         )
         return SnapshotResult(shards=shards, intents=intents)
 
@@ -174,6 +183,13 @@ class SnapshotViews:
         with _reading():
             for group, state in snapshot_intents.resolved(view.storage, intents).items():
                 view.replicas[group] = view.replicas[group].reading_from(_ViewReader(state))
+
+    def _pin(self, view: _OpenView, pin: bytes) -> None:
+        view.ids.add(pin)
+        self._pins.add(pin)
+        self._views[pin] = replace(view, expiry=self._expire_later(pin))
+        if len(self._pins) > PINS_MAX:
+            self._release(min(self._pins, key=lambda one: self._views[one].expiry.when()))
 
     def _held_terms(self, snapshot: bytes) -> dict[int, int]:
         if snapshot not in self.hold.holders:
@@ -230,7 +246,10 @@ class SnapshotViews:
         self.hold.release(snapshot)
         if (view := self._views.pop(snapshot, None)) is not None:
             view.expiry.cancel()
-            view.storage.release()
+            self._pins.discard(snapshot)
+            view.ids.discard(snapshot)
+            if not view.ids:
+                view.storage.release()
 
 
 def _describe(storage: Reader, replica: Replica, term: int) -> CapturedShard:

@@ -54,11 +54,17 @@ class Renew(msgspec.Struct, array_like=True, frozen=True, tag="n"):
     """Restart the idle timeout of the view."""
 
 
+class Pin(msgspec.Struct, array_like=True, frozen=True, tag="p"):
+    """Keep the view under another id too, for a read-only transaction. Since release 0.5."""
+
+    id: bytes
+
+
 class Release(msgspec.Struct, array_like=True, frozen=True, tag="x"):
     """End the hold and discard the view, whichever exists."""
 
 
-SnapshotStep = Hold | Capture | FindCommitted | ApplyIntents | ReadEvents | Renew | Release
+SnapshotStep = Hold | Capture | FindCommitted | ApplyIntents | ReadEvents | Renew | Pin | Release
 
 
 class CapturedShard(msgspec.Struct, array_like=True, frozen=True):

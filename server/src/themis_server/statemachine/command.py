@@ -14,6 +14,7 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveResult
+from themis_server.statemachine.read_checks import ReadChecks
 from themis_server.storage.ownership import Ownership
 from themis_server.storage.placement import PlacementKey, placement_key
 
@@ -245,6 +246,9 @@ class WriteSet(msgspec.Struct, array_like=True, frozen=True):
     table_epoch: int
     catalog_revision: int
     """The documents were validated against the schemas and constraints of this catalog revision, or a later one."""
+    reads: ReadChecks | None = None
+    reservation: bytes = b""
+    """The id of the transaction's reservation, if it has one (see `intents.Intent.is_reservation`)."""
 
 
 class Prepare(msgspec.Struct, array_like=True, frozen=True, tag="P"):
@@ -267,6 +271,11 @@ class Prepare(msgspec.Struct, array_like=True, frozen=True, tag="P"):
     """Whether checks lock exclusively, as SELECT FOR UPDATE does. Otherwise their locks are shared."""
     holds_locks: bool = True
     """Whether the transaction may hold other locks while this command waits."""
+
+    @property
+    def is_reservation(self) -> bool:
+        """Whether it makes a reservation, which validates nothing."""
+        return self.write_set.reservation == self.transaction
 
 
 class Receipt(msgspec.Struct, array_like=True, frozen=True):
@@ -517,6 +526,9 @@ class StaleSchema(NamedTuple):
 class Locked(NamedTuple):
     """The result of a command that needs an entity which a transaction has locked; nothing was written or recorded."""
 
+    holders: frozenset[bytes] = frozenset()
+    """The transactions that it conflicts with over a range lock."""
+
 
 class StepStatus(IntEnum):
     """The status of a transaction command. The numbers are sent to other nodes: never renumber."""
@@ -535,6 +547,8 @@ class StepStatus(IntEnum):
     """An earlier request with the same idempotency key has these outcomes; nothing was written."""
     TOO_LARGE = 8
     RULES_TOO_OLD = 9
+    STALE_READ = 10
+    """Something that the transaction has read has changed; `value` is the id of its collection."""
 
 
 class StepResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
@@ -550,6 +564,8 @@ class StepResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
     """The value of a replayed `Receipt`."""
     newest_us: int = 0
     """With `EXPIRED`: a start time that the shard accepts transactions after."""
+    digests: tuple[int, ...] = ()
+    """With `PREPARED`: the shard's part of the digest of each range read."""
 
 
 class TransactionResult(NamedTuple):

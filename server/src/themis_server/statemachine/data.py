@@ -25,7 +25,6 @@ from themis_server.statemachine.command import (
     ExpirePoints,
     ExpireTransactions,
     KeyReused,
-    Locked,
     Mutate,
     MutateResult,
     Outcome,
@@ -66,6 +65,7 @@ from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveRe
 from themis_server.statemachine.moves import MoveParticipant, ShardParts
 from themis_server.statemachine.ownership import OwnedRanges, has_placement_rule
 from themis_server.statemachine.points import PointWriter
+from themis_server.statemachine.read_validation import ReadValidator
 from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.statemachine.transactions import Participant
 from themis_server.storage import keys, values
@@ -119,6 +119,7 @@ class DataMachine:
             self._owned,
             self._schemas,
             self._dependencies,
+            ReadValidator(shard, self._indexes, self._owned, self._dropped),
             self._store_receipt,
         )
         parts = ShardParts(
@@ -305,8 +306,8 @@ class DataMachine:
             points = command.points if self.state.rules >= rules.FENCED_POINTS else ()
             if (fence := self._schemas.required_fence(command.writes, points)) > command.catalog_revision:
                 return StaleSchema(fence)
-        if self._transactions.is_blocked(command):
-            return Locked()
+        if (locked := self._transactions.lock_conflict(command, overlay)) is not None:
+            return locked
         if command.points and self._points.has_missing_series(command.points, command.writes, overlay):
             return MutateResult((Outcome(Status.SERIES_MISSING, 0),) * (len(command.writes) + 1))
         if (command.schema or self._schemas.revisions) and self._schemas.needs_revalidation(command, overlay):

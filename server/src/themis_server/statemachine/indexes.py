@@ -36,11 +36,12 @@ _WritePlain = Callable[[bytes, bytes | None, bytes | None, dict[bytes, bytes | N
 class _ActiveIndex:
     """One index, with what is needed to compute its entries."""
 
-    __slots__ = ("built", "covering_value", "entries", "prefix", "raw_values")
+    __slots__ = ("built", "covering_value", "entries", "extractor", "prefix", "raw_values")
 
     def __init__(self, prefix: bytes, built: IndexState, reader: EntryReader, names: Sequence[str]) -> None:
         self.prefix = prefix
         self.built = built
+        self.extractor = reader
         self.entries = reader.entries
         self.covering_value = reader.covering_value if built.index.stored else None
         self.raw_values = itemgetter(*map(names.index, built.index.attributes))
@@ -160,6 +161,13 @@ class IndexMaintainer:
     def is_building(self) -> bool:
         """Whether some index is incomplete."""
         return any(not built.is_complete for layout in self._layouts.values() for built in layout.built)
+
+    def extractor(self, collection: int, index: int) -> EntryReader | None:
+        """Return what computes the entries of a complete index; None if the shard has no such index."""
+        for active in self._indexed.get(collection, _NO_INDEXES).indexes:
+            if active.built.index.number == index and active.built.is_complete:
+                return active.extractor
+        return None
 
     # Commands
 

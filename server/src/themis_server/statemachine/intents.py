@@ -6,13 +6,16 @@ so applying it later cannot fail. Whether it is applied is decided by the transa
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from itertools import chain
+from types import MappingProxyType
 from typing import NamedTuple
 
 import msgspec
 
+from themis_server.indexes.secondary.range_reads import IndexSpan
 from themis_server.statemachine.command import Commit, Mutate, Outcome, Prepare, Write, WriteOp
+from themis_server.statemachine.read_checks import RangeLocks
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.timeseries.rows import series_of
@@ -55,11 +58,11 @@ class LockTable:
                 if not holders[key]:
                     del holders[key]
 
-    def blocks(self, locks: Locks, transaction: bytes) -> bool:
-        """Whether another transaction holds a lock in conflict with `locks`."""
+    def blocks(self, locks: Locks, ignored: Container[bytes]) -> bool:
+        """Whether a transaction other than the `ignored` ones holds a lock in conflict with `locks`."""
         holders = [self._exclusive[key] for key in chain(*locks) if key in self._exclusive]
         holders += [self._shared[key] for key in locks.exclusive if key in self._shared]
-        return any(holder != transaction for holder in chain(*holders))
+        return any(holder not in ignored for holder in chain(*holders))
 
 
 class Intent(NamedTuple):
@@ -77,6 +80,20 @@ class Intent(NamedTuple):
     """The entities that change if the transaction commits. Reads wait only for these."""
     collections: frozenset[int]
     """The collections of those entities."""
+    ranges: RangeLocks = MappingProxyType({})
+    is_reservation: bool = False
+    """Whether it only keeps writers away while a starving transaction runs again. No correctness depends on that."""
+
+    def yields_to(self, command: Mutate | Prepare | Commit) -> bool:
+        """Whether its locks do not apply to a command.
+
+        A reservation yields to its own transaction and to those with older ones, so reservations cannot deadlock.
+        """
+        if isinstance(command, Mutate):
+            return False
+        if not self.is_reservation or (isinstance(command, Prepare) and command.is_reservation):
+            return self.transaction == command.transaction
+        return b"" < command.write_set.reservation <= self.transaction
 
 
 class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
@@ -92,6 +109,17 @@ class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
     outcomes: tuple[Outcome, ...]
     changes: tuple[tuple[Write, bytes | None], ...]
     """Each write, without its document, and the entity's stored form after it; None for a delete."""
+    ranges: dict[int, tuple[IndexSpan, ...]] = {}
+    is_reservation: bool = False
+
+    def encode(self) -> bytes:
+        """Return its bytes, which without the fields of rules version 4 are those that release 0.4 stores."""
+        fields = msgspec.structs.astuple(self)
+        # The encoder can sort only string keys, and `ranges` is sorted.
+        ranges = msgspec.Raw(msgspec.msgpack.encode(self.ranges))
+        return encode(
+            (*fields[:-2], ranges, self.is_reservation) if self.ranges or self.is_reservation else fields[:-2]
+        )
 
     def summary(self, version: int) -> Intent:
         """Return the intent without its documents."""
@@ -99,7 +127,17 @@ class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
         collections = frozenset([write.collection for write, _ in self.changes])
         locks = Locks(self.exclusive, self.shared)
         return Intent(
-            version, self.transaction, self.step, self.home, self.priority, self.lease_ms, locks, written, collections
+            version,
+            self.transaction,
+            self.step,
+            self.home,
+            self.priority,
+            self.lease_ms,
+            locks,
+            written,
+            collections,
+            ranges=self.ranges,
+            is_reservation=self.is_reservation,
         )
 
 
@@ -125,6 +163,13 @@ def load_intents(reader: Reader, shard: int) -> Iterator[tuple[int, StoredIntent
         yield int.from_bytes(key[-8:]), decode_intent(stored)
 
 
+def load_intent(overlay: Overlay, shard: int, version: int) -> StoredIntent:
+    """Return an unresolved intent."""
+    stored = overlay.get(keys.intent(shard, version))
+    assert stored is not None, "an intent is stored until it is resolved"
+    return decode_intent(stored)
+
+
 def load_record(reader: Reader | Overlay, shard: int, transaction: bytes) -> TransactionRecord | None:
     """Return the record of a transaction from its home shard; None if it is undecided or has expired."""
     stored = reader.get(keys.transaction_record(shard, transaction))
@@ -134,9 +179,11 @@ def load_record(reader: Reader | Overlay, shard: int, transaction: bytes) -> Tra
 def locks_of(command: Mutate | Prepare | Commit) -> Locks:
     """Return the locks that a command needs: exclusive for writes, shared for checks and for the series of points."""
     writes = command.writes if isinstance(command, Mutate) else command.write_set.writes
+    reads = None if isinstance(command, Mutate) else command.write_set.reads
+    shared = [] if reads is None else list(reads.versions)
     if isinstance(command, Prepare) and command.exclusive:
-        return Locks(frozenset([write.entity_key for write in writes]), frozenset())
-    shared = [write.entity_key for write in writes if write.op == WriteOp.CHECK]
+        return Locks(frozenset([write.entity_key for write in writes]), frozenset(shared))
+    shared += [write.entity_key for write in writes if write.op == WriteOp.CHECK]
     if isinstance(command, Mutate):
         shared += [row.collection.to_bytes(4) + uuid for row in command.points for uuid in series_of(row.row)]
     return Locks(frozenset([write.entity_key for write in writes if write.op != WriteOp.CHECK]), frozenset(shared))

@@ -48,7 +48,7 @@ from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges, Ranges
-from themis_server.storage.placement import entity_placement
+from themis_server.storage.placement import entity_placement, slot_key, slot_of
 from themis_server.timeseries.rows import MULTI_SERIES, join_rows
 
 SOURCE_PHASES: Final = (Phase.EXPORTING, Phase.DRAINING, Phase.SEALED)
@@ -189,10 +189,13 @@ class MoveParticipant:
 
     def seal_if_drained(self, intents: Iterable[Intent], overlay: Overlay) -> None:
         """Seal a draining range once it has no lock."""
-        if self.record.phase == Phase.DRAINING and not any(
-            entity_placement(key) in self._ranges for intent in intents for locked in intent.locks for key in locked
-        ):
+        if self.record.phase == Phase.DRAINING and not any(map(self._locks_moving_keys, intents)):
             self._store(replace(self.record, phase=Phase.SEALED), overlay)
+
+    def _locks_moving_keys(self, intent: Intent) -> bool:
+        return any(slot is None or slot_key(slot) in self._ranges for slot in map(slot_of, intent.ranges)) or any(
+            entity_placement(key) in self._ranges for locked in intent.locks for key in locked
+        )
 
     def _release(self, command: ReleaseRanges, proposed: int, overlay: Overlay) -> None:
         owned, version = self._parts.owned, self._parts.entities.next_version(proposed)

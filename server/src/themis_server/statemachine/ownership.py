@@ -78,9 +78,15 @@ class OwnedRanges:
             return WrongShard(current.record.epoch)
         return None
 
-    def is_draining(self, placed: Sequence[PlacementKey]) -> bool:
-        """Whether no new lock may be granted on some keys."""
-        return self._phase == Phase.DRAINING and self._is_moving(placed)
+    def scan_rejection(self, ranges_since: int) -> WrongShard | Fenced | None:
+        """Like `rejection`, for all the keys that the shard has had since an epoch."""
+        if ranges_since < self.current.epoch:
+            return WrongShard(self.current.epoch)
+        return Fenced(self._phase) if ranges_since > self.current.epoch or self._phase == Phase.SEALED else None
+
+    def is_draining(self, placed: Sequence[PlacementKey] | None) -> bool:
+        """Whether no new lock may be granted on some keys; None stands for all."""
+        return self._phase == Phase.DRAINING and (placed is None or self._is_moving(placed))
 
     def _is_moving(self, placed: Sequence[PlacementKey]) -> bool:
         return any(key in self._moving for key in placed)

@@ -28,6 +28,7 @@ need them.
 4  release 0.5
    - collections placed by prefix or by slot (see `storage.placement`); every write to one is checked for ownership
    - write fences also apply to points
+   - transactions validate and lock the reads of their queries, and make reservations
    - claims and copies have a version vector (see `index_dependencies`)
    - indexes may have expressions, a predicate, and the field `_key`
 """
@@ -48,6 +49,7 @@ TRANSACTIONS: Final = 3
 MOVES: Final = 3
 PLACEMENT: Final = 4
 FENCED_POINTS: Final = 4
+READ_CHECKS: Final = 4
 INDEX_DEPENDENCIES: Final = 4
 COMPUTED_INDEXES: Final = 4
 NEWEST: Final = 4

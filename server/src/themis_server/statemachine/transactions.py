@@ -43,6 +43,8 @@ from themis_server.statemachine.intents import Intent, LockTable, StoredIntent, 
 from themis_server.statemachine.machine import MachineState
 from themis_server.statemachine.move_commands import Fenced, Phase
 from themis_server.statemachine.ownership import OwnedRanges, has_placement_rule
+from themis_server.statemachine.read_checks import overlap
+from themis_server.statemachine.read_validation import ReadValidator, StaleReadError
 from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
@@ -84,6 +86,7 @@ class Participant:
         owned: OwnedRanges,
         schemas: SchemaRevisions,
         dependencies: IndexDependencies,
+        reads: ReadValidator,
         store_receipt: StoreReceipt,
     ) -> None:
         self._shard = shard
@@ -91,6 +94,7 @@ class Participant:
         self._entities = entities
         self._owned = owned
         self._schemas = schemas
+        self._reads = reads
         self._dependencies = dependencies
         self._store_receipt = store_receipt
         self._horizon = load_horizon(reader, shard)
@@ -102,17 +106,38 @@ class Participant:
         for intent in self.intents:
             self._locks.acquire(intent.transaction, intent.locks)
 
-    def is_blocked(self, command: Mutate | Prepare | Commit, transaction: bytes = b"") -> bool:
-        """Whether a command needs a lock that another transaction holds."""
-        return bool(self.intents) and self._locks.blocks(intents.locks_of(command), transaction)
+    def lock_conflict(self, command: Mutate | Prepare | Commit, overlay: Overlay) -> Locked | None:
+        """Return `Locked` if a command needs a lock that another transaction holds."""
+        if not self.intents:
+            return None
+        is_plain = isinstance(command, Mutate)
+        ignored = () if is_plain else {intent.transaction for intent in self.intents if intent.yields_to(command)}
+        if self._locks.blocks(intents.locks_of(command), ignored):
+            return Locked()
+        others, holders = [intent for intent in self.intents if intent.transaction not in ignored], set[bytes]()
+        if readers := [intent for intent in others if intent.ranges]:
+            writes = command.writes if isinstance(command, Mutate) else command.write_set.writes
+            holders = self._reads.readers_of(writes, readers, overlay)
+        if not isinstance(command, Mutate) and command.write_set.reads is not None:
+            ranges = command.write_set.reads.range_locks()
+            if isinstance(command, Prepare) and command.is_reservation:  # the reads that follow wait for intents
+                holders |= {one.transaction for one in readers if one.is_reservation and overlap(one.ranges, ranges)}
+            else:
+                holders |= self._reads.writers_in(ranges, others, overlay)
+        return Locked(frozenset(holders)) if holders else None
 
     def prepare(self, command: Prepare, proposed: int, overlay: Overlay) -> Result:
         """Validate writes, lock their entities and store them as an intent; all of them or none."""
-        for intent in self.intents:
-            if intent.transaction == command.transaction and intent.step == command.step:
-                return self._prepared(intent.version, self._load(intent, overlay))
-        if (rejection := self._rejection(command, ())) is not None:
+        reads, step = command.write_set.reads, (command.transaction, command.step)
+        earlier = next((intent for intent in self.intents if (intent.transaction, intent.step) == step), None)
+        if earlier is None and (rejection := self._rejection(command, (), overlay)) is not None:
             return rejection
+        try:
+            digests = () if reads is None or command.is_reservation else self._reads.digests(reads, overlay)
+        except StaleReadError as stale:
+            return self._stale(stale)
+        if earlier is not None:
+            return self._prepared(earlier.version, intents.load_intent(overlay, self._shard, earlier.version), digests)
         last_version = self._state.last_version
         version = self._entities.next_version(proposed)
         evaluated = self._evaluate(command.write_set, proposed, last_version, overlay)
@@ -128,15 +153,22 @@ class Participant:
             *intents.locks_of(command),
             outcomes,
             tuple([(msgspec.structs.replace(write, document=b""), after) for write, _, after, _ in changes]),
+            {} if reads is None else reads.range_locks(),
+            command.is_reservation,
         )
-        overlay.put(keys.intent(self._shard, version), intents.encode(stored))
+        overlay.put(keys.intent(self._shard, version), stored.encode())
         intent = stored.summary(version)
         self.intents = (*self.intents, intent)
         self._locks.acquire(intent.transaction, intent.locks)
-        return self._prepared(version, stored)
+        return self._prepared(version, stored, digests)
 
-    def _prepared(self, version: int, stored: StoredIntent) -> StepResult:
-        return StepResult(StepStatus.PREPARED, self._state.last_version, stored.outcomes, ((self._shard, version),))
+    def _prepared(self, version: int, stored: StoredIntent, digests: tuple[int, ...]) -> StepResult:
+        return StepResult(
+            StepStatus.PREPARED, self._state.last_version, stored.outcomes, ((self._shard, version),), digests=digests
+        )
+
+    def _stale(self, error: StaleReadError) -> StepResult:
+        return StepResult(StepStatus.STALE_READ, self._state.last_version, value=error.collection.to_bytes(4))
 
     def resolve(self, command: Resolve, proposed: int, overlay: Overlay) -> Result:
         """Apply the committed intents of a transaction, discard its others, and release its locks."""
@@ -144,7 +176,7 @@ class Participant:
             if intent.transaction != command.transaction:
                 continue
             if intent.version in command.committed:
-                changes = self._load(intent, overlay).changes
+                changes = intents.load_intent(overlay, self._shard, intent.version).changes
                 for write, after in changes:
                     self._entities.store_prepared(write, after, proposed, overlay)
                 if command.participants and self._state.rules >= rules.INDEX_DEPENDENCIES:
@@ -179,8 +211,13 @@ class Participant:
                 return KeyReused()
             replayed = tuple([Outcome(*outcome) for outcome in earlier.outcomes])
             return StepResult(StepStatus.REPLAYED, state.last_version, replayed, value=earlier.value)
-        if (rejection := self._rejection(command, () if receipt is None else (receipt.anchor,))) is not None:
+        if (rejection := self._rejection(command, () if receipt is None else (receipt.anchor,), overlay)) is not None:
             return rejection
+        if command.write_set.reads is not None:
+            try:
+                self._reads.validate(command.write_set.reads, overlay)
+            except StaleReadError as stale:
+                return self._stale(stale)
         evaluated = self._evaluate(command.write_set, proposed, state.last_version, overlay)
         if isinstance(evaluated, StepResult):
             return evaluated
@@ -228,24 +265,35 @@ class Participant:
         self._horizon.newest_us = max(self._horizon.newest_us, started_us(transaction))
         overlay.put(keys.transaction_horizon(self._shard), intents.encode(self._horizon))
 
-    def _rejection(self, command: Prepare | Commit, anchors: tuple[PlacementKey, ...]) -> Result | None:
+    def _rejection(
+        self, command: Prepare | Commit, anchors: tuple[PlacementKey, ...], overlay: Overlay
+    ) -> Result | None:
         """Return why the writes cannot be evaluated now: a stale token table or catalog, a cutover, or a lock."""
         write_set, owned = command.write_set, self._owned
         writes = write_set.writes
         placed = [*anchors, *[write.placement for write in writes]]
         always, epoch = has_placement_rule(writes), write_set.table_epoch
+        reads_all_keys = False
+        if (reads := write_set.reads) is not None:
+            if self._state.rules < rules.READ_CHECKS:
+                return StepResult(StepStatus.RULES_TOO_OLD, self._state.last_version)
+            always, placed, reads_all_keys = True, placed + reads.placements(), bool(reads.ranges_since)
+            if reads_all_keys and (misrouted := owned.scan_rejection(reads.ranges_since)):
+                return misrouted
         if always and self._state.rules < rules.PLACEMENT:
             return StepResult(StepStatus.RULES_TOO_OLD, self._state.last_version)
         if (always or epoch < owned.trusted_from) and (misrouted := owned.rejection(epoch, placed, always=always)):
             return misrouted
         # A transaction that already has locks here must be able to finish.
-        if isinstance(command, Prepare) and owned.is_draining(placed) and not self._has_intent(command.transaction):
+        if (
+            isinstance(command, Prepare)
+            and owned.is_draining(None if reads_all_keys else placed)
+            and not self._has_intent(command.transaction)
+        ):
             return Fenced(Phase.DRAINING)
         if (required := self._schemas.required_catalog(writes)) > write_set.catalog_revision:
             return StaleSchema(required)
-        if self.is_blocked(command, command.transaction):
-            return Locked()
-        return None
+        return self.lock_conflict(command, overlay)
 
     def _has_intent(self, transaction: bytes) -> bool:
         return any(intent.transaction == transaction for intent in self.intents)
@@ -275,8 +323,3 @@ class Participant:
         aborted = Outcome(Status.ABORTED, 0)
         reported = tuple([failures.get(position, aborted) for position in range(len(outcomes))])
         return StepResult(StepStatus.FAILED, last_version, reported)
-
-    def _load(self, intent: Intent, overlay: Overlay) -> StoredIntent:
-        stored = overlay.get(keys.intent(self._shard, intent.version))
-        assert stored is not None, "an intent is stored until it is resolved"
-        return intents.decode_intent(stored)

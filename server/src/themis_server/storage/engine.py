@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from bisect import bisect_left
+from collections.abc import Callable, Iterator, Sequence
 from typing import Protocol
 
 from themis_server.storage.pages import PagedReader
@@ -230,6 +231,15 @@ class Overlay:
         if limit == 0 or not (changed or self.ranges):
             return self._base.scan(start, end, limit)
         return self._merged(changed, start, end, limit)
+
+    def scanner(self) -> Callable[[bytes, bytes], Iterator[tuple[bytes, bytes]]]:
+        """Return a `scan` for many ranges, which sorts the batch only once. It is valid until the next change."""
+        changed = sorted(self.pending)
+
+        def scan(start: bytes, end: bytes) -> Iterator[tuple[bytes, bytes]]:
+            return self._merged(changed[bisect_left(changed, start) : bisect_left(changed, end)], start, end, None)
+
+        return scan
 
     def _merged(
         self, changed: Sequence[bytes], start: bytes, end: bytes, limit: int | None

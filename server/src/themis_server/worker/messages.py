@@ -18,6 +18,7 @@ from themis_server.query.routing import Target
 from themis_server.query.run import WARNINGS_MAX
 from themis_server.query.scatter.probes import Probe
 from themis_server.query.store import Collection, SeriesQuery, TransactionLimits
+from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.worker.memory_messages import MemoryRequest, UnmapFiles
 from themis_server.worker.statistics_messages import StatisticsRequest
 from themis_server.worker.write_messages import WriteRequest
@@ -73,6 +74,8 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     """`shards` are those of the collections in this slot; None: of hashed ones."""
     scatters: bool = False
     """Whether it reads indexes by probes."""
+    validates_reads: bool = False
+    transaction: OpenTransaction | None = None
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):
@@ -175,6 +178,8 @@ class Rows(msgspec.Struct, array_like=True, frozen=True, tag=1):
     pattern: AccessPattern = AccessPattern.SET
     documents_read: int = 0
     """By the whole query so far."""
+    effects: bytes = b""
+    """See `Run.effects`. Only in the first batch."""
 
 
 class Lookahead(msgspec.Struct, array_like=True, frozen=True, tag=7):
@@ -196,6 +201,8 @@ class QueryFailure(msgspec.Struct, array_like=True, frozen=True, tag=2):
     unsupported: bool = False
     written: int = 0
     """The writes that an earlier request with the same idempotency key made before this error."""
+    reads: str = ""
+    """See `FailedStatementError`."""
 
 
 class RequestFailure(msgspec.Struct, array_like=True, frozen=True, tag=3):

@@ -26,6 +26,7 @@ from themis_server.query.errors import (
 )
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Store
+from themis_server.query.transactions.statement import FailedStatementError
 from themis_server.security.data_keys import DataKeys
 from themis_server.storage.engine import CorruptionError
 from themis_server.worker import memory
@@ -258,8 +259,10 @@ class _Execution:
                     execution.run.is_replay,
                     execution.pattern,
                     documents_read=execution.stats.documents_read,
+                    effects=execution.run.effects,
                 )
             )
+            execution.run.effects = b""
             if batch.more is False:
                 return
             if batch.more is None:
@@ -280,6 +283,11 @@ class _Execution:
         return _encode(query_extra(execution, execution_s, self._memory.peak_bytes()))
 
     def _outcome_of(self, error: Exception) -> FromWorker:
+        if isinstance(error, FailedStatementError):
+            outcome = self._outcome_of(error.error)
+            if isinstance(outcome, RequestFailure):
+                return msgspec.structs.replace(outcome, fields=outcome.fields | {"reads": error.reads})
+            return msgspec.structs.replace(outcome, reads=error.reads) if isinstance(outcome, QueryFailure) else outcome
         if isinstance(error, QueryError):
             position = (0, 0) if error.at is None else text_position(self._command.text, error.at)
             written = error.written if isinstance(error, ReplayedError) else 0
@@ -309,6 +317,8 @@ def _statement(command: RunQuery) -> Statement:
         warm_up=command.is_index_build,
         idempotency_key=command.idempotency_key,
         atomic=command.atomic,
+        validates_reads=command.validates_reads,
+        transaction=command.transaction,
         scatters=command.scatters,
         parameterizes=not (command.profile or command.is_fragment),
     )

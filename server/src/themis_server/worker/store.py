@@ -39,6 +39,7 @@ from themis_server.query.store import (
     WriteOutcome,
     WriteStatus,
 )
+from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage.placement import slot_of
 from themis_server.worker.backoff import Backoff
@@ -71,6 +72,7 @@ from themis_server.worker.write_messages import (
     Commit,
     ConstraintsRequest,
     DocumentLock,
+    LastWriteRequest,
     Lock,
     LockRelease,
     MutationRequest,
@@ -476,9 +478,12 @@ class NodeStore:
         receipt: Receipt | None,
         *,
         is_observed: bool,
+        reads: StatementReads | None = None,
     ) -> CommitResult:
         """Commit a transaction."""
-        request = Commit(self._channel.next_number(), tuple(collections), tuple(operations), receipt, is_observed)
+        request = Commit(
+            self._channel.next_number(), tuple(collections), tuple(operations), receipt, is_observed, reads=reads
+        )
         return _commit_result.decode(self._call(request))
 
     def commit_part(
@@ -534,12 +539,25 @@ class NodeStore:
         return _documents.decode(self._call(ValidationRequest(self._channel.next_number(), collection, tuple(puts))))
 
     def lock_documents(
-        self, collections: Sequence[Collection], keys: Sequence[tuple[int, bytes]], evaluation_s: float
+        self,
+        collections: Sequence[Collection],
+        keys: Sequence[tuple[int, bytes]],
+        evaluation_s: float,
+        reads: StatementReads | None = None,
+        conflicts: int = 0,
     ) -> None:
         """Replace the query's locks of documents."""
-        self._call(DocumentLock(self._channel.next_number(), tuple(collections), tuple(keys), evaluation_s))
-        if keys:
+        self._call(
+            DocumentLock(self._channel.next_number(), tuple(collections), tuple(keys), evaluation_s, reads, conflicts)
+        )
+        if keys or reads:
             self._refresh()
+
+    def last_write(self, collection: Collection) -> int:
+        """Return the digest of a collection's last writes; then read the latest data."""
+        digest = _number.decode(self._call(LastWriteRequest(self._channel.next_number(), collection)))
+        self._refresh()
+        return digest
 
     def back_off(self) -> bool:
         """Sleep after a conflict; return False if the time limit is nearly reached."""

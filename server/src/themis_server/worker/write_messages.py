@@ -5,6 +5,7 @@ from __future__ import annotations
 import msgspec
 
 from themis_server.query.store import Collection, Mutation, Operation, Receipt
+from themis_server.query.transactions.reads import StatementReads
 
 
 class MutationRequest(msgspec.Struct, array_like=True, frozen=True, tag=16):
@@ -59,6 +60,7 @@ class Commit(msgspec.Struct, array_like=True, frozen=True, tag=54):
     """Whether the query goes on after it."""
     is_dry_run: bool = False
     cascades_max: int | None = None
+    reads: StatementReads | None = None
 
 
 class ValidationRequest(msgspec.Struct, array_like=True, frozen=True, tag=55):
@@ -76,6 +78,16 @@ class DocumentLock(msgspec.Struct, array_like=True, frozen=True, tag=56):
     collections: tuple[Collection, ...]
     keys: tuple[tuple[int, bytes], ...]
     evaluation_s: float
+    reads: StatementReads | None = None
+    """If set, the locks are a reservation that covers these too."""
+    conflicts: int = 0
+
+
+class LastWriteRequest(msgspec.Struct, array_like=True, frozen=True, tag=84):
+    """Get the digest of a collection's last writes: `int`."""
+
+    number: int
+    collection: Collection
 
 
 class TimeLimitExtension(msgspec.Struct, array_like=True, frozen=True, tag=80):
@@ -121,4 +133,5 @@ WriteRequest = (
     | Commit
     | ValidationRequest
     | DocumentLock
+    | LastWriteRequest
 )

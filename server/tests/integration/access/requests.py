@@ -14,7 +14,7 @@ from server.tests.conformance import operations
 from server.tests.integration.access.tenants import DOCS, MARKER, PASSWORD, Request, Tenants
 from server.tests.integration.agent_cases import MESSAGE, QUESTION, SAMPLE, TEXT
 from server.tests.integration.backup_cases import BYTES, CHUNK, plan
-from server.tests.integration.cases import OIDC_LOGIN
+from server.tests.integration.cases import EXPIRED_TOKEN, OIDC_LOGIN
 
 _numbers = itertools.count(100)
 _SPARE = "/namespaces/shop/collections/spare"
@@ -215,6 +215,9 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "runInfluxdbStatement": lambda s: Request(b"", f"q=CREATE+DATABASE+{s.removed('/namespaces/spare')}", TEXT),
     "prometheusWrite": _sample,
     "prometheusRead": lambda s: Request(QUESTION, f"namespace={s.namespace}", MESSAGE),
+    "queryInTransaction": lambda s: Request({"statement": s.body(query=_SCAN).body}),
+    "beginTransaction": lambda s: Request({"retry": {"conflicts": 2, "duration_ms": 0, "written": [s.new_urn()]}}),
+    "rollbackTransaction": lambda _: Request({"token": EXPIRED_TOKEN}),
     "queryAql": lambda s: s.body(query=_SCAN),
     "queryExplain": lambda s: s.body(query=_SCAN),
     "queryNext": lambda s: Request({}, at=s.cursor()),

@@ -238,12 +238,19 @@ __all__ = [
     "TimeUnit",
     "TokenRange",
     "Topology",
+    "TransactionBegin",
+    "TransactionEffects",
+    "TransactionHandle",
     "TransactionMode",
     "TransactionOp",
     "TransactionOperation",
+    "TransactionQuery",
     "TransactionRequest",
     "TransactionResponse",
     "TransactionResult",
+    "TransactionRetry",
+    "TransactionRollback",
+    "TransactionWrite",
     "UnencryptedFile",
     "UnreachableNode",
     "UnusedIndex",
@@ -582,6 +589,11 @@ class TransactionOperation(msgspec.Struct, kw_only=True, frozen=True, forbid_unk
     if_match: int | None = None
     """The version that the entity must have; 0 if it must not exist."""
 
+    is_update: bool | None = None
+    """For a put, whether an AQL UPDATE derived it from the stored document, so that a cleared reference gets no
+    default.
+    """
+
 
 class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """What to write, and what must not have changed."""
@@ -591,6 +603,186 @@ class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
 
     mode: TransactionMode | None = None
     """How the operations relate to each other; by default `simultaneous`. All nodes must run release 0.5."""
+
+    reads: list[str] | None = None
+    """The `reads` of the transaction's statements. If any of that data has changed, the error is
+    transaction_conflict.
+    """
+
+    token: str | None = None
+    """The token of its reservation, which the request releases."""
+
+
+class QueryOptimizer(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """The optimizer settings. No rule ever changes a result."""
+
+    rules: list[str] | None = None
+    """`-name` disables a rule and `+name` enables it; `-all` and `+all` apply to all. They take effect in order."""
+
+
+class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """Query execution options; omitted ones follow the server's configuration."""
+
+    full_count: bool | None = None
+    """Whether to report in `stats.full_count` the number of rows without the last LIMIT."""
+
+    count: bool | None = None
+    """Whether to report the total number of rows in `count`, which computes them all first."""
+
+    profile: bool | None = None
+    """Whether to measure each step."""
+
+    stream: bool | None = None
+    """Whether rows are computed as they are fetched. Default: true."""
+
+    max_runtime_ms: int | None = None
+    """The limit on execution time in milliseconds."""
+
+    memory_limit: int | None = None
+    """The memory limit in bytes."""
+
+    fail_on_warning: bool | None = None
+    """Whether a warning fails the query."""
+
+    max_warning_count: int | None = None
+    """The maximum number of warnings returned. Default: 10."""
+
+    consistency: ReadLevel | None = None
+    """The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all
+    shards, and it must not write. Default: strong.
+    """
+
+    max_lag_ms: int | None = None
+    """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
+
+    cache: bool | None = None
+    """Whether the result cache and the column cache may be used. A cached result is used only while its inputs are
+    unchanged. Default: true.
+    """
+
+    idle_ttl_s: int | None = None
+    """The cursor's idle timeout in seconds. Default: 60."""
+
+    optimizer: QueryOptimizer | None = None
+    """The optimizer settings."""
+
+    atomic: bool | None = None
+    """Whether the query is one strictly serializable transaction. One that is too large then fails with nothing
+    written, instead of writing in parts. Default: false.
+    """
+
+
+class QueryRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A query."""
+
+    query: str
+    """The AQL query."""
+
+    params: dict[str, Any] | None = None
+    """Its bind parameters: the value of `@name` under `name`, and the collection for `@@name` under `@name`."""
+
+    namespace: str | None = None
+    """The namespace of the collections. Default: `default`."""
+
+    batch_size: int | None = None
+    """The maximum number of rows per response. Default: 1000."""
+
+    query_id: str | None = None
+    """An id by which the query can be stopped before its first response. By default the server generates one."""
+
+    options: QueryOptions | None = None
+    """Its execution options."""
+
+
+class TransactionQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A statement of a transaction."""
+
+    statement: QueryRequest
+    """The query. Its `options.consistency` does not apply."""
+
+    operations: list[TransactionOperation] | None = None
+    """The transaction's writes so far, in order. Checks and `if_match` are left to the commit."""
+
+    read_count: int | None = None
+    """That of the previous statement."""
+
+    token: str | None = None
+    """The token of the transaction, if it has one."""
+
+
+class TransactionWrite(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A write of a statement, with the members of a TransactionOperation."""
+
+    op: str
+    """`put` or `delete`."""
+
+    urn: str
+    """The entity."""
+
+    doc: Document | None = None
+    """The document of a put."""
+
+    name: str | None = None
+    """The entity's name, if it has one."""
+
+    is_update: bool | None = None
+    """To be sent back with the put."""
+
+
+class TransactionEffects(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """What a statement adds to its transaction."""
+
+    reads: str | None = None
+    """What it has read, in an opaque form; missing if nothing."""
+
+    read_count: int
+    """How many documents and index ranges the commit validates one by one so far."""
+
+    writes: list[TransactionWrite]
+    """Puts and deletes to append to the transaction's operations."""
+
+
+class TransactionRetry(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """What the last attempt of a transaction used."""
+
+    conflicts: int
+    """How many attempts have conflicted. From 5 on, whole collections are reserved."""
+
+    duration_ms: int
+    """How long an attempt takes. The lease of the reservation follows from it."""
+
+    read: list[str] | None = None
+    """The entities that it read by key."""
+
+    written: list[str] | None = None
+    """The entities that it wrote."""
+
+    reads: list[str] | None = None
+    """The `reads` of its statements."""
+
+
+class TransactionBegin(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """How a transaction begins."""
+
+    read_only: bool | None = None
+    """Whether to open a snapshot."""
+
+    retry: TransactionRetry | None = None
+    """The attempt that has just conflicted."""
+
+
+class TransactionHandle(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """What a transaction holds in the cluster."""
+
+    token: str | None = None
+    """Names its snapshot or its reservation; missing if it has neither."""
+
+
+class TransactionRollback(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """A transaction to end."""
+
+    token: str
+    """Its token."""
 
 
 class TransactionResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2049,87 +2241,6 @@ class GraphPathList(msgspec.Struct, kw_only=True, frozen=True):
     """The paths, the best first."""
 
 
-class QueryOptimizer(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """The optimizer settings. No rule ever changes a result."""
-
-    rules: list[str] | None = None
-    """`-name` disables a rule and `+name` enables it; `-all` and `+all` apply to all. They take effect in order."""
-
-
-class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """Query execution options; omitted ones follow the server's configuration."""
-
-    full_count: bool | None = None
-    """Whether to report in `stats.full_count` the number of rows without the last LIMIT."""
-
-    count: bool | None = None
-    """Whether to report the total number of rows in `count`, which computes them all first."""
-
-    profile: bool | None = None
-    """Whether to measure each step."""
-
-    stream: bool | None = None
-    """Whether rows are computed as they are fetched. Default: true."""
-
-    max_runtime_ms: int | None = None
-    """The limit on execution time in milliseconds."""
-
-    memory_limit: int | None = None
-    """The memory limit in bytes."""
-
-    fail_on_warning: bool | None = None
-    """Whether a warning fails the query."""
-
-    max_warning_count: int | None = None
-    """The maximum number of warnings returned. Default: 10."""
-
-    consistency: ReadLevel | None = None
-    """The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all
-    shards, and it must not write. Default: strong.
-    """
-
-    max_lag_ms: int | None = None
-    """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
-
-    cache: bool | None = None
-    """Whether the result cache and the column cache may be used. A cached result is used only while its inputs are
-    unchanged. Default: true.
-    """
-
-    idle_ttl_s: int | None = None
-    """The cursor's idle timeout in seconds. Default: 60."""
-
-    optimizer: QueryOptimizer | None = None
-    """The optimizer settings."""
-
-    atomic: bool | None = None
-    """Whether a query that cannot commit as one transaction fails with nothing written, instead of writing in parts.
-    Default: false.
-    """
-
-
-class QueryRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """A query."""
-
-    query: str
-    """The AQL query."""
-
-    params: dict[str, Any] | None = None
-    """Its bind parameters: the value of `@name` under `name`, and the collection for `@@name` under `@name`."""
-
-    namespace: str | None = None
-    """The namespace of the collections. Default: `default`."""
-
-    batch_size: int | None = None
-    """The maximum number of rows per response. Default: 1000."""
-
-    query_id: str | None = None
-    """An id by which the query can be stopped before its first response. By default the server generates one."""
-
-    options: QueryOptions | None = None
-    """Its execution options."""
-
-
 class QueryNext(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
     """A request for the next rows of a query."""
 
@@ -2330,6 +2441,9 @@ class QueryResult(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
 
     extra: QueryExtra
     """Warnings, statistics and the profile."""
+
+    transaction: TransactionEffects | None = None
+    """Only in the first response of a statement in a transaction that may write."""
 
 
 class QueryInfo(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -4249,6 +4363,9 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     writes_executed: int | None = None
     """How many documents a query had written before it failed."""
+
+    reads: str | None = None
+    """What a statement in a transaction had read before it failed. Send it with the commit."""
 
     index: str | None = None
     """With unique_violation, the name of the index."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Mapping, Sequence
+from typing import Final
 
 import msgspec
 
@@ -20,10 +21,12 @@ from themis_server.errors import ErrorCode, ThemisServerError, batch_response_li
 from themis_server.gateway.batch import ItemResult, WriteItem
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
+from themis_server.gateway.transactions.tokens import decode_snapshot
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
 _encode = msgspec.json.Encoder().encode
+_TRANSACTION_HEADER: Final = "Themis-Transaction"
 _get_decoder = msgspec.json.Decoder(BatchGetRequest)
 _put_decoder = msgspec.json.Decoder(BatchPutRequest)
 _delete_decoder = msgspec.json.Decoder(BatchDeleteRequest)
@@ -35,6 +38,7 @@ class BatchHandlers:
     def __init__(self, gateway: Gateway, rules: DocumentRules, limits: Limits) -> None:
         self._batches = gateway.batches
         self._snapshots = gateway.snapshots
+        self._pinned = gateway.pinned_snapshots
         self._context = gateway.context
         self._rules = rules
         self._items_max = limits.batch_items_max
@@ -51,6 +55,8 @@ class BatchHandlers:
         request = decode_body(_get_decoder, await call.body(), strict=self._rules.strict)
         self._check_count(request.urns)
         call.use_urns(request.urns)
+        if (token := call.header_list(_TRANSACTION_HEADER)) is not None:
+            consistency = await self._pinned.use(decode_snapshot(token, _TRANSACTION_HEADER))
         async with self._snapshots.for_reads(consistency) as consistency:
             results, sources = await self._batches.read(self._context(consistency, call.principal), request.urns)
         parts: list[bytes] = []

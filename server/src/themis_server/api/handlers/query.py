@@ -21,6 +21,7 @@ from themis_server.coordinator.cluster_queries import ClusterQueries, QueryListi
 from themis_server.coordinator.forwarding import QueryForwarder
 from themis_server.coordinator.query_info import QueryInfo
 from themis_server.coordinator.query_manager import QueryManager
+from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway import session
 
 T = TypeVar("T")
@@ -46,7 +47,7 @@ class QueryHandlers:
         self._local = local
         self._forwarder = forwarder
         self._cluster = cluster
-        self._parser = QueryRequestParser(settings, local.statements, strict_json=strict_json)
+        self.parser = QueryRequestParser(settings, local.statements, strict_json=strict_json)
         self._strict_json = strict_json
 
     def handlers(self) -> Mapping[str, Handler]:
@@ -68,9 +69,13 @@ class QueryHandlers:
         raw, token = await call.body(), call.header_list(session.HEADER)
         key = call.idempotency_key()
         parse = partial(QueryRequestParser.parse, raw=raw, token=token)
-        request = await self._parser.run(call, raw, parse)
+        request = await self.parser.run(call, raw, parse)
         request = msgspec.structs.replace(request, principal=call.principal, idempotency_key=key)
         call.use_for_query(request.namespace)
+        return await self.respond(call, raw, request)
+
+    async def respond(self, call: Call, raw: bytes, request: QueryRequest) -> Response:
+        """Run a query that was parsed from the body `raw`."""
         first = await self._forwarder.run(request, partial(_await_worker, call, raw))
         head = f"{session.HEADER}: {first.session}\r\n" if first.session else ""
         if first.is_replay:
@@ -100,7 +105,7 @@ class QueryHandlers:
         call.query()
         raw, token = await call.body(), call.header_list(session.HEADER)
         parse = partial(QueryRequestParser.parse_uncached, raw=raw, token=token, explain=True)
-        request = await self._parser.run(call, raw, parse)
+        request = await self.parser.run(call, raw, parse)
         request = msgspec.structs.replace(request, principal=call.principal)
         call.use_for_query(request.namespace)
         with call.reserve_body(raw):

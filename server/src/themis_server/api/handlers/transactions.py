@@ -1,35 +1,45 @@
-"""Transactions: POST /transactions."""
+"""Transactions: their begin, commit and rollback."""
 
 from __future__ import annotations
 
-import asyncio
-from collections.abc import Generator, Mapping
-from contextlib import contextmanager
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 import msgspec
 from msgspec import UNSET
 
-from themis_server._generated.models import TransactionOperation, TransactionRequest
+from themis_server._generated.models import (
+    TransactionBegin,
+    TransactionRequest,
+    TransactionRetry,
+    TransactionRollback,
+)
+from themis_server._generated.urn import InvalidUrn, split_urn
 from themis_server.api.call import Call
-from themis_server.api.codec import DocumentRules, check_document, check_size, decode_body
+from themis_server.api.codec import DocumentRules, decode_body
 from themis_server.api.consistency import multi_shard_headers
-from themis_server.api.names import validate_name
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
+from themis_server.api.transaction_operations import located, parse_operations
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.batch import invalid_urn
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
-from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.transactions.operations import TransactionItem
-from themis_server.statemachine.command import WriteOp
+from themis_server.gateway.transactions.tokens import (
+    ReservationToken,
+    SnapshotToken,
+    Token,
+    decode_reads,
+    decode_token,
+    encode_token,
+)
+from themis_server.query.transactions.reads import StatementReads
 
 _decoder: Final = msgspec.json.Decoder(TransactionRequest)
 
-_OPS: Final = {"check": WriteOp.CHECK, "put": WriteOp.PUT, "patch": WriteOp.PATCH, "delete": WriteOp.DELETE}
-_REQUIRED: Final = {"check": "if_match", "put": "doc", "patch": "doc"}
-_FORBIDDEN: Final = {"check": ("doc", "name"), "patch": ("name",), "delete": ("doc", "name")}
+_begin_decoder: Final = msgspec.json.Decoder(TransactionBegin)
+_rollback_decoder: Final = msgspec.json.Decoder(TransactionRollback)
 
 
 class TransactionHandlers:
@@ -37,6 +47,8 @@ class TransactionHandlers:
 
     def __init__(self, gateway: Gateway, rules: DocumentRules, limits: Limits) -> None:
         self._transactions = gateway.transactions
+        self._reservations = gateway.reservations
+        self._snapshots = gateway.pinned_snapshots
         self._router = gateway.router
         self._context = gateway.context
         self._rules = rules
@@ -44,7 +56,7 @@ class TransactionHandlers:
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
-        return {"commitTransaction": self.commit}
+        return {"commitTransaction": self.commit, "beginTransaction": self.begin, "rollbackTransaction": self.rollback}
 
     async def commit(self, call: Call) -> Response:
         """Validate all operations, then apply all of them or none."""
@@ -55,20 +67,30 @@ class TransactionHandlers:
             # As release 0.4 refuses it. A client then commits without it, which is safe only if no node accepts it.
             detail = "the member 'mode' can be used when all nodes have release 0.5; leave it out until then"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/mode")
+        if request.reads or request.token is not UNSET:
+            self._router.require(Feature.TRANSACTION_QUERIES)
+        token = None if request.token is UNSET else decode_token(request.token)
+        if isinstance(token, SnapshotToken):
+            detail = "a read-only transaction has nothing to commit; end it with a rollback"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/token")
+        try:
+            return await self._commit(call, request, key, b"" if token is None else token.id)
+        finally:
+            if token is not None and request.mode != "preview":
+                self._reservations.release(token)
+
+    async def _commit(self, call: Call, request: TransactionRequest, key: str | None, reservation: bytes) -> Response:
+        reads = _reads(request.reads or (), "/reads")
         deletes = {operation.op for operation in request.operations} - {"check"} == {"delete"}
         call.use_urns([operation.urn for operation in request.operations], deletes=deletes)
-        items: list[TransactionItem] = []
-        pacer = Pacer()
-        for index, operation in enumerate(request.operations):
-            with _located(f"/operations/{index}"):
-                items.append(self._item(operation))
-            if pacer.is_due(items[-1].document):
-                await asyncio.sleep(0)
+        items = await parse_operations(request.operations, self._rules, self._document_bytes_max)
         results, replayed, sources = await self._transactions.execute(
             self._context(principal=call.principal),
             items,
             key,
             "simultaneous" if request.mode is UNSET else request.mode,
+            reads,
+            reservation,
         )
         body = b",".join([b'{"urn":"%b","version":%d}' % (result.urn.encode(), result.version) for result in results])
         head = multi_shard_headers(sources, read=False)
@@ -76,36 +98,42 @@ class TransactionHandlers:
             head += "Idempotency-Replayed: true\r\n"
         return Response(200, b'{"items":[%b]}' % body, head)
 
-    def _item(self, operation: TransactionOperation) -> TransactionItem:
-        _check_members(operation)
-        op, document, name = _OPS[operation.op], b"", ""
-        if operation.doc is not UNSET:
-            document = bytes(operation.doc)
-            with _located("/doc"):
-                check_size(document, self._document_bytes_max)
-                check_document(document, self._rules, patch=op is WriteOp.PATCH)
-        if operation.name is not UNSET:
-            with _located("/name"):
-                name = validate_name(operation.name, operation.urn[-36:].lower())
-        expect = None if operation.if_match is UNSET else (operation.if_match,)
-        return TransactionItem(op, operation.urn, document, expect, name)
+    async def begin(self, call: Call) -> Response:
+        """Open a snapshot, or make a reservation."""
+        call.query()
+        request = decode_body(_begin_decoder, await call.body(), strict=self._rules.strict)
+        if request.read_only and request.retry is not UNSET:
+            detail = "a read-only transaction never conflicts; leave out retry"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/retry")
+        token: Token | None = None
+        if request.read_only:
+            self._router.require(Feature.TRANSACTION_QUERIES)
+            token = SnapshotToken(await self._snapshots.open())
+        elif request.retry is not UNSET and self._router.has(Feature.TRANSACTION_QUERIES):
+            token = await self._reserve(call, request.retry)
+        return Response(200, b"{}" if token is None else b'{"token":"%b"}' % encode_token(token).encode())
+
+    async def _reserve(self, call: Call, retry: TransactionRetry) -> ReservationToken | None:
+        urns = dict.fromkeys(retry.read or (), False) | dict.fromkeys(retry.written or (), True)
+        call.use_urns(list(urns))
+        try:
+            entities = {split_urn(urn): is_written for urn, is_written in urns.items()}
+        except InvalidUrn as invalid:
+            raise located(invalid_urn(invalid), "/retry") from None
+        context, reads = self._context(principal=call.principal), _reads(retry.reads or (), "/retry/reads")
+        return await self._reservations.for_client(context, reads, entities, retry.conflicts, retry.duration_ms)
+
+    async def rollback(self, call: Call) -> Response:
+        """Release a snapshot or a reservation."""
+        call.query()
+        token = decode_token(decode_body(_rollback_decoder, await call.body(), strict=self._rules.strict).token)
+        await (
+            self._snapshots.close(token.snapshot)
+            if isinstance(token, SnapshotToken)
+            else self._reservations.release(token)
+        )
+        return Response(204)
 
 
-def _check_members(operation: TransactionOperation) -> None:
-    required = _REQUIRED.get(operation.op)
-    if required is not None and getattr(operation, required) is UNSET:
-        raise ThemisServerError(ErrorCode.INVALID_BODY, f"a {operation.op} needs {required}")
-    for member in _FORBIDDEN.get(operation.op, ()):
-        if getattr(operation, member) is not UNSET:
-            detail = f"a {operation.op} takes no {member}; leave it out"
-            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/{member}")
-
-
-@contextmanager
-def _located(pointer: str) -> Generator[None]:
-    """Make the pointer of an error relative to the enclosing value."""
-    try:
-        yield
-    except ThemisServerError as error:
-        error.fields["pointer"] = f"{pointer}{error.fields.get('pointer', '')}"
-        raise
+def _reads(texts: Sequence[str], pointer: str) -> list[StatementReads]:
+    return [decode_reads(text, f"{pointer}/{at}") for at, text in enumerate(texts)]

@@ -13,7 +13,7 @@ from themis_server.gateway.routing.rerouting import repeat_after_moves
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.pacing import Pacer
-from themis_server.gateway.snapshots.rounds import Round
+from themis_server.gateway.snapshots.rounds import Round, notify
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.metadata.shard_map import ShardMap
 from themis_server.metadata.topology import Topology
@@ -71,7 +71,7 @@ class Snapshots:
     @asynccontextmanager
     async def for_reads(self, requested: Consistency) -> AsyncIterator[Consistency]:
         """Yield the consistency to read with: that of a new snapshot if one is requested, else `requested`."""
-        if requested.level != Level.SNAPSHOT:
+        if requested.level != Level.SNAPSHOT or requested.snapshot is not None:
             yield requested
             return
         async with self.open() as snapshot:
@@ -174,5 +174,5 @@ class Snapshots:
             with suppress(TimeoutError):
                 await asyncio.wait_for(unused.wait(), self.renewal_s)
             if not unused.is_set():
-                await current.notify(Renew())
-        await current.notify(Release())
+                await notify(self._shards.routing, current.ref, Renew())
+        await notify(self._shards.routing, current.ref, Release())

@@ -92,35 +92,45 @@ class Round:
             found.setdefault(self.ref.nodes[group_of(intent)], []).append(intent)
         return {node_id: tuple(some) for node_id, some in found.items()}
 
-    async def notify(self, step: SnapshotStep) -> None:
-        """Renew or release on every node. Failures are harmless: a view expires, and a read reports its loss."""
-
-        async def notify(node_id: str) -> None:
-            with suppress(ThemisServerError):
-                await self._call(node_id, step, _CALL_S)
-
-        await asyncio.gather(*map(notify, self._groups))
-
     async def _call_all(self, steps: Mapping[str, SnapshotStep], timeout_s: float) -> list[SnapshotResult]:
         """Call nodes concurrently. The first failure ends the wait, because the others are holding writes."""
         if len(steps) == 1:  # without a task, a single node does not hold any write at all
-            return [await self._call(node_id, step, timeout_s) for node_id, step in steps.items()]
-        calls = [asyncio.ensure_future(self._call(node_id, step, timeout_s)) for node_id, step in steps.items()]
+            return [
+                await run_step(self._routing, self.ref, node_id, step, timeout_s) for node_id, step in steps.items()
+            ]
+        calls = [
+            asyncio.ensure_future(run_step(self._routing, self.ref, node_id, step, timeout_s))
+            for node_id, step in steps.items()
+        ]
         try:
             return await asyncio.gather(*calls)
         finally:
             for call in calls:
                 call.cancel()
 
-    async def _call(self, node_id: str, step: SnapshotStep, timeout_s: float) -> SnapshotResult:
-        host = self._routing.host(node_id)
-        if host is None:
-            raise unreachable(node_id, "its address is not known")
-        request = ShardRequest(self.ref.table_epoch, int(timeout_s * 1000), (step,), snapshot=self.ref.id)
-        try:
-            (result,) = await host.snapshot(request)
-        except ResponseLost as lost:
-            raise Rejected(Reason.UNREACHABLE, str(lost)) from lost
-        if isinstance(result, Failure):
-            raise result.error()
-        return result
+
+async def run_step(
+    routing: Routing, ref: SnapshotRef, node_id: str, step: SnapshotStep, timeout_s: float = _CALL_S
+) -> SnapshotResult:
+    """Run a step of a snapshot on a node; raises `ThemisServerError`."""
+    host = routing.host(node_id)
+    if host is None:
+        raise unreachable(node_id, "its address is not known")
+    request = ShardRequest(ref.table_epoch, int(timeout_s * 1000), (step,), snapshot=ref.id)
+    try:
+        (result,) = await host.snapshot(request)
+    except ResponseLost as lost:
+        raise Rejected(Reason.UNREACHABLE, str(lost)) from lost
+    if isinstance(result, Failure):
+        raise result.error()
+    return result
+
+
+async def notify(routing: Routing, ref: SnapshotRef, step: SnapshotStep) -> None:
+    """Renew or release on every node. Failures are harmless: a view expires, and a read reports its loss."""
+
+    async def send(node_id: str) -> None:
+        with suppress(ThemisServerError):
+            await run_step(routing, ref, node_id, step)
+
+    await asyncio.gather(*map(send, sorted(set(ref.nodes.values()))))

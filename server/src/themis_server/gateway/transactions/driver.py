@@ -82,13 +82,12 @@ class Driver:
             await asyncio.wait([task], timeout=_ABORT_WAIT_S)
 
     def start_release(self, coordinator: Coordinator) -> asyncio.Task[None] | None:
-        """Start to release a transaction's locks; None if there is nothing to send.
-
-        Commits complete in batches, so the releases of one event loop iteration share their requests.
-        """
+        """Start to release a transaction's locks; None if there is nothing to send."""
         commands = coordinator.release()
-        if not commands:
-            return None
+        return self.send_soon(commands) if commands else None
+
+    def send_soon(self, commands: Mapping[int, TransactionCommand]) -> asyncio.Task[None]:
+        """Send releases. Commits complete in batches, so those of one event loop iteration share their requests."""
         self._unsent += commands.items()
         if self._next_release is None:
             self._next_release = task = asyncio.create_task(self._send_releases(), name="resolve-intents")

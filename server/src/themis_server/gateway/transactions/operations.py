@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections import Counter
 from collections.abc import Sequence
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from msgspec.structs import replace
 
@@ -19,12 +19,12 @@ from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import size_of_write
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
+from themis_server.gateway.transactions.read_set import MISSING, ReadSet
 from themis_server.gateway.transactions.service import Options, Report, TransactionService, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction, too_large
 from themis_server.gateway.write import Applied, EntityWrite
+from themis_server.query.transactions.reads import StatementReads
 from themis_server.statemachine.command import Status, WriteOp
-
-_MISSING: Final = (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND)
 
 
 class TransactionItem(NamedTuple):
@@ -35,6 +35,8 @@ class TransactionItem(NamedTuple):
     document: bytes = b""
     expect: tuple[int, ...] | None = None
     name: str = ""
+    is_update: bool = False
+    """See `Options.updates`."""
 
 
 _Handles = dict[str, CollectionHandle]
@@ -60,6 +62,8 @@ class Transactions:
         operations: Sequence[TransactionItem],
         key: str | None,
         mode: TransactionMode = "simultaneous",
+        reads: Sequence[StatementReads] = (),
+        reservation: bytes = b"",
     ) -> tuple[list[ItemResult], bool, Provenance]:
         """Apply all operations or none; return their versions, whether they were replayed, and the shards' versions.
 
@@ -67,26 +71,38 @@ class Transactions:
             ThemisServerError: transaction_conflict, transaction_too_large, or the error of the operation that failed,
                 with its `urn`. Nothing was written, unless it is outcome_unknown.
         """
-        _check_limits(operations, self._service.limits)
-        parsed = await _parse(operations, may_repeat=mode in ("sequential", "preview"))
+        check_limits(operations, self._service.limits)
+        parsed = await parse_urns(operations, may_repeat=mode in ("sequential", "preview"))
         provenance = Provenance(self._me)
         handles, missing = await self._resolve(context, parsed)
         if mode == "preview":
             return await self._preview(context, _items(parsed, handles), provenance), False, provenance
         write_steps = {"sequential": self._foreign_keys.write_in_order, "collapsed": self._write_collapsed}.get(mode)
-        options = Options(write_steps=write_steps)
+        read_set = await self._read_set(context, reads)
+        options = Options(
+            updates=_updates(parsed, handles), write_steps=write_steps, reads=read_set, reservation=reservation
+        )
         if missing:
             await self._check_before_creating(context, parsed, handles, missing, options)
         for prefix in missing:
             handles[prefix] = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
+        if missing:
+            options = options._replace(reads=await self._read_set(context, reads))
         items, requested = _items(parsed, handles), [prefix + uuid for (prefix, uuid), _ in parsed]
-        if not items:
+        if not items and not reads:
             return [ItemResult(urn, 0, None) for urn in requested], False, provenance
         # If items were left out, nothing is written, and a retry may have other items: it needs no record.
-        options = options._replace(idempotency_key=key if len(items) == len(parsed) else None)
+        options = options._replace(idempotency_key=key if items and len(items) == len(parsed) else None)
         report = await self._service.run(context, items, options, provenance)
         by_urn = self._versions(items, report)
         return [ItemResult(urn, by_urn.get(urn, 0), None) for urn in requested], report.replayed, provenance
+
+    async def _read_set(self, context: RequestContext, reads: Sequence[StatementReads]) -> ReadSet | None:
+        if not reads:
+            return None
+        read_set = ReadSet(self._resolver, context)
+        await read_set.add(reads)
+        return read_set
 
     def _versions(self, items: Sequence[Item], report: Report) -> dict[str, int]:
         """Return the versions by URN, or raise the error of a transaction that failed."""
@@ -125,7 +141,7 @@ class Transactions:
             _check_absent(new)
             for namespace, size in (+sizes).items():
                 await self._service.quotas.require_room(namespace, size)
-            if items := _items(parsed, handles):
+            if (items := _items(parsed, handles)) or options.reads is not None:
                 await self._dry_run(context, items, options, Provenance(self._me))
         except ThemisServerError:
             # The failure may be the effect of an earlier request with the same key. That one has created them all.
@@ -142,7 +158,8 @@ class Transactions:
         async def replay(transaction: Transaction, steps: Sequence[Item]) -> None:
             removed[:] = [
                 ItemResult(state.handle.collection.prefix.text + uuid_from_bytes(state.uuid), state.version, None)
-                for state in await self._foreign_keys.cascades_of(transaction, steps)
+                for state in await self._foreign_keys.outcome_of(transaction, steps)
+                if state.document is None and steps[state.origin or 0].entity_key != state.entity_key
             ]
 
         if any([self._foreign_keys.has_children(handle.collection) for handle, _ in items]):
@@ -183,7 +200,7 @@ class Transactions:
                 handle = await self._resolver.resolve(context, prefix, action)
                 handles[prefix] = replace(handle, action=Action.CREATE_OR_WRITE) if prefix in created else handle
             except ThemisServerError as error:
-                if error.code not in _MISSING or prefix in required - created:
+                if error.code not in MISSING or prefix in required - created:
                     raise
         return handles, sorted(prefixes - handles.keys()) if created or written & handles.keys() else []
 
@@ -191,9 +208,17 @@ class Transactions:
 def _items(parsed: _Parsed, handles: _Handles) -> list[Item]:
     return [
         Item(handles[prefix], EntityWrite(op, uuid_to_bytes(uuid), document, expect, name))
-        for (prefix, uuid), (op, _, document, expect, name) in parsed
+        for (prefix, uuid), (op, _, document, expect, name, _) in parsed
         if prefix in handles
     ]
+
+
+def _updates(parsed: _Parsed, handles: _Handles) -> frozenset[bytes]:
+    """Return the entities whose last put is an update."""
+    last = {entity: one.is_update for entity, one in parsed if one.op == WriteOp.PUT and entity[0] in handles}
+    return frozenset(
+        [handles[prefix].collection.id.to_bytes(4) + uuid_to_bytes(uuid) for (prefix, uuid), one in last.items() if one]
+    )
 
 
 def _check_absent(parsed: _Parsed) -> None:
@@ -218,7 +243,8 @@ def _conflict(what: str, urn: str, version: int) -> ThemisServerError:
     return ThemisServerError(ErrorCode.TRANSACTION_CONFLICT, detail, urn=urn, version=version or None)
 
 
-async def _parse(operations: Sequence[TransactionItem], *, may_repeat: bool) -> _Parsed:
+async def parse_urns(operations: Sequence[TransactionItem], *, may_repeat: bool) -> _Parsed:
+    """Return operations with the prefix and the uuid of their URNs; raises invalid_urn and invalid_body."""
     parsed: _Parsed = []
     entities = set[tuple[str, str]]()
     for position, operation in enumerate(operations):
@@ -241,7 +267,8 @@ async def _parse(operations: Sequence[TransactionItem], *, may_repeat: bool) -> 
     return parsed
 
 
-def _check_limits(operations: Sequence[TransactionItem], limits: WriteLimits) -> None:
+def check_limits(operations: Sequence[TransactionItem], limits: WriteLimits) -> None:
+    """Raise transaction_too_large if no commit could take some operations."""
     checks = sum([operation.op == WriteOp.CHECK for operation in operations])
     if checks > WRITES_MAX:
         raise too_large(f"has {checks} checks", WRITES_MAX)
@@ -254,7 +281,8 @@ def _check_limits(operations: Sequence[TransactionItem], limits: WriteLimits) ->
 def _error(urn: str, result: Applied | ThemisServerError, limits: WriteLimits) -> ThemisServerError | None:
     """Return why an operation failed; None if it succeeded, or was only aborted with the others."""
     if isinstance(result, ThemisServerError):
-        result.fields["urn"] = urn
+        if not is_conflict(result):  # a stale read is not that of this operation
+            result.fields["urn"] = urn
         return result
     outcome, write, collection, _ = result
     if outcome.status == Status.ABORTED or (write.op, outcome.status) == (WriteOp.DELETE, Status.NOT_FOUND):

@@ -12,7 +12,7 @@ from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import count
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple, TypeVar, cast
 
 import msgspec
 
@@ -32,6 +32,7 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, Attempts, ItemsFailedError, Problem
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
+from themis_server.gateway.transactions.read_set import ReadSet, read_conflict
 from themis_server.gateway.transactions.transaction import (
     Constraint,
     Environment,
@@ -92,6 +93,9 @@ class Options(NamedTuple):
     """Check preconditions and constraints, and write nothing. If no item fails, the report has no results."""
     write_steps: Callable[[Transaction, Sequence[Item]], Awaitable[None]] | None = None
     """Buffers the items instead of `Transaction.write`. They may repeat an entity, and all get its final outcome."""
+    reads: ReadSet | None = None
+    """What queries have read. Without items a conflict is raised; otherwise it is the failure of the first."""
+    reservation: bytes = b""
 
 
 class Report(NamedTuple):
@@ -146,6 +150,8 @@ class _Request:
         """The lowest written key, so that transactions on the same entities take their locks in the same order."""
         if self.options.identity is not None:
             return self.options.identity.anchor
+        if not self.items and self.options.reads is not None:
+            return self.options.reads.anchor
         return min([(item.write.op == WriteOp.CHECK, item.placement) for item in self.items])[1]
 
 
@@ -251,10 +257,12 @@ class TransactionService:
                 request.doubt = error
             is_stale = error.code != ErrorCode.LOCK_TIMEOUT and is_rejection(error)
             request.stale_attempts += is_stale
-            has_key = options.idempotency_key is not None or options.identity is not None
+            has_key = options.idempotency_key is not None or options.identity is not None or not request.items
             may_retry = is_rejection(error) or (error is request.doubt and has_key and not error.replayed)
             if not may_retry or request.stale_attempts > ATTEMPTS_MAX or attempts.is_out_of_time:
-                self.attempts["error"] += 1
+                self.attempts["failed" if is_conflict(error) else "error"] += 1
+                if not request.items and options.identity is None:  # nothing can have been written
+                    raise (_contention("could not be validated") if error is request.doubt else error) from None
                 raise request.doubt or error from None
             self.attempts["retried"] += 1
             if is_stale:
@@ -267,7 +275,10 @@ class TransactionService:
         transaction, items, options = attempts.current, request.items, request.options
         is_failed = bool(request.failures) and not options.independent
         positions = [] if is_failed else [at for at in range(len(items)) if at not in request.failures]
-        if positions:
+        transaction.reads, transaction.reservation = None if is_failed else options.reads, options.reservation
+        if transaction.reads is not None and transaction.reads.changed:
+            transaction.reject(0, read_conflict(transaction.reads.changed))
+        elif positions:
             transaction.is_independent = options.independent
             transaction.updates, transaction.placeholders = options.updates, options.placeholders
             await transaction.lock(attempts.contended)
@@ -301,7 +312,7 @@ class TransactionService:
             return Receipt(*identity, *retention, reported(outcomes), _encode(recorded))
 
         replayed, outcomes = False, reported(dict[bytes, Outcome]())
-        if transaction.writes or identity is not None or transaction.failures:
+        if transaction.writes or transaction.reads or identity is not None or transaction.failures:
             committed = (
                 None if transaction.failures else await transaction.commit(receipt_of, has_receipt=identity is not None)
             )
@@ -312,7 +323,7 @@ class TransactionService:
             replayed, outcomes = result.status == StepStatus.REPLAYED, reported(by_key)
             if replayed:
                 outcomes, recorded = result.outcomes, _decode_recorded(result.value) if result.value else _Recorded()
-        self.attempts["replayed" if replayed else "committed" if positions else "failed"] += 1
+        self.attempts["replayed" if replayed else "committed" if positions or transaction.reads else "failed"] += 1
         provenance.merge(transaction.provenance)
         for shard_id, version in recorded.session.items():
             provenance.session[shard_id] = max(version, provenance.session.get(shard_id, 0))
@@ -322,6 +333,8 @@ class TransactionService:
 
     async def _record_failures(self, transaction: Transaction, request: _Request, provenance: Provenance) -> None:
         """Make the failures of an attempt final. One that follows from stale reads is joined by the conflict."""
+        if not request.items:
+            raise cast("ThemisServerError", transaction.failures[0])
         if transaction.failures.keys() - transaction.displaced:
             while request.displaced:
                 del request.failures[request.displaced.pop()]
@@ -336,7 +349,18 @@ class TransactionService:
                 version = 0 if stored is None else values.version_of(stored)
                 if not _requested(item).accepts(version):
                     request.failures[at] = Outcome(Status.PRECONDITION_FAILED, version)
+            await self._join_read_conflict(transaction.context, request, provenance)
         provenance.merge(transaction.provenance)
+
+    async def _join_read_conflict(self, context: RequestContext, request: _Request, provenance: Provenance) -> None:
+        if (options := request.options).reads is None:
+            return
+        try:
+            await self.run(context, (), Options(reads=options.reads, reservation=options.reservation), provenance)
+        except ThemisServerError as error:
+            if not is_conflict(error):
+                raise
+            request.failures[0] = error
 
     async def _resolve_again(self, request: _Request, rejection: ThemisServerError, table_epoch: int) -> None:
         handles = {(handle.name, handle.action): handle for handle, _ in request.items}
@@ -454,8 +478,10 @@ class TransactionService:
 
 
 def is_conflict(failure: ItemFailure) -> bool:
-    """Whether an item failed because its entity is not in the expected version."""
-    return isinstance(failure, Outcome) and failure.status == Status.PRECONDITION_FAILED
+    """Whether an item failed because its entity is not in the expected version, or a read is stale."""
+    if isinstance(failure, ThemisServerError):
+        return failure.code == ErrorCode.TRANSACTION_CONFLICT
+    return failure.status == Status.PRECONDITION_FAILED
 
 
 def _requested(item: Item) -> Write:

@@ -21,6 +21,8 @@ class EntityState:
     """One entity, from its committed state on."""
 
     def __init__(self, handle: CollectionHandle, uuid: bytes, stored: bytes | None) -> None:
+        self.is_update = False
+        """See `Options.updates`."""
         self.handle = handle
         self.uuid = uuid
         self.version = 0 if stored is None else values.version_of(stored)
@@ -35,6 +37,11 @@ class EntityState:
     def id(self) -> str:
         """Its `_id`."""
         return f"{self.handle.collection.name}/{self.name or uuid_from_bytes(self.uuid)}"
+
+    @property
+    def entity_key(self) -> bytes:
+        """4 bytes of collection id and 16 of uuid."""
+        return self.handle.collection.id.to_bytes(4) + self.uuid
 
     async def apply(self, step: EntityWrite, origin: int, now_ms: int, bytes_max: int) -> ItemFailure | None:
         """Apply a step, or return why that is impossible. Its precondition refers to the committed version."""
@@ -71,7 +78,9 @@ class EntityState:
 
     async def _with_defaults(self, write: Write, now_ms: int, bytes_max: int, *, enforce: bool) -> Write:
         if write.op == WriteOp.PUT:
-            return await validate_put(self.handle.collection, write, now_ms, bytes_max, enforce=enforce)
+            return await validate_put(
+                self.handle.collection, write, now_ms, bytes_max, is_update=self.is_update, enforce=enforce
+            )
         stored = values.pack(self.version, self.document or b"", self.name)
         return (await validate_patch(self.handle.collection, write, stored, bytes_max, enforce=enforce))[0]
 

@@ -26,6 +26,7 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.coordinator import Coordinator, Reply
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
+from themis_server.gateway.transactions.read_set import ReadSet, ReadValidation, read_conflict
 from themis_server.gateway.validation import validate_patch, validate_put
 from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.catalog import Collection
@@ -41,6 +42,7 @@ from themis_server.statemachine.command import (
     WriteOp,
     WriteSet,
 )
+from themis_server.statemachine.read_checks import ReadChecks
 from themis_server.storage import values
 from themis_server.storage.placement import PlacementKey, entity_placement, placement_key
 
@@ -183,6 +185,11 @@ class Transaction:
         self.updates: frozenset[bytes] = frozenset()
         """See `Options.updates`."""
         self.placeholders: Placeholders | None = None
+        self.reads: ReadSet | None = None
+        """What its queries have read. If that has changed, the first item fails with transaction_conflict."""
+        self.reservation = b""
+        self.takes_locks = True
+        """False for an attempt that only computes what writes would do."""
 
     def successor(self, lease_ms: int) -> Transaction:
         """Begin the next attempt of the same transaction."""
@@ -223,7 +230,7 @@ class Transaction:
     async def lock(self, entity_keys: Iterable[bytes]) -> None:
         """Lock entities exclusively until the transaction ends. Reads, its own and others', do not wait for locks."""
         checks = [Write(WriteOp.CHECK, int.from_bytes(key[:4]), key[4:], b"") for key in sorted(set(entity_keys))]
-        if not checks:
+        if not checks or not self.takes_locks:
             return
         write_sets = self._write_sets(checks)
         self.coordinator.lease_ms += int(len(checks) * _LEASE_MS_PER_ENTITY)
@@ -365,18 +372,26 @@ class Transaction:
                 if not await self._prepare(self._write_sets(early), outcomes):
                     return None
             writes = [placeholders.fill(write, outcomes) for write in writes if write.entity_key not in outcomes]
-        if derives_last:  # a shard assigns a version when it prepares a write
-            if not await self._prepare(self._write_sets(writes), outcomes):
+        reads, shard_map = self.reads, self._environment.shards.routing.topology.shard_map
+        validation = None if reads is None else ReadValidation(reads.versions, reads.ranges, shard_map)
+        # A shard assigns a version when it prepares a write. The catalog has no locks, so it is read under all others.
+        if derives_last or (reads is not None and reads.absent):
+            if not await self._prepare(self._write_sets(writes, validation), outcomes, validation):
+                return None
+            if reads is not None and (created := await reads.created()):
+                self.reject(0, read_conflict(created))
                 return None
             *earlier, writes = _chunks(await self._completed(outcomes), self._limits.atomic_bytes_max)
             for chunk in earlier:
                 await self._prepare(self._write_sets(chunk), outcomes)
         elif self.derived:
             writes = [*writes, *[one.write for one in self.derived]]
-        write_sets = self._write_sets(writes)
+        write_sets = self._write_sets(writes, validation)
         at_home = write_sets.pop(coordinator.home, None) or self._write_set(())
-        if write_sets and not await self._prepare(write_sets, outcomes):
+        if write_sets and not await self._prepare(write_sets, outcomes, validation):
             return None
+        if validation is not None:
+            at_home = self._write_set(at_home.writes, validation.for_commit(coordinator.home))
         receipt = receipt_of({**outcomes, **{key: position for position, key in enumerate(_keys(at_home))}})
         reply = await driver.run(coordinator.commit(at_home, receipt), self.provenance)
         (result,) = self._check_replies({coordinator.home: at_home}, {coordinator.home: reply}).values()
@@ -394,7 +409,12 @@ class Transaction:
             completed[write.entity_key] = write
         return completed.values()
 
-    async def _prepare(self, write_sets: Mapping[int, WriteSet], outcomes: dict[bytes, Outcome]) -> bool:
+    async def _prepare(
+        self,
+        write_sets: Mapping[int, WriteSet],
+        outcomes: dict[bytes, Outcome],
+        validation: ReadValidation | None = None,
+    ) -> bool:
         """Prepare writes and add their outcomes; False if there are `failures`."""
         replies = await self._environment.driver.run(self.coordinator.prepare(write_sets), self.provenance)
         results = self._check_replies(write_sets, replies)
@@ -402,17 +422,34 @@ class Transaction:
             return False
         for group, prepared in results.items():
             outcomes.update(zip(_keys(write_sets[group]), prepared.outcomes, strict=True))
-        return True
+            if validation is not None and group in validation.checks:
+                validation.record_prepared(group, prepared.digests)
+        if validation is not None and (changed := validation.changed_collection()) is not None:
+            self._reject_reads(changed)
+        return not self.failures
 
-    def _write_sets(self, writes: Iterable[Write]) -> dict[int, WriteSet]:
-        by_group: dict[int, list[Write]] = {}
+    def _reject_reads(self, collection: int) -> None:
+        assert self.reads is not None
+        self.failures[0] = read_conflict(self.reads.collections[collection].name)
+
+    def _write_sets(self, writes: Iterable[Write], validation: ReadValidation | None = None) -> dict[int, WriteSet]:
+        checks = {} if validation is None else validation.checks
+        by_group: dict[int, list[Write]] = {group: [] for group in checks}
         for write in writes:
             by_group.setdefault(self._environment.group_of(write.placement), []).append(write)
-        return {group: self._write_set(tuple(subset)) for group, subset in by_group.items()}
+        return {group: self._write_set(tuple(subset), checks.get(group)) for group, subset in by_group.items()}
 
-    def _write_set(self, writes: tuple[Write, ...]) -> WriteSet:
+    def _write_set(self, writes: tuple[Write, ...], reads: ReadChecks | None = None) -> WriteSet:
         limits, revision = self._limits, self._catalog_revision or 0
-        return WriteSet(writes, limits.document_bytes_max, limits.atomic_bytes_max, self.table_epoch, revision)
+        return WriteSet(
+            writes,
+            limits.document_bytes_max,
+            limits.atomic_bytes_max,
+            self.table_epoch,
+            revision,
+            reads,
+            self.reservation,
+        )
 
     def _check_replies(self, sent: Mapping[int, WriteSet], replies: Mapping[int, Reply]) -> dict[int, StepResult]:
         """Record the failures of requested items, and raise for any other problem; return the results."""
@@ -421,6 +458,8 @@ class Transaction:
         for group, result in results.items():
             if result.status == StepStatus.FAILED:
                 contended += self._record_failures(sent[group], result)
+            elif result.status == StepStatus.STALE_READ:
+                self._reject_reads(int.from_bytes(result.value))
         if self.failures:
             return results
         for reply in replies.values():

@@ -71,6 +71,11 @@ class RoutedLookup(msgspec.Struct, frozen=True, array_like=True, cache_hash=True
     """If set, only the first `wanted` matches and their ties are read."""
     matches_max: int = MATCHES_MAX
 
+    @property
+    def is_of_one_claim(self) -> bool:
+        """Whether it finds the document that has one unique value."""
+        return self.route.is_unique and len(self.keys) == 1 and self.needs != "count"
+
 
 class RoutedMatches(msgspec.Struct, frozen=True, array_like=True):
     """The documents, in scan order; or only their `count`."""

@@ -62,7 +62,7 @@ class IncrementalSort:
         for batch in batches:
             self._batch += 1
             has_enough = is_projected and streamed > _STREAMED_MIN
-            if batch is None or (has_enough and streamed > run.store.count(collection) // _STREAMED_SHARE):
+            if batch is None or (has_enough and streamed > run.estimated_count(collection) // _STREAMED_SHARE):
                 self._is_rescanning = True
                 yield from scan_pages(run, collection)
                 return

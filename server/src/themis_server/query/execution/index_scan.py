@@ -235,7 +235,7 @@ class IndexScanner:
             return False
         self._probes += 1
         if self._probes == self._probes_min:
-            self._probes_max = max(self.run.store.count(self.collection) // self._probe_cost, self._probes_min)
+            self._probes_max = max(self.run.estimated_count(self.collection) // self._probe_cost, self._probes_min)
         return self._probes > self._probes_max
 
 

@@ -78,7 +78,7 @@ class KeyJoin:
                 self._cache_watch = None
                 # A transaction validates what it has read by key, which a hash table would hide from it.
                 if self._is_equality and self._run.on_key_reads is None:
-                    self._lookups_max = self._run.store.count(self._collection)
+                    self._lookups_max = self._run.estimated_count(self._collection)
         for key, row in batch:
             if key.__class__ is str:
                 yield cache.get(key) or new.get(key, ()), row

@@ -223,7 +223,7 @@ class KeyLookup:
 
     def _read_all(self) -> None:
         """Load the collection if that is now cheaper than as many lookups again."""
-        count = self._run.store.count(self._collection)
+        count = self._run.estimated_count(self._collection)
         if count > self._lookups * _LOOKUP_COST:
             self._lookups_max = count // _LOOKUP_COST
         else:

@@ -75,6 +75,8 @@ class Findings:
         """Generates the same keys in each evaluation, so that the findings apply to the same documents."""
         self.violations = KnownViolations()
         self.has_conflicted = False
+        self.reads_inserted_keys = False
+        """Whether a taken key must be noticed before the commit."""
         self.has_new_schema = False
         """Whether a collection may have a schema that the plan does not know."""
         self.refusals: dict[WriteId, Refusal] = {}
@@ -131,6 +133,8 @@ class WriteBuffer:
         """The positions of the documents whose placeholders other documents hold."""
         self._constraints: dict[str, Constraints] = {}
         self.may_store_revisions = True
+        self.checks_reads = True
+        """False if something else records the reads."""
 
     def collection_of(self, document: DocumentId) -> Collection:
         """Return the collection of a document that was read or written."""
@@ -138,6 +142,8 @@ class WriteBuffer:
 
     def record_reads(self, collection: Collection, uuids: Sequence[bytes], found: Iterable[bytes | None]) -> None:
         """Record reads by key, to be validated by the commit."""
+        if not self.checks_reads:
+            return
         self._collections[collection.namespace, collection.name] = collection
         for uuid, stored in zip(uuids, found, strict=True):
             document = collection.namespace, collection.name, uuid
@@ -288,6 +294,11 @@ class WriteBuffer:
 def first_placeholder(prefix: int) -> int:
     """Return the placeholder for the revision of the first written document."""
     return int(prefix * 10**_POSITION_DIGITS)
+
+
+def unassigned_revision(prefix: int) -> int:
+    """Return a placeholder that belongs to no position."""
+    return int(f"{prefix}{'9' * _POSITION_DIGITS}")
 
 
 def with_revisions(json: bytes, prefix: bytes, versions: Sequence[int]) -> bytes:

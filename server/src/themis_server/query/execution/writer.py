@@ -297,7 +297,7 @@ class Writer:
                 self.store.back_off()
             # An insert is first tried without a read; the document is read only after a conflict.
             read = [pending for pending in remaining if tries or reads_all or pending.exists is not False]
-            if staged is not None:
+            if staged is not None or (buffer is not None and buffer.findings.reads_inserted_keys and not tries):
                 read = [pending for pending in remaining if not pending.has_fresh_key]
             self._read(read)
             changes = self._mutations(remaining)

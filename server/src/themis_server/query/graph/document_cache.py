@@ -99,7 +99,7 @@ class _CollectionLoader:
 
     def of(self, uuids: list[bytes]) -> Iterable[bytes | None]:
         if self._all is None and self._looked_up > _LOOKUPS_MAX:
-            if (count := self._run.store.count(self._collection)) <= _LOOKUPS_MAX * _FULL_SCAN_FACTOR:
+            if (count := self._run.estimated_count(self._collection)) <= _LOOKUPS_MAX * _FULL_SCAN_FACTOR:
                 self._all = load_by_uuid(self._run, self._collection, count)
             self._looked_up = -_LOOKUPS_MAX * _FULL_SCAN_FACTOR
         if self._all is not None:

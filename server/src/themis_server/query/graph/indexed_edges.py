@@ -166,7 +166,7 @@ class IndexedEdges:
             self._check_budget()
 
     def _check_budget(self) -> None:
-        self._edges_max = max(_EDGE_BUDGET_MIN, int(self._run.store.count(self._collection) * _FRACTION_MAX))
+        self._edges_max = max(_EDGE_BUDGET_MIN, int(self._run.estimated_count(self._collection) * _FRACTION_MAX))
         if len(self._edges) > self._edges_max or self._bytes > _BYTES_MAX:
             raise TooManyEdges
 

@@ -75,11 +75,14 @@ class _Cache:
         """Empty for a document that does not exist."""
         self.invalidations = 0
 
+    def invalidate(self) -> None:
+        self.results.clear()
+        self.documents.clear()
+        self.invalidations += 1
+
     def invalidating(self, method: Callable[P, T]) -> Callable[P, T]:
         def call(*args: P.args, **kwargs: P.kwargs) -> T:
-            self.results.clear()
-            self.documents.clear()
-            self.invalidations += 1
+            self.invalidate()
             return method(*args, **kwargs)
 
         return call
@@ -127,6 +130,8 @@ class ScatterStore:
         """Whether `is_short` ends with the first lookup that succeeds."""
         self.written: Container[str] = ()
         """The collections that the query writes, whose entities are always read whole."""
+        self.reads_versions = False
+        """Whether all matches are read whole, as a transaction does. Reading ahead must ask for the same."""
         self.guesses = 0
         """How many reads have returned nothing for lack of a result."""
         self.loaded_bytes = 0
@@ -201,6 +206,8 @@ class ScatterStore:
     def _result(self, probe: Probe, *, is_certain: bool = False) -> Matches:
         """Return the result of a probe. `is_certain`: its values cannot stem from an earlier guess."""
         found, source = self._results.get(probe), _source(probe)
+        if source[0] < 0:  # only a transaction has this collection
+            return NO_MATCHES
         if not self.is_speculative:
             self.reads[source] += 1
             if found is None:
@@ -225,7 +232,8 @@ class ScatterStore:
     @contextmanager
     def selecting(self, selection: Selection, on_rejected: Callable[[int], None]) -> Iterator[None]:
         """Attach a selection to the index reads that begin in this context."""
-        self._selection, self._on_rejected = selection, on_rejected
+        if not self.reads_versions:
+            self._selection, self._on_rejected = selection, on_rejected
         try:
             yield
         finally:
@@ -253,6 +261,8 @@ class ScatterStore:
     fetch_as_scanned = fetch
 
     def _fetch_speculatively(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
+        if collection.id < 0:
+            return [None] * len(uuids)
         if (found := self._fetch_local(collection, uuids)) is not None:
             self._remember(collection, zip(uuids, [stored or b"" for stored in found], strict=True))
             return found
@@ -304,7 +314,7 @@ class ScatterStore:
         self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[Pair]] | None:
         """Read the entities with index entries in `spans`; None: scan instead."""
-        is_covered = covered and collection.name not in self.written
+        is_covered = covered and not self.reads_versions and collection.name not in self.written
         probe = IndexProbe(collection.id, ((index, tuple(spans)),), None, self._selection, is_covered)
         return self._lookup(collection, probe, part_max)
 
@@ -320,6 +330,8 @@ class ScatterStore:
 
     def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
         """Read a unique or global index; None: read all shards instead."""
+        if self.reads_versions and not lookup.is_of_one_claim:
+            return None
         is_certain = lookup.route.index.fields[0] in EDGE_ENDPOINTS
         found = self._result(RoutedProbe(collection, lookup), is_certain=is_certain)
         if found.routed is None:
@@ -330,7 +342,7 @@ class ScatterStore:
 
     def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:
         """Count the entries in some spans; None: read the entities instead."""
-        if collection.name in self.written:
+        if collection.name in self.written or (self.reads_versions and self.is_speculative):
             return None
         found = self._short_or_long(IndexProbe(collection.id, ((index, tuple(spans)),), is_count=True), 1.0)
         return None if found.status else found.count
@@ -375,7 +387,7 @@ class ScatterStore:
 
     def _delivered(self, collection: Collection, pairs: list[Pair]) -> list[Pair]:
         """A write reads its documents again by key. That needs no round, because its commit checks their versions."""
-        if collection.name in self.written:
+        if collection.name in self.written or self.reads_versions:
             self._remember(collection, pairs)
         return pairs
 

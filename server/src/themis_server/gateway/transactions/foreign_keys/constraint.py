@@ -72,17 +72,17 @@ class ForeignKeyConstraint:
         handle = partial(_child_handle, self._catalog, keys, transaction)
         await self._run(transaction, SequentialWriter(keys, self._shards, transaction, handle).write(items))
 
-    async def cascades_of(self, transaction: Transaction, items: Sequence[Item]) -> list[EntityState]:
-        """Return the entities that the steps of a sequential transaction leave removed by a cascade."""
+    async def outcome_of(self, transaction: Transaction, items: Sequence[Item]) -> list[EntityState]:
+        """Return the entities that the steps of a sequential transaction change, also by cascades."""
         keys = self._catalog.foreign_keys
         handle = partial(_child_handle, self._catalog, keys, transaction)
-        removed: list[EntityState] = []
+        changed: list[EntityState] = []
 
         async def replay() -> None:
-            removed.extend(await SequentialWriter(keys, self._shards, transaction, handle).cascades(items))
+            changed.extend(await SequentialWriter(keys, self._shards, transaction, handle).outcome(items))
 
         await self._run(transaction, replay())
-        return removed
+        return changed
 
     def has_children(self, collection: Collection) -> bool:
         """Whether a foreign key refers to a collection."""

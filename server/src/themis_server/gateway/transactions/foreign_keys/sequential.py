@@ -34,7 +34,7 @@ from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, Referen
 from themis_server.metadata.schemas import OnDelete
 from themis_server.statemachine.command import Write, WriteOp
 
-_WORK_BYTES_MAX: Final = 1 << 30
+WORK_BYTES_MAX: Final = 1 << 30
 """A small patch of a large document costs the size of the document."""
 _STEP_BYTES: Final = 2048
 _YIELD_BYTES: Final = 256 << 10
@@ -84,15 +84,11 @@ class SequentialWriter:
                 raise
             transaction.reject(min(steps), violations.with_cascades(error) if self._loaded else error)
 
-    async def cascades(self, items: Sequence[Item]) -> list[EntityState]:
-        """Return the entities that items leave removed by a cascade, up to the first that fails. Buffers no write."""
+    async def outcome(self, items: Sequence[Item]) -> list[EntityState]:
+        """Return the entities as items and their cascades leave them, up to the first that fails. Buffers no write."""
         steps = dict(enumerate(items))
         await self._read(steps)
-        return [
-            state
-            for entity_key, state in (await self._replay(steps)).states.items()
-            if state.document is None and state.origin is not None and steps[state.origin].entity_key != entity_key
-        ]
+        return [state for state in (await self._replay(steps)).states.values() if state.origin is not None]
 
     async def _read(self, steps: Mapping[int, Item]) -> None:
         found = await self._transaction.read([item.entity_key for item in steps.values()])
@@ -119,7 +115,7 @@ class SequentialWriter:
         while True:
             await self._load(parents, written)
             replay = _Replay(self._keys, self._transaction.commands, budget)
-            await replay.run(self._committed, steps)
+            await replay.run(self._committed, steps, self._transaction.updates)
             parents = {parent: change for parent, change in replay.deleted.items() if parent not in self._loaded}
             if not parents:
                 return replay
@@ -179,8 +175,8 @@ class _Budget:
     async def spend(self, document: bytes | None) -> None:
         before = self._bytes
         self._bytes += _STEP_BYTES + len(document or b"")
-        if self._bytes > _WORK_BYTES_MAX:
-            raise too_large("rewrites too many bytes in its steps", _WORK_BYTES_MAX)
+        if self._bytes > WORK_BYTES_MAX:
+            raise too_large("rewrites too many bytes in its steps", WORK_BYTES_MAX)
         if before // _YIELD_BYTES != self._bytes // _YIELD_BYTES:
             await asyncio.sleep(0)
 
@@ -203,9 +199,12 @@ class _Replay:
         self._restricting: dict[tuple[ForeignKey, bytes], RowChange] = {}
         """The deleted parent, by child."""
 
-    async def run(self, committed: Mapping[bytes, _CommittedEntity], steps: Mapping[int, Item]) -> None:
+    async def run(
+        self, committed: Mapping[bytes, _CommittedEntity], steps: Mapping[int, Item], updates: Container[bytes]
+    ) -> None:
         for entity_key, one in committed.items():
             self.states[entity_key] = EntityState(*one)
+            self.states[entity_key].is_update = entity_key in updates
             await self._index(entity_key, is_replaced=True)
         for origin, item in steps.items():
             level, depth = {item.entity_key: item.write}, 0

@@ -216,8 +216,8 @@ public final class QueryOptions {
   }
 
   /**
-   * Whether a query that cannot commit as one transaction fails with nothing written, instead of
-   * writing in parts. Default: false.
+   * Whether the query is one strictly serializable transaction. One that is too large then fails
+   * with nothing written, instead of writing in parts. Default: false.
    *
    * @return what was named, null if it was not
    */
@@ -449,8 +449,8 @@ public final class QueryOptions {
     }
 
     /**
-     * Whether a query that cannot commit as one transaction fails with nothing written, instead of
-     * writing in parts. Default: false.
+     * Whether the query is one strictly serializable transaction. One that is too large then fails
+     * with nothing written, instead of writing in parts. Default: false.
      *
      * @param atomic what to take
      * @return this

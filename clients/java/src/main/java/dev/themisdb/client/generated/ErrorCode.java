@@ -556,7 +556,8 @@ public enum ErrorCode {
 
   /**
    * 409: An entity does not have the version that the transaction expects. {@code urn} names it,
-   * and {@code version} is its current version, or null if there is no entity. Nothing was written.
+   * and {@code version} is its current version, or null if there is no entity. Without {@code urn},
+   * the data of one of its queries has changed. Nothing was written.
    *
    * <p>What to do: Run the whole transaction again, reads included, with a new Idempotency-Key.
    * {@code run_transaction} in the SDKs does so.

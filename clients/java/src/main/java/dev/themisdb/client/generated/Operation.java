@@ -85,7 +85,7 @@ public enum Operation {
       "/batch/get",
       List.of(),
       List.of("consistency", "max_lag_ms"),
-      List.of("Themis-Session"),
+      List.of("Themis-Session", "Themis-Transaction"),
       List.of("application/json"),
       "application/json",
       List.of(200),
@@ -133,6 +133,48 @@ public enum Operation {
       List.of(200),
       Routing.ANY,
       false),
+
+  /** Run an AQL statement in a transaction. */
+  QUERY_IN_TRANSACTION(
+      "queryInTransaction",
+      "POST",
+      "/transactions/query",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Begin a read-only transaction, or one that keeps conflicting. */
+  BEGIN_TRANSACTION(
+      "beginTransaction",
+      "POST",
+      "/transactions/begin",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Release the snapshot or the reservation of a transaction. */
+  ROLLBACK_TRANSACTION(
+      "rollbackTransaction",
+      "POST",
+      "/transactions/rollback",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      null,
+      List.of(204),
+      Routing.ANY,
+      true),
 
   /** List the namespaces. */
   LIST_NAMESPACES(

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *     only while its inputs are unchanged. Default: true; null if absent
  * @param idleTtlS the cursor's idle timeout in seconds. Default: 60; null if absent
  * @param optimizer the optimizer settings; null if absent
- * @param atomic whether a query that cannot commit as one transaction fails with nothing written,
- *     instead of writing in parts. Default: false; null if absent
+ * @param atomic whether the query is one strictly serializable transaction. One that is too large
+ *     then fails with nothing written, instead of writing in parts. Default: false; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueryOptions(

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param cursor the cursor for the next rows; missing in the last response; null if absent
  * @param count the total number of rows, if requested; null if absent
  * @param extra warnings, statistics and the profile
+ * @param transaction only in the first response of a statement in a transaction that may write;
+ *     null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -26,7 +28,8 @@ public record QueryResult(
     @JsonProperty(value = "results", required = true) List<JsonNode> results,
     @Nullable String cursor,
     @Nullable Long count,
-    @JsonProperty(value = "extra", required = true) QueryExtra extra) {
+    @JsonProperty(value = "extra", required = true) QueryExtra extra,
+    @Nullable TransactionEffects transaction) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -35,10 +38,30 @@ public record QueryResult(
    * @param cursor the cursor for the next rows; missing in the last response; null if absent
    * @param count the total number of rows, if requested; null if absent
    * @param extra warnings, statistics and the profile
+   * @param transaction only in the first response of a statement in a transaction that may write;
+   *     null if absent
    */
   public QueryResult {
     Objects.requireNonNull(queryId, "query_id");
     results = List.copyOf(results);
     Objects.requireNonNull(extra, "extra");
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param queryId the id of the query
+   * @param results the rows, each any JSON value
+   * @param cursor the cursor for the next rows; missing in the last response; null if absent
+   * @param count the total number of rows, if requested; null if absent
+   * @param extra warnings, statistics and the profile
+   */
+  public QueryResult(
+      String queryId,
+      List<JsonNode> results,
+      @Nullable String cursor,
+      @Nullable Long count,
+      QueryExtra extra) {
+    this(queryId, results, cursor, count, extra, null);
   }
 }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param name for a put, the name that maps to the URN's uuid; it is stored with the entity; null
  *     if absent
  * @param ifMatch the version that the entity must have; 0 if it must not exist; null if absent
+ * @param isUpdate for a put, whether an AQL UPDATE derived it from the stored document, so that a
+ *     cleared reference gets no default; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TransactionOperation(
@@ -24,7 +26,8 @@ public record TransactionOperation(
     String urn,
     @Nullable ObjectNode doc,
     @Nullable String name,
-    @JsonProperty("if_match") @Nullable Long ifMatch) {
+    @JsonProperty("if_match") @Nullable Long ifMatch,
+    @JsonProperty("is_update") @Nullable Boolean isUpdate) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -34,9 +37,30 @@ public record TransactionOperation(
    * @param name for a put, the name that maps to the URN's uuid; it is stored with the entity; null
    *     if absent
    * @param ifMatch the version that the entity must have; 0 if it must not exist; null if absent
+   * @param isUpdate for a put, whether an AQL UPDATE derived it from the stored document, so that a
+   *     cleared reference gets no default; null if absent
    */
   public TransactionOperation {
     Objects.requireNonNull(op, "op");
     Objects.requireNonNull(urn, "urn");
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param op what to do
+   * @param urn the entity
+   * @param doc for a put, the document; for a patch, the merge patch (RFC 7396); null if absent
+   * @param name for a put, the name that maps to the URN's uuid; it is stored with the entity; null
+   *     if absent
+   * @param ifMatch the version that the entity must have; 0 if it must not exist; null if absent
+   */
+  public TransactionOperation(
+      TransactionOp op,
+      String urn,
+      @Nullable ObjectNode doc,
+      @Nullable String name,
+      @Nullable Long ifMatch) {
+    this(op, urn, doc, name, ifMatch, null);
   }
 }

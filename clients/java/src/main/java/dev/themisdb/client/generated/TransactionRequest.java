@@ -12,19 +12,29 @@ import org.jspecify.annotations.Nullable;
  * @param operations one operation per entity, or the steps of a sequential transaction
  * @param mode how the operations relate to each other; by default {@code simultaneous}. All nodes
  *     must run release 0.5; null if absent
+ * @param reads the {@code reads} of the transaction's statements. If any of that data has changed,
+ *     the error is transaction_conflict; null if absent
+ * @param token the token of its reservation, which the request releases; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TransactionRequest(
-    List<TransactionOperation> operations, @Nullable TransactionMode mode) {
+    List<TransactionOperation> operations,
+    @Nullable TransactionMode mode,
+    @Nullable List<String> reads,
+    @Nullable String token) {
   /**
    * Checks what must be there, and copies the lists.
    *
    * @param operations one operation per entity, or the steps of a sequential transaction
    * @param mode how the operations relate to each other; by default {@code simultaneous}. All nodes
    *     must run release 0.5; null if absent
+   * @param reads the {@code reads} of the transaction's statements. If any of that data has
+   *     changed, the error is transaction_conflict; null if absent
+   * @param token the token of its reservation, which the request releases; null if absent
    */
   public TransactionRequest {
     operations = List.copyOf(operations);
+    reads = reads == null ? null : List.copyOf(reads);
   }
 
   /**
@@ -33,6 +43,6 @@ public record TransactionRequest(
    * @param operations one operation per entity, or the steps of a sequential transaction
    */
   public TransactionRequest(List<TransactionOperation> operations) {
-    this(operations, null);
+    this(operations, null, null, null);
   }
 }

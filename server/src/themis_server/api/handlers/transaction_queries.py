@@ -1,0 +1,97 @@
+"""The statements of transactions: POST /transactions/query."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import partial
+from random import SystemRandom
+from typing import Annotated, Final
+
+import msgspec
+from msgspec.structs import replace
+
+from themis_server._generated.models import TransactionOperation
+from themis_server.api.call import Call
+from themis_server.api.codec import DocumentRules, decode_body
+from themis_server.api.handlers.query import QueryHandlers
+from themis_server.api.query_requests import QueryRequestParser
+from themis_server.api.response import Response
+from themis_server.api.routes import Handler
+from themis_server.api.transaction_operations import located, parse_operations
+from themis_server.config import Limits
+from themis_server.coordinator.request import QueryRequest
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
+from themis_server.gateway.transactions.read_set import read_conflict
+from themis_server.gateway.transactions.tokens import SnapshotToken, decode_token
+from themis_server.query.execution.write_buffer import PREFIXES
+from themis_server.query.transactions.pending import OpenTransaction, PendingCollection
+from themis_server.shard.read_guard import STRONG
+
+
+class _Body(msgspec.Struct, forbid_unknown_fields=True):
+    """A `TransactionQuery` whose statement is left to the parser of queries."""
+
+    statement: msgspec.Raw
+    operations: Annotated[list[TransactionOperation], msgspec.Meta(max_length=20_000)] = []
+    read_count: Annotated[int, msgspec.Meta(ge=0, lt=1 << 53)] = 0
+    token: str | msgspec.UnsetType = msgspec.UNSET
+
+
+_decoder: Final = msgspec.json.Decoder(_Body)
+_random: Final = SystemRandom()
+
+
+class TransactionQueryHandlers:
+    """Serves the statements of transactions."""
+
+    def __init__(self, gateway: Gateway, queries: QueryHandlers, rules: DocumentRules, limits: Limits) -> None:
+        self._gateway = gateway
+        self._queries = queries
+        self._rules = rules
+        self._document_bytes_max = limits.body_bytes_max
+
+    def handlers(self) -> Mapping[str, Handler]:
+        """Return operationId -> handler."""
+        return {"queryInTransaction": self.run}
+
+    async def run(self, call: Call) -> Response:
+        """Run a statement on a snapshot, or on top of a transaction's writes."""
+        call.query()
+        raw = await call.body()
+        body = decode_body(_decoder, raw, strict=self._rules.strict, by_item=True)
+        self._gateway.require(Feature.TRANSACTION_QUERIES)
+        request = await self._parse(call, bytes(body.statement))
+        call.use_for_query(request.namespace)
+        if body.token is msgspec.UNSET or not isinstance(token := decode_token(body.token), SnapshotToken):
+            return await self._run_on_writes(call, raw, request, body)
+        if body.operations:
+            detail = "a read-only transaction cannot write; begin one without read_only"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/operations")
+        consistency = await self._gateway.pinned_snapshots.use(token.snapshot)
+        return await self._queries.respond(call, raw, replace(request, consistency=consistency, use_cache=False))
+
+    async def _parse(self, call: Call, raw: bytes) -> QueryRequest:
+        try:
+            request = await self._queries.parser.run(call, raw, partial(QueryRequestParser.parse, raw=raw, token=None))
+        except ThemisServerError as error:
+            raise (located(error, "/statement") if error.code == ErrorCode.INVALID_BODY else error) from None
+        return replace(request, principal=call.principal, consistency=STRONG, atomic=False)
+
+    async def _run_on_writes(self, call: Call, raw: bytes, request: QueryRequest, body: _Body) -> Response:
+        items = await parse_operations(body.operations, self._rules, self._document_bytes_max)
+        replay = partial(self._gateway.pending_writes.replay, self._gateway.context(principal=call.principal), items)
+        written, has_cascades = await replay() if items else ([], False)
+        transaction = OpenTransaction(_random.choice(PREFIXES), written, body.read_count, has_cascades)
+        response = await self._queries.respond(
+            call, raw, replace(request, validates_reads=True, transaction=transaction)
+        )
+        # The statement must not have seen a new child that the commit will cascade to.
+        if has_cascades and (changed := _versions(written) ^ _versions((await replay())[0])):
+            raise read_conflict(changed.pop()[0])
+        return response
+
+
+def _versions(written: Sequence[PendingCollection]) -> set[tuple[str, bytes, int | None]]:
+    return {(one.name, uuid, document.base_version) for one in written for uuid, document in one.documents.items()}

@@ -1,0 +1,64 @@
+"""Validates the operations of a transaction, which come with its commit and with each of its statements."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from typing import Final
+
+from msgspec import UNSET
+
+from themis_server._generated.models import TransactionOperation
+from themis_server.api.codec import DocumentRules, check_document, check_size
+from themis_server.api.names import validate_name
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.pacer import Pacer
+from themis_server.gateway.transactions.operations import TransactionItem
+from themis_server.statemachine.command import WriteOp
+
+_OPS: Final = {"check": WriteOp.CHECK, "put": WriteOp.PUT, "patch": WriteOp.PATCH, "delete": WriteOp.DELETE}
+_REQUIRED: Final = {"check": "if_match", "put": "doc", "patch": "doc"}
+_OF_PUTS: Final = ("name", "is_update")
+_FORBIDDEN: Final = {"check": ("doc", *_OF_PUTS), "patch": _OF_PUTS, "delete": ("doc", *_OF_PUTS)}
+
+
+async def parse_operations(
+    operations: Sequence[TransactionOperation], rules: DocumentRules, document_bytes_max: int
+) -> list[TransactionItem]:
+    """Return the items of valid operations; raises `ThemisServerError` with the `pointer` of the problem."""
+    items: list[TransactionItem] = []
+    pacer = Pacer()
+    for index, operation in enumerate(operations):
+        op, document, name, member = _OPS[operation.op], b"", "", ""
+        try:
+            _check_members(operation)
+            if operation.doc is not UNSET:
+                document, member = bytes(operation.doc), "/doc"
+                check_size(document, document_bytes_max)
+                check_document(document, rules, patch=op is WriteOp.PATCH)
+            if operation.name is not UNSET:
+                member = "/name"
+                name = validate_name(operation.name, operation.urn[-36:].lower())
+        except ThemisServerError as error:
+            raise located(error, f"/operations/{index}{member}") from None
+        expect = None if operation.if_match is UNSET else (operation.if_match,)
+        items.append(TransactionItem(op, operation.urn, document, expect, name, operation.is_update is True))
+        if pacer.is_due(document):
+            await asyncio.sleep(0)
+    return items
+
+
+def _check_members(operation: TransactionOperation) -> None:
+    required = _REQUIRED.get(operation.op)
+    if required is not None and getattr(operation, required) is UNSET:
+        raise ThemisServerError(ErrorCode.INVALID_BODY, f"a {operation.op} needs {required}")
+    for member in _FORBIDDEN.get(operation.op, ()):
+        if getattr(operation, member) is not UNSET:
+            detail = f"a {operation.op} takes no {member}; leave it out"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/{member}")
+
+
+def located(error: ThemisServerError, pointer: str) -> ThemisServerError:
+    """Make the pointer of an error relative to the enclosing value."""
+    error.fields["pointer"] = f"{pointer}{error.fields.get('pointer', '')}"
+    return error

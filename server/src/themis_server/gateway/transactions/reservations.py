@@ -1,0 +1,124 @@
+"""Reservations: locks with a short lease on what a starving transaction used, taken before it runs again.
+
+They only keep other writers away. The commit validates its reads all the same, so a reservation may expire or be lost.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Final
+
+from themis_server._generated.urn import uuid_to_bytes
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.access import AccessControl
+from themis_server.gateway.context import RequestContext
+from themis_server.gateway.resolve import Action, Resolver
+from themis_server.gateway.routing.replica_selection import Routing
+from themis_server.gateway.transactions.coordinator import Reply
+from themis_server.gateway.transactions.driver import Driver
+from themis_server.gateway.transactions.read_set import EMPTY_COLLECTION, ReadSet, ReadValidation
+from themis_server.gateway.transactions.tokens import ReservationToken
+from themis_server.query.transactions.reads import StatementReads
+from themis_server.statemachine.command import Prepare, Resolve, StepResult, StepStatus, Write, WriteOp, WriteSet
+from themis_server.statemachine.read_checks import ReadChecks
+from themis_server.storage.placement import entity_placement
+
+WHOLE_COLLECTIONS_AFTER: Final = 5
+"""Conflicts, after which the transaction evidently reads other documents each time."""
+LEASE_MAX_MS: Final = 5000
+"""Half as long as a blocked write waits."""
+_LEASE_MIN_MS: Final = 250
+_LEASE_FACTOR: Final = 3
+_WAIT_S: Final = 10.0
+
+
+class Reservations:
+    """Makes and releases reservations. Event loop only."""
+
+    def __init__(
+        self, resolver: Resolver, routing: Routing, driver: Driver, access: AccessControl, clock: Clock
+    ) -> None:
+        self._topology = routing.topology
+        self._resolver = resolver
+        self._driver = driver
+        self._access = access
+        self._now_s = clock.monotonic_s
+
+    async def for_client(
+        self,
+        context: RequestContext,
+        statements: Sequence[StatementReads],
+        entities: Mapping[tuple[str, str], bool],
+        conflicts: int,
+        duration_ms: int,
+    ) -> ReservationToken | None:
+        """Like `reserve`. `entities` says by URN prefix and uuid whether each was written, or only read."""
+        reads, written = ReadSet(self._resolver, context), []
+        await reads.add(statements)
+        for (prefix, uuid), is_written in entities.items():
+            if (handle := self._resolver.resolve_cached(context, prefix, Action.WRITE)) is not None:
+                key = handle.collection.id.to_bytes(4) + uuid_to_bytes(uuid)
+                reads.collections[handle.collection.id], reads.versions[key] = handle.collection, 0
+                written += [key] if is_written else []
+        lease_ms = min(_LEASE_MIN_MS + _LEASE_FACTOR * duration_ms, LEASE_MAX_MS)
+        return await self.reserve(context, reads, written, conflicts, lease_ms)
+
+    async def reserve(
+        self, context: RequestContext, reads: ReadSet, written: Iterable[bytes], conflicts: int, lease_ms: int
+    ) -> ReservationToken | None:
+        """Reserve reads and entities that the caller may write; None if that fails."""
+        seed, deadline_s = self._driver.new_id(), min(context.deadline_s, self._now_s() + _WAIT_S)
+        own = ReservationToken(seed).id
+        write_sets = self._write_sets(context, reads, written, own, is_whole=conflicts >= WHOLE_COLLECTIONS_AFTER)
+        if not write_sets:
+            return None
+        # Competitors queue in the first shard while they hold nothing, and then mostly find the others free.
+        first, *others = sorted(write_sets)
+        token = ReservationToken(seed, frozenset(write_sets))
+
+        async def prepare(groups: list[int]) -> list[Reply]:
+            commands = {
+                one: Prepare(own, 1, first, own, lease_ms, write_sets[one], True, one != first) for one in groups
+            }
+            return [reply for reply in (await self._driver.send(commands)).values() if not _is_prepared(reply)]
+
+        while self._now_s() < deadline_s:
+            if not (failures := await prepare([first])):
+                if not others or not (failures := await prepare(others)):
+                    return token
+                await self.release(token)
+            if not all([isinstance(one, ThemisServerError) and one.code == ErrorCode.LOCK_TIMEOUT for one in failures]):
+                break
+        return None
+
+    def _write_sets(
+        self, context: RequestContext, reads: ReadSet, written: Iterable[bytes], own: bytes, *, is_whole: bool
+    ) -> dict[int, WriteSet]:
+        shard_map = self._topology.shard_map
+        writable = {
+            number
+            for number, collection in reads.collections.items()
+            if self._access.allows(context.principal, "writer", collection.namespace)
+        }
+        ranges = [(one, EMPTY_COLLECTION) for one in writable] if is_whole else [*reads.ranges, *reads.extents]
+        versions = {key: 0 for key in reads.versions if int.from_bytes(key[:4]) in writable}
+        checks = ReadValidation(versions, [one for one in ranges if one[0] in writable], shard_map).checks
+        locks: dict[int, list[Write]] = {group: [] for group in checks}
+        for key in sorted(set(written)):
+            group = shard_map.groups[shard_map.owner(entity_placement(key))]
+            locks.setdefault(group, []).append(Write(WriteOp.CHECK, int.from_bytes(key[:4]), key[4:], b""))
+        return {
+            group: WriteSet(tuple(some), 0, 0, shard_map.epoch, 0, checks.get(group, ReadChecks({}, [])), own)
+            for group, some in locks.items()
+        }
+
+    def release(self, token: ReservationToken) -> asyncio.Future[None]:
+        """Start to release a reservation. If that fails, its lease runs out."""
+        groups = sorted(token.groups.intersection(self._topology.groups.values()))
+        return asyncio.shield(self._driver.send_soon(dict.fromkeys(groups, Resolve(token.id))))
+
+
+def _is_prepared(reply: Reply) -> bool:
+    return isinstance(reply, StepResult) and reply.status == StepStatus.PREPARED

@@ -1,0 +1,47 @@
+"""What a statement has read. A client keeps this as opaque text until the commit, so it is untrusted input."""
+
+from __future__ import annotations
+
+from base64 import urlsafe_b64encode
+from typing import Annotated, Final
+
+import msgspec
+
+from themis_server.indexes.secondary.range_reads import IndexSpan, RangeRead
+
+READS_MAX: Final = 20_000
+"""The documents and spans that a commit validates one by one. Further reads cover their whole collections."""
+
+_Uuid = Annotated[bytes, msgspec.Meta(min_length=16, max_length=16)]
+
+
+class CollectionReads(msgspec.Struct, array_like=True):
+    """The reads of one collection. Fields are only ever appended."""
+
+    namespace: str
+    name: str
+    id: int
+    """0 if it did not exist."""
+    versions: dict[_Uuid, Annotated[int, msgspec.Meta(ge=0, le=1 << 62)]] = {}
+    """Of single documents; 0 if there was none."""
+    claims: list[tuple[int, _Uuid, bool]] = []
+    """Lookups in unique indexes: the index, the value's digest, and whether a document had the value."""
+    ranges: list[RangeRead] = []
+    extents: list[tuple[IndexSpan, ...]] = []
+    """The spans of the reads that stopped early. They are not validated, but the next attempt may read further."""
+
+
+class StatementReads(msgspec.Struct, array_like=True, frozen=True):
+    """The reads of one statement. Fields are only ever appended."""
+
+    collections: list[CollectionReads]
+    graphs: list[tuple[str, str, tuple[str, ...], tuple[str, ...]]] = []
+    """The namespace, the name, and the edge and vertex collections of each named graph."""
+
+    def __bool__(self) -> bool:
+        """Whether there is anything to validate."""
+        return bool(self.collections or self.graphs)
+
+    def token(self) -> bytes:
+        """Return the text that a client sends back."""
+        return urlsafe_b64encode(msgspec.msgpack.encode(self))

@@ -1,0 +1,163 @@
+"""Evaluates a statement of an open transaction. It commits nothing: the client gets its writes and reads."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from functools import partial
+from typing import Any, Final, NoReturn, cast
+
+import msgspec
+
+from themis_server._generated.urn import UrnPrefix, uuid_from_bytes
+from themis_server.query.atomic_executor import AtomicExecutor, StagedCommit, encode_rows
+from themis_server.query.errors import Number, RefusedWriteError, UnsupportedError
+from themis_server.query.execution.write_buffer import (
+    Findings,
+    NotAtomic,
+    unassigned_revision,
+    with_revisions,
+)
+from themis_server.query.planner.write_analysis import modifications
+from themis_server.query.planning import Plan
+from themis_server.query.run import Run
+from themis_server.query.store import Refusal, WritingStore
+from themis_server.query.transactions.overlay_store import OverlayStore
+from themis_server.query.transactions.pending import OpenTransaction
+from themis_server.query.transactions.recording_store import RecordingStore, Validator
+
+_encode: Final = msgspec.json.Encoder().encode
+
+
+class FailedStatementError(Exception):
+    """A statement has failed. Its transaction may go on, and has then learned something from these `reads`."""
+
+    def __init__(self, error: Exception, reads: str) -> None:
+        super().__init__()
+        self.error = error
+        self.reads = reads
+
+
+def record_reads(run: Run, validator: Validator, transaction: OpenTransaction | None) -> None:
+    """Make a run record its reads, before it is planned. Without a transaction, it is an atomic statement."""
+    store = cast("WritingStore", run.store)
+    if run.scatter is not None:
+        run.scatter.reads_versions = True
+    if transaction is None:
+        run.recorder = RecordingStore(store, validator, 0, partial(_warn, run))
+    else:
+        run.recorder = RecordingStore(store, validator, transaction.read_count, _refuse)
+    begin_planning(run, transaction)
+
+
+def begin_planning(run: Run, transaction: OpenTransaction | None) -> None:
+    """Give a recording run the store in which its statement is planned."""
+    assert run.recorder is not None
+    run.store, run.recorder.is_planning = run.recorder, True
+    if transaction is not None and transaction.collections:
+        run.store = OverlayStore(run.recorder, transaction, unassigned_revision(transaction.prefix))
+
+
+def _refuse(function: str) -> NoReturn:
+    raise UnsupportedError(f"a transaction cannot validate {function}; call it outside, or in a read-only transaction")
+
+
+def _warn(run: Run, function: str) -> None:
+    if (
+        warning := (Number.NOT_IMPLEMENTED, f"the commit did not check that {function} is unchanged")
+    ) not in run.warnings:
+        run.notify(*warning)
+
+
+@contextmanager
+def reporting_reads(run: Run, transaction: OpenTransaction | None) -> Iterator[None]:
+    """In an open transaction, turn errors into `FailedStatementError`."""
+    try:
+        yield
+    except MemoryError:
+        raise
+    except Exception as error:
+        if transaction is None or run.recorder is None or not (reads := run.recorder.reads()):
+            raise
+        raise FailedStatementError(error, reads.token().decode()) from error
+
+
+def evaluate_statement(plan: Plan, run: Run, transaction: OpenTransaction, evaluate: Callable[[], list[Any]]) -> bytes:
+    """Return the rows as a JSON array, and set `run.effects`.
+
+    Raises:
+        QueryError, RestartError, Conflict: the last if it has read one document in two versions.
+    """
+    begin_planning(run, transaction)  # an overlay records what it depends on only once
+    recorder, store, writes = run.recorder, run.store, list[bytes]()
+    assert recorder is not None
+    if plan.writes.collections:
+        staged = _stage(plan, run, transaction.prefix, evaluate)
+        json, writes = staged.rows, _staged_writes(staged)
+    else:
+        run.begin_evaluation()
+        json = encode_rows(evaluate())
+    if isinstance(store, OverlayStore):
+        writes = [*_defaulted_writes(store, transaction), *writes]
+    reads = b'"reads":"%b",' % found.token() if (found := recorder.reads()) else b""
+    run.effects = b'{%b"read_count":%d,"writes":[%b]}' % (reads, recorder.read_count, b",".join(writes))
+    return with_revisions(json, b"%d" % transaction.prefix, ())
+
+
+def _stage(plan: Plan, run: Run, prefix: int, evaluate: Callable[[], list[Any]]) -> StagedCommit:
+    store = cast("WritingStore", run.store)
+    limits = store.transaction_limits
+    assert limits is not None
+    if plan.writes.ignores_errors:
+        _refuse_ignored_constraints(plan, store)
+    findings = Findings(run.key_random)
+    findings.reads_inserted_keys = True
+    writes = plan.writes._replace(is_observed=True)  # by the statements that follow
+    try:
+        return AtomicExecutor(run, store, writes, limits, None, findings, prefix).stage(evaluate)
+    except NotAtomic as why:
+        if why.number is Number.RESOURCE_LIMIT:
+            detail = f"the statement {why.reason}, which a transaction cannot; {why.remedy}"
+            raise RefusedWriteError(Refusal("transaction_too_large", detail, {})) from None
+        raise UnsupportedError(
+            'a document has no _rev until its transaction commits; drop it with UNSET(document, "_rev")'
+        ) from None
+
+
+def _refuse_ignored_constraints(plan: Plan, store: WritingStore) -> None:
+    for change in modifications(plan.block):
+        if change.options.ignore_errors and change.collection.id > 0:
+            (constraints,) = store.constraints([change.collection])
+            if constraints.exist:
+                raise UnsupportedError(
+                    f"ignoreErrors cannot skip the violations of the unique indexes and foreign keys of "
+                    f"{change.collection.name}, which a transaction checks at its commit; filter the rows instead",
+                    change.at,
+                )
+
+
+def _defaulted_writes(store: OverlayStore, transaction: OpenTransaction) -> Iterator[bytes]:
+    for pending in transaction.collections:
+        for uuid, one in pending.documents.items():
+            if one.has_new_defaults and one.document is not None:
+                store.record_bases(pending, [uuid])
+                prefix = UrnPrefix(pending.model, pending.namespace, pending.name).text
+                yield _write(prefix, uuid, one.document, one.name, is_update=True)
+
+
+def _staged_writes(staged: StagedCommit) -> list[bytes]:
+    prefixes = [UrnPrefix(one.model, one.namespace, one.name).text for one in staged.collections]
+    return [
+        _write(prefixes[one.collection], one.uuid, one.document, one.name, is_update=one.is_update)
+        for one in staged.operations
+        if one.kind != "check"
+    ]
+
+
+def _write(prefix: str, uuid: bytes, document: bytes, name: str, *, is_update: bool) -> bytes:
+    """Return the JSON of a `TransactionWrite`; without a document, of a delete."""
+    urn = (prefix + uuid_from_bytes(uuid)).encode()
+    if not document:
+        return b'{"op":"delete","urn":"%b"}' % urn
+    members = (b',"name":%b' % _encode(name) if name else b"") + (b',"is_update":true' if is_update else b"")
+    return b'{"op":"put","urn":"%b","doc":%b%b}' % (urn, document, members)
