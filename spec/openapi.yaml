@@ -2874,7 +2874,7 @@ paths:
       summary: List recent slow queries.
       description: |
         Queries that took longer than `query.slow_s`, latest first, from all responding nodes; `missing` lists the others.
-        Each is also in its node's log.
+        Each is also in its node's log. `statements` groups them by normalized statement, and suggests indexes.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -7740,6 +7740,28 @@ components:
           type: array
           description: The nodes that did not respond.
           items: {$ref: '#/components/schemas/NodeId'}
+        statements:
+          type: array
+          description: For slow queries, their totals by statement since the nodes started; the 200 with the most time, in that order.
+          items: {$ref: '#/components/schemas/SlowStatement'}
+    SlowStatement:
+      type: object
+      description: The slow executions of one normalized statement in one namespace.
+      required: [namespace, statement, calls, total_s, rows, documents_read, documents_per_row, last_started_at, slowest, suggested_indexes]
+      properties:
+        namespace: {description: Its namespace., $ref: '#/components/schemas/Name'}
+        statement: {type: string, description: 'Its text with `?` for each value, cut after 4,096 characters; empty for an operator.'}
+        calls: {description: How many executions were slow., $ref: '#/components/schemas/Count'}
+        total_s: {type: number, description: How many seconds they took in all., minimum: 0}
+        rows: {description: How many rows they returned., $ref: '#/components/schemas/Count'}
+        documents_read: {description: 'How many documents they scanned or looked up, as of the last batch of each.', $ref: '#/components/schemas/Count'}
+        documents_per_row: {type: number, description: 'Documents read per row returned; per call, if there were no rows.', minimum: 0}
+        last_started_at: {type: string, format: date-time, description: When the latest began (RFC 3339).}
+        slowest: {description: The execution that took longest., $ref: '#/components/schemas/QueryInfo'}
+        suggested_indexes:
+          type: array
+          description: The missing indexes that would spare it a scan; empty for an operator.
+          items: {$ref: '#/components/schemas/IndexSuggestion'}
     QueryInfo:
       type: object
       description: A running or finished query.

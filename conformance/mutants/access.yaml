@@ -484,6 +484,30 @@
   cases:
   - integration/access/test_table.py::test_row[queryRunning]
 
+- name: all-statements-shown
+  about: "Everybody sees all slow statements."
+  file: themis_server/coordinator/slow_statements.py
+  find: "visible(access, principal, [one.slowest])"
+  replace: "[one.slowest]"
+  cases:
+  - unit/coordinator/test_slow_statements.py::test_a_caller_sees_only_the_totals_of_queries_that_it_may_see
+
+- name: operator-sees-statements
+  about: "An operator sees the texts of slow statements."
+  file: themis_server/coordinator/slow_statements.py
+  find: "one if query.query else"
+  replace: "one if True else"
+  cases:
+  - unit/coordinator/test_slow_statements.py::test_a_caller_sees_only_the_totals_of_queries_that_it_may_see
+
+- name: reader-writes-directly
+  about: "A direct write needs only the role reader."
+  file: themis_server/coordinator/direct_writer.py
+  find: "Action.WRITE"
+  replace: "Action.READ"
+  cases:
+  - unit/coordinator/test_direct_writer.py::test_a_reader_cannot_write
+
 - name: any-admin-stops
   about: "An admin of any namespace stops a query."
   file: themis_server/coordinator/query_access.py

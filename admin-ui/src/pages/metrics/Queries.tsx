@@ -4,13 +4,14 @@ import { useState } from "react";
 import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
 import { useRights } from "@/api/rights";
+import { SuggestedIndexes } from "@/results/SuggestedIndexes";
 import { Hint } from "@/ui/layout";
 import { RemoteData, Missing } from "@/ui/RemoteData";
 import { WriteButton } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { ActionDialog } from "@/ui/dialogs";
 import { Panel } from "@/ui/Panel";
-import { abbreviate, count, duration, moment } from "@/values/format";
+import { abbreviate, count, duration, figure, moment } from "@/values/format";
 import { openTab } from "@/workspace/tabs";
 
 type Info = Api["QueryInfo"];
@@ -23,9 +24,36 @@ async function end({ query_id }: Info): Promise<string> {
     return stopped ? "The query was stopped." : "The query had already finished.";
 }
 
+const shown = (text: string) => (text ? <code>{abbreviate(text, 160)}</code> : <Hint>(hidden)</Hint>);
+
+function Open({ namespace, query }: Info) {
+    return (
+        query && (
+            <Button disabled={query.length >= WHOLE_BELOW} onClick={() => openTab({ namespace, query })}>
+                Open
+            </Button>
+        )
+    );
+}
+
+const STATEMENT_COLUMNS: Column<Api["SlowStatement"]>[] = [
+    { name: "Statement", wraps: true, cell: ({ statement }) => shown(statement) },
+    { name: "Namespace", value: ({ namespace }) => namespace },
+    figures("Calls", ({ calls }) => calls, count),
+    figures("Total time", ({ total_s }) => total_s, duration),
+    figures("Mean time", ({ total_s, calls }) => total_s / calls, duration),
+    figures("Documents per row", ({ documents_per_row }) => documents_per_row, figure),
+    {
+        name: "Suggested index",
+        wraps: true,
+        cell: (row) => <SuggestedIndexes namespace={row.namespace} indexes={row.suggested_indexes} />,
+    },
+    { name: "Actions", cell: ({ slowest }) => <Open {...slowest} /> },
+];
+
 /** The running and the slow queries of all nodes. */
 export function Queries() {
-    const [kind, setKind] = useState<"running" | "slow">("running");
+    const [kind, setKind] = useState<"running" | "statements" | "slow">("running");
     const may = useRights();
     const [doomed, doom] = useState<Info>();
     const running = useQuery({
@@ -42,7 +70,7 @@ export function Queries() {
         {
             name: "Query",
             wraps: true,
-            cell: ({ query }) => (query ? <code>{abbreviate(query, 160)}</code> : <Hint>(hidden)</Hint>),
+            cell: ({ query }) => shown(query),
         },
         { name: "Namespace", value: ({ namespace }) => namespace },
         { name: "Node", value: ({ node_id }) => node_id },
@@ -54,14 +82,7 @@ export function Queries() {
             name: "Actions",
             cell: (info) => (
                 <>
-                    {info.query && (
-                        <Button
-                            disabled={info.query.length >= WHOLE_BELOW}
-                            onClick={() => openTab({ namespace: info.namespace, query: info.query })}
-                        >
-                            Open
-                        </Button>
-                    )}
+                    <Open {...info} />
                     {kind === "running" && (may.operate || info.query) && (
                         <WriteButton color="error" onClick={() => doom(info)}>
                             End
@@ -72,25 +93,26 @@ export function Queries() {
         },
     ];
     const head = (
-        <Tabs value={kind} aria-label="Queries" onChange={(_, chosen: typeof kind) => setKind(chosen)}>
+        <Tabs variant="scrollable" value={kind} aria-label="Queries" onChange={(_, chosen: typeof kind) => setKind(chosen)}>
             <Tab value="running" label={`Running queries (${running.data?.items.length ?? "?"})`} />
+            <Tab value="statements" label={`Slow statements (${slow.data?.statements?.length ?? "?"})`} />
             <Tab value="slow" label={`Slow queries (${slow.data?.items.length ?? "?"})`} />
         </Tabs>
     );
     return (
         <Panel title="Queries" head={head}>
             <RemoteData key={kind} query={kind === "running" ? running : slow}>
-                {({ items, missing }) => (
+                {({ items, missing, statements = [] }) => (
                     <>
                         <Missing nodes={missing} />
-                        <DataTable
+                        {kind === "statements" ? <DataTable label="Slow statements" columns={STATEMENT_COLUMNS} rows={statements} pageSize={10} empty="No slow statements." /> : <DataTable
                             label="Queries"
                             columns={columns}
                             rows={items}
                             rowKey={({ query_id, started_at }) => query_id + started_at}
                             pageSize={10}
                             empty={`No ${kind} queries.`}
-                        />
+                        />}
                     </>
                 )}
             </RemoteData>

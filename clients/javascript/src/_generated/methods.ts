@@ -242,6 +242,7 @@ export type {
   SeriesFound,
   ShardChanged,
   ShardCount,
+  SlowStatement,
   TokenRange,
   TransactionEffects,
   TransactionWrite,
@@ -1946,7 +1947,8 @@ export abstract class OperationMethods {
    *
    * Queries that took longer than `query.slow_s`, latest first, from all
    * responding nodes; `missing` lists the others. Each is also in its node's
-   * log.
+   * log. `statements` groups them by normalized statement, and suggests
+   * indexes.
    */
   async slowQueries(options: CallOptions = {}): Promise<QueryList> {
     return ask(this.#core, "querySlow", isQueryList, options);

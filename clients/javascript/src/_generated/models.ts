@@ -2777,6 +2777,44 @@ export interface QueryInfo {
   readonly rows: number;
 }
 
+/** The slow executions of one normalized statement in one namespace. */
+export interface SlowStatement {
+  /** Its namespace. */
+  readonly namespace: string;
+
+  /**
+   * Its text with `?` for each value, cut after 4,096 characters; empty for an
+   * operator.
+   */
+  readonly statement: string;
+
+  /** How many executions were slow. */
+  readonly calls: number;
+
+  /** How many seconds they took in all. */
+  readonly total_s: number;
+
+  /** How many rows they returned. */
+  readonly rows: number;
+
+  /**
+   * How many documents they scanned or looked up, as of the last batch of each.
+   */
+  readonly documents_read: number;
+
+  /** Documents read per row returned; per call, if there were no rows. */
+  readonly documents_per_row: number;
+
+  /** When the latest began (RFC 3339). */
+  readonly last_started_at: string;
+
+  /** The execution that took longest. */
+  readonly slowest: QueryInfo;
+
+  /** The missing indexes that would spare it a scan; empty for an operator. */
+  readonly suggested_indexes: readonly IndexSuggestion[];
+}
+
 /** Queries of several nodes. */
 export interface QueryList {
   /** The queries. */
@@ -2784,6 +2822,12 @@ export interface QueryList {
 
   /** The nodes that did not respond. */
   readonly missing: readonly string[];
+
+  /**
+   * For slow queries, their totals by statement since the nodes started; the
+   * 200 with the most time, in that order.
+   */
+  readonly statements?: readonly SlowStatement[];
 }
 
 /** The result of stopping a query. */

@@ -136,6 +136,7 @@ import type {
   Shard,
   ShardChanged,
   ShardCount,
+  SlowStatement,
   TokenRange,
   Topology,
   TransactionEffects,
@@ -606,9 +607,23 @@ export const isQueryInfo: Shape<QueryInfo> = record<QueryInfo>({
   rows: integer,
 });
 
+export const isSlowStatement: Shape<SlowStatement> = record<SlowStatement>({
+  namespace: text,
+  statement: text,
+  calls: integer,
+  total_s: number,
+  rows: integer,
+  documents_read: integer,
+  documents_per_row: number,
+  last_started_at: text,
+  slowest: isQueryInfo,
+  suggested_indexes: list(isIndexSuggestion),
+});
+
 export const isQueryList: Shape<QueryList> = record<QueryList>({
   items: list(isQueryInfo),
   missing: list(text),
+  statements: optional(list(isSlowStatement)),
 });
 
 export const isQueryExample: Shape<QueryExample> = record<QueryExample>({

@@ -21,5 +21,5 @@ was lost; bind parameter values are never shown or logged. Must not know: HTTP, 
     index_verifier         checks an index against its documents on every node
     search_index_status    what declared vector and full-text indexes cover, and their progress on every node
     failures               the errors that clients get
-    query_info, slow_log, query_metrics    observability
+    query_info, slow_log, slow_statements, query_metrics    observability
 """

@@ -12,6 +12,7 @@ The peer methods (MessagePack; fields may be added, with defaults):
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Awaitable, Callable
 from typing import Final, NamedTuple, TypeVar
 
@@ -24,6 +25,7 @@ from themis_server.coordinator.query_access import supervises, visible
 from themis_server.coordinator.query_info import QueryInfo
 from themis_server.coordinator.query_manager import Cursor, QueryManager, parse_cursor
 from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.slow_statements import SlowStatement, merge_visible
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway import session
 from themis_server.gateway.routing.cluster_health import ClusterHealth
@@ -78,6 +80,15 @@ class ListRequest(msgspec.Struct, frozen=True):
     """Whether to list the slow queries or the running ones."""
 
     slow: bool = False
+    with_statements: bool = False
+    """Asks for a `SlowResponse`. Release 0.4 ignores it, and answers with the list of queries."""
+
+
+class SlowResponse(msgspec.Struct, frozen=True):
+    """The slow queries of a node, and their totals."""
+
+    queries: list[QueryInfo]
+    statements: list[SlowStatement]
 
 
 class StopResponse(msgspec.Struct, frozen=True):
@@ -128,6 +139,7 @@ class QueryListing(NamedTuple):
 
     queries: list[QueryInfo]
     missing: list[str]
+    statements: list[SlowStatement] | None = None
 
 
 _encode = msgspec.msgpack.Encoder().encode
@@ -138,7 +150,7 @@ _fragment_response = msgspec.msgpack.Decoder(FragmentResponse)
 _stop_request = msgspec.msgpack.Decoder(StopRequest)
 _list_request = msgspec.msgpack.Decoder(ListRequest)
 _stop_response = msgspec.msgpack.Decoder(StopResponse)
-_query_infos = msgspec.msgpack.Decoder(list[QueryInfo])
+_list_response = msgspec.msgpack.Decoder(list[QueryInfo] | SlowResponse)
 
 
 class ClusterQueries:
@@ -182,7 +194,7 @@ class ClusterQueries:
             return _encode(StopResponse(request.query_id, self._stop_locally(request)))
 
         async def list_queries(_: Identity, payload: bytes) -> bytes:
-            return _encode(manager.slow() if _decode(_list_request, payload).slow else manager.running())
+            return _encode(await self._list_locally(_decode(_list_request, payload)))
 
         return {NEXT: next_batch, CLOSE: close, RENEW: renew, FRAGMENT: fragment, STOP: stop, LIST: list_queries}
 
@@ -286,19 +298,34 @@ class ClusterQueries:
 
     async def running(self, principal: Principal) -> QueryListing:
         """Return the running queries, oldest first."""
-        listing = await self._list_all(self._manager.running(), ListRequest(), principal)
+        listing = await self._list_all(ListRequest(), principal)
         return QueryListing(sorted(listing.queries, key=lambda query: query.started_ms), listing.missing)
 
     async def slow(self, principal: Principal) -> QueryListing:
         """Return the recent slow queries, newest first."""
-        listing = await self._list_all(self._manager.slow(), ListRequest(slow=True), principal)
-        return QueryListing(sorted(listing.queries, key=_ended_ms, reverse=True), listing.missing)
+        listing = await self._list_all(ListRequest(slow=True, with_statements=True), principal)
+        return QueryListing(sorted(listing.queries, key=_ended_ms, reverse=True), listing.missing, listing.statements)
 
-    async def _list_all(self, local: list[QueryInfo], request: ListRequest, principal: Principal) -> QueryListing:
-        responses = await self._calls.read_each(self._peers(), LIST, _encode(request), _query_infos.decode)
-        found = [query for response in responses.values() if response is not None for query in response]
+    async def _list_locally(self, request: ListRequest) -> list[QueryInfo] | SlowResponse:
+        manager = self._manager
+        if request.with_statements:
+            return SlowResponse(manager.slow(), await manager.slow_statements.advised())
+        return manager.slow() if request.slow else manager.running()
+
+    async def _list_all(self, request: ListRequest, principal: Principal) -> QueryListing:
+        local, responses = await asyncio.gather(
+            self._list_locally(request),
+            self._calls.read_each(self._peers(), LIST, _encode(request), _list_response.decode),
+        )
+        queries, statements, access = [], [], self._manager.access
+        for response in (local, *responses.values()):
+            if isinstance(response, SlowResponse):
+                queries += response.queries
+                statements += response.statements
+            elif response is not None:
+                queries += response
         missing = [node_id for node_id, response in responses.items() if response is None]
-        return QueryListing(visible(self._manager.access, principal, [*local, *found]), missing)
+        return QueryListing(visible(access, principal, queries), missing, merge_visible(access, principal, statements))
 
     def _peers(self) -> list[Node]:
         return [node for node in self._standing.topology.nodes if node.node_id != self._node_id]

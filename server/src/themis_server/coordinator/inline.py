@@ -374,4 +374,5 @@ def _rows(attempt: _Attempt, json: bytes) -> Rows:
         reads=attempt.plan.depends_on,
         pattern=attempt.plan.pattern,
         effects=run.effects,
+        documents_read=stats.documents_read,
     )

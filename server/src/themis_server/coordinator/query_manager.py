@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import math
 import secrets
 from collections.abc import Coroutine, Set
 from contextlib import nullcontext
@@ -21,7 +22,7 @@ from themis_server.coordinator.inline import InlineExecutor
 from themis_server.coordinator.inline_store import InlineSources
 from themis_server.coordinator.inline_vectors import InlineVectorSearch
 from themis_server.coordinator.query_access import may_stop, rights_revoked
-from themis_server.coordinator.query_info import QueryInfo, describe
+from themis_server.coordinator.query_info import TEXT_MAX, QueryInfo, describe
 from themis_server.coordinator.query_metrics import QueryMetrics
 from themis_server.coordinator.query_routing import measure
 from themis_server.coordinator.request import QueryLimits, QueryRequest
@@ -29,6 +30,7 @@ from themis_server.coordinator.response import ResultBatch, encode_response
 from themis_server.coordinator.result_cache import RUNTIME_MIN_S, CacheLookup, ResultCache
 from themis_server.coordinator.running_query import QueryServices, RunningQuery
 from themis_server.coordinator.slow_log import SlowQueryLog
+from themis_server.coordinator.slow_statements import SlowStatements
 from themis_server.coordinator.statements import InlineHistory, StatementCache
 from themis_server.coordinator.time_slice import TimeSlice
 from themis_server.errors import ErrorCode, ThemisServerError, namespace_converted, not_ready, shutting_down
@@ -109,7 +111,11 @@ class QueryManager:
         self.access = data.gateway.access
         self._limits = limits
         self._clock = clock
-        self._slow = SlowQueryLog(limits.slow_s)
+        self._slow = SlowQueryLog()
+        self._slow_s = limits.slow_s or math.inf
+        self.slow_statements = SlowStatements(data.gateway.catalog_sync.catalog, self._explain_for_advice)
+        self._advising_token = ""
+        """Of the latest EXPLAIN for an index suggestion, which is neither listed nor counted."""
         admission = AdmissionQueue(running_max=limits.running_max, waiting_max=limits.waiting_max, wait_s=limits.wait_s)
         self._metrics = QueryMetrics(instruments, admission, lambda: self._active.values(), lambda: len(workers.all))
         self._active: dict[str, RunningQuery] = {}
@@ -170,7 +176,10 @@ class QueryManager:
                     self._metrics.count_inline()
                     if cached is not None:
                         self._results.store(request, cached, rows, history.execution_s)
-                    return self._complete_response(request, self._ids.next(), rows, reads)
+                    token, elapsed_s = self._ids.next(), self._clock.monotonic_s() - started_s
+                    if elapsed_s >= self._slow_s and not request.fragment_shards:
+                        self._record_slow_inline(request, token, rows, elapsed_s)
+                    return self._complete_response(request, token, rows, reads)
         work = self._run_on_worker(request, reads, cached, self._clock.monotonic_s() - started_s)
         return await (work if await_worker is None else await_worker(work))
 
@@ -347,11 +356,41 @@ class QueryManager:
 
     def running(self) -> list[QueryInfo]:
         """Return the active queries, oldest first."""
-        return [self._info(query) for query in self._active.values() if not query.request.fragment_shards]
+        return [self._info(query) for query in self._active.values() if self._is_listed(query)]
 
     def slow(self) -> list[QueryInfo]:
         """Return the recent slow queries, newest first."""
         return self._slow.latest()
+
+    def _is_listed(self, query: RunningQuery) -> bool:
+        return not query.request.fragment_shards and query.token != self._advising_token
+
+    def _record_slow(self, info: QueryInfo, request: QueryRequest, documents_read: int) -> None:
+        self._slow.record(info)
+        if not request.explain:
+            self.slow_statements.record(info, request, documents_read)
+
+    def _record_slow_inline(self, request: QueryRequest, token: str, rows: Rows, elapsed_s: float) -> None:
+        info = QueryInfo(
+            self._id_of(request, token),
+            self._node_id,
+            request.namespace,
+            request.text[:TEXT_MAX],
+            self._clock.unix_ms() - round(elapsed_s * 1000),
+            elapsed_s,
+            "ended",
+            rows.rows,
+            request.principal,
+            self.access.namespace_id(request.namespace).created_ms,
+        )
+        self._record_slow(info, request, rows.documents_read)
+
+    async def _explain_for_advice(self, request: QueryRequest) -> bytes:
+        if self.is_closing:
+            raise shutting_down()
+        query = self._start_in_background(request)
+        self._advising_token = query.token
+        return (await query.first()).body
 
     def _info(self, query: RunningQuery) -> QueryInfo:
         return describe(query, self._node_id, self._clock.monotonic_s())
@@ -367,14 +406,22 @@ class QueryManager:
     def _on_finished(self, query: RunningQuery) -> None:
         del self._active[query.token]
         self._data.gateway.request_quotas.end_query(query.token)
-        if not query.request.fragment_shards and not query.request.is_index_build:
-            self._slow.record(self._info(query))
+        if self._is_listed(query) and not query.request.is_index_build:
+            if query.execution_s >= self._slow_s:
+                self._record_slow(self._info(query), query.request, query.documents_read)
             self._metrics.count_finished(query)
         self._finished.add(query)
         needs_build = query.timed_out_building or (query.state == "ended" and query.data.wants_build)
         has_failed = query.request.text in self._failed_builds
         if needs_build and not has_failed and self._index_build is None and not self.is_closing:
             self._index_build = asyncio.create_task(self._build_indexes(query.request), name="query-index-build")
+
+    def _start_in_background(self, request: QueryRequest) -> RunningQuery:
+        """Register a query that no client waits for, and that no quota counts."""
+        token = secrets.token_hex(_TOKEN_BYTES)
+        data = QueryDataService(self._data, request, self._reads(request), self.runner)
+        query = self._active[token] = RunningQuery(request, token, data, self._services)
+        return query
 
     async def _build_indexes(self, request: QueryRequest) -> None:
         """Rerun a query with a long time limit, only to build the derived files that it reads.
@@ -384,11 +431,7 @@ class QueryManager:
         request = msgspec.structs.replace(
             request, runtime_s=_INDEX_BUILD_S, query_id="", rows_max=1, explain=True, profile=True, is_index_build=True
         )
-        token = secrets.token_hex(_TOKEN_BYTES)
-        query = RunningQuery(
-            request, token, QueryDataService(self._data, request, self._reads(request), self.runner), self._services
-        )
-        self._active[token] = query
+        query = self._start_in_background(request)
         try:
             await query.first()
             query.stop(failures.stopped(), "ended")

@@ -14,17 +14,13 @@ _log = get_logger(__name__).limited(burst=20)
 
 
 class SlowQueryLog:
-    """Records queries whose execution time reaches a threshold."""
+    """Records the queries whose execution time has reached `query.slow_s`."""
 
-    def __init__(self, slow_s: float) -> None:
-        """A threshold of 0 disables the log."""
-        self._slow_s = slow_s
+    def __init__(self) -> None:
         self._latest: deque[QueryInfo] = deque(maxlen=_ENTRIES_MAX)
 
     def record(self, query: QueryInfo) -> None:
-        """Record a finished query if it was slow."""
-        if not self._slow_s or query.running_s < self._slow_s:
-            return
+        """Record a slow query."""
         self._latest.appendleft(query)
         text = {"query_hash": keyed_hash(query.query)} if is_hiding() else {"query": query.query}
         _log.warning(

@@ -1496,7 +1496,7 @@ class AsyncOperationMethods(AsyncMethods):
         """List recent slow queries.
 
         Queries that took longer than `query.slow_s`, latest first, from all responding nodes; `missing` lists the
-        others. Each is also in its node's log.
+        others. Each is also in its node's log. `statements` groups them by normalized statement, and suggests indexes.
         """
         return await self._run(call_operation(self._core, "querySlow", QueryList, timeout))
 

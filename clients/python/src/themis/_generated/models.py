@@ -235,6 +235,7 @@ __all__ = [
     "ShardVerify",
     "ShardsAdd",
     "ShardsPlaced",
+    "SlowStatement",
     "TimeUnit",
     "TokenRange",
     "Topology",
@@ -2474,7 +2475,41 @@ class QueryInfo(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """How many rows it has returned."""
 
 
-class QueryList(msgspec.Struct, kw_only=True, frozen=True):
+class SlowStatement(msgspec.Struct, kw_only=True, frozen=True):
+    """The slow executions of one normalized statement in one namespace."""
+
+    namespace: str
+    """Its namespace."""
+
+    statement: str
+    """Its text with `?` for each value, cut after 4,096 characters; empty for an operator."""
+
+    calls: int
+    """How many executions were slow."""
+
+    total_s: float
+    """How many seconds they took in all."""
+
+    rows: int
+    """How many rows they returned."""
+
+    documents_read: int
+    """How many documents they scanned or looked up, as of the last batch of each."""
+
+    documents_per_row: float
+    """Documents read per row returned; per call, if there were no rows."""
+
+    last_started_at: datetime.datetime
+    """When the latest began (RFC 3339)."""
+
+    slowest: QueryInfo
+    """The execution that took longest."""
+
+    suggested_indexes: list[IndexSuggestion]
+    """The missing indexes that would spare it a scan; empty for an operator."""
+
+
+class QueryList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Queries of several nodes."""
 
     items: list[QueryInfo]
@@ -2482,6 +2517,11 @@ class QueryList(msgspec.Struct, kw_only=True, frozen=True):
 
     missing: list[str]
     """The nodes that did not respond."""
+
+    statements: list[SlowStatement] | None = None
+    """For slow queries, their totals by statement since the nodes started; the 200 with the most time, in that
+    order.
+    """
 
 
 class QueryStopped(msgspec.Struct, kw_only=True, frozen=True, gc=False):

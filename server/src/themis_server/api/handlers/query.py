@@ -22,6 +22,7 @@ from themis_server.coordinator.forwarding import QueryForwarder
 from themis_server.coordinator.query_info import QueryInfo
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.slow_statements import SlowStatement
 from themis_server.gateway import session
 
 T = TypeVar("T")
@@ -148,7 +149,23 @@ def _or(given: T | msgspec.UnsetType, default: T) -> T:
 
 def _list_response(listing: QueryListing) -> Response:
     items = [_info(query) for query in listing.queries]
-    return Response(200, _encode(models.QueryList(items=items, missing=listing.missing)))
+    statements = None if listing.statements is None else list(map(_statement, listing.statements))
+    return Response(200, _encode(models.QueryList(items=items, missing=listing.missing, statements=statements)))
+
+
+def _statement(totals: SlowStatement) -> models.SlowStatement:
+    return models.SlowStatement(
+        namespace=totals.slowest.namespace,
+        statement=totals.text,
+        calls=totals.calls,
+        total_s=round(totals.total_s, 3),
+        rows=totals.rows,
+        documents_read=totals.documents_read,
+        documents_per_row=round(totals.documents_read / (totals.rows or totals.calls), 1),
+        last_started_at=datetime.fromtimestamp(totals.last_started_ms / _MS_PER_S, UTC),
+        slowest=_info(totals.slowest),
+        suggested_indexes=msgspec.convert(totals.suggested_indexes, list[models.IndexSuggestion], from_attributes=True),
+    )
 
 
 def _info(query: QueryInfo) -> models.QueryInfo:

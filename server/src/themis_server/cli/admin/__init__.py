@@ -7,6 +7,7 @@ resharding.py  subcommands that add, remove, rebalance and verify shards
 waiting.py   --wait: polls until an operation has completed
 access.py    subcommands for users, grants, tokens and the access mode
 namespaces.py  subcommands for namespaces
+queries.py   the subcommand that lists slow statements
 quotas.py    subcommands for quotas
 audit.py     subcommands that read and verify the audit log
 encryption.py  subcommands that report on encryption at rest and rotate keys

@@ -21,6 +21,7 @@ from themis_server.cli.admin import (
     encryption,
     indexes,
     namespaces,
+    queries,
     quotas,
     resharding,
     trust,
@@ -145,6 +146,7 @@ def _parser() -> argparse.ArgumentParser:
     _add_placement(namespaces.add_commands(commands, _add_api_command))
     quotas.add_commands(commands, _add_api_command)
     indexes.add_commands(commands, _add_api_command)
+    _add_api_command(commands, "slow-queries", "list slow statements and suggest indexes", queries.list_slow)
     audit.add_commands(commands, _add_api_command)
     encryption.add_commands(commands, _add_api_command)
     _add_tokens(commands)

@@ -5,7 +5,7 @@ are skipped. Must not know: which names and functions exist, or values at run ti
 
     keywords, precedence          the language as data
     tokens, literals              the lexer
-    shapes                        a text without its literals
+    shapes, normalized_text       a text without its literals: for the plan cache, and for statistics
     token_stream                  the parser's position in the tokens
     names, clauses                grammar shared by several rules
     operands, accessors, expressions

@@ -16,7 +16,7 @@ from themis_server.query.parser.literals import number, radix_number, unescape
 
 # Possessive quantifiers and alternatives with distinct first characters keep matching linear on any input. (Possessive
 # groups fail in early releases of Python 3.11.)
-_TOKEN: Final = re.compile(
+TOKEN: Final = re.compile(
     r"""
     [ \t\r\n]*+ (?: (?: //[^\n]*+ | /\*[^*]*+\*++(?:[^/*][^*]*+\*++)*/ ) [ \t\r\n]*+ )*
     (?: (?P<name> [A-Za-z][A-Za-z0-9_]*+ | (?:\$|_++)[A-Za-z][A-Za-z0-9_]*+ )
@@ -58,7 +58,7 @@ def tokenize(text: str) -> Tokens:
     kinds: list[str] = []
     values: list[str | int | float] = []
     offsets: list[int] = []
-    for match in _TOKEN.finditer(text):
+    for match in TOKEN.finditer(text):
         group = match.lastgroup
         word = match[match.lastindex or 0]
         at = match.end() - len(word)
@@ -94,4 +94,4 @@ def tokenize(text: str) -> Tokens:
 
 def _ends_at(text: str, at: int) -> bool:
     """Whether nothing but semicolons, blanks and comments follows."""
-    return all(match.lastgroup == "end" or match["unreadable"] == ";" for match in _TOKEN.finditer(text, at))
+    return all(match.lastgroup == "end" or match["unreadable"] == ";" for match in TOKEN.finditer(text, at))

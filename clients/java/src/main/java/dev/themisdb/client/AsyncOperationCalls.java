@@ -376,7 +376,8 @@ abstract class AsyncOperationCalls extends AsyncAccessCalls {
    * Lists recent slow queries.
    *
    * <p>Queries that took longer than {@code query.slow_s}, latest first, from all responding nodes;
-   * {@code missing} lists the others. Each is also in its node's log.
+   * {@code missing} lists the others. Each is also in its node's log. {@code statements} groups
+   * them by normalized statement, and suggests indexes.
    *
    * @param options the options of this call
    * @return queries of several nodes

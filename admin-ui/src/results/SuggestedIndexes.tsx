@@ -1,0 +1,41 @@
+import { useMutation } from "@tanstack/react-query";
+import { type Api, call } from "@/api/call";
+import { useRights } from "@/api/rights";
+import { WriteButton } from "@/ui/controls";
+import { ErrorAlert } from "@/ui/ErrorAlert";
+import { Row } from "@/ui/layout";
+import { notify } from "@/ui/notices";
+
+type Suggestion = Api["IndexSuggestion"];
+
+const describe = ({ collection, fields }: Suggestion) => `${collection} (${fields.join(", ")})`;
+
+function SuggestedIndex({ namespace, index }: { namespace: string; index: Suggestion }) {
+    const manages = useRights().manage(namespace);
+    const { mutate, isPending, isSuccess, error } = useMutation({
+        mutationFn: () =>
+            call("post", "/namespaces/{namespace}/collections/{collection}/indexes", {
+                path: { namespace, collection: index.collection },
+                body: { fields: index.fields },
+            }),
+        onSuccess: () => notify(`The index on ${describe(index)} is being built.`),
+    });
+    return (
+        <Row>
+            <code>{describe(index)}</code>
+            {manages && (
+                <WriteButton variant="outlined" loading={isPending} disabled={isSuccess} onClick={() => mutate()}>
+                    Create index
+                </WriteButton>
+            )}
+            <ErrorAlert error={error} />
+        </Row>
+    );
+}
+
+/** The indexes that would spare a statement its scans. An admin of the namespace creates one with a click. */
+export function SuggestedIndexes({ namespace, indexes }: { namespace: string; indexes: Suggestion[] }) {
+    return indexes.map((index) => (
+        <SuggestedIndex key={`${namespace} ${describe(index)}`} namespace={namespace} index={index} />
+    ));
+}

@@ -1,0 +1,46 @@
+"""The subcommand that lists slow statements."""
+
+from __future__ import annotations
+
+import argparse
+import shlex
+from collections.abc import Mapping
+from textwrap import shorten
+from typing import Any, Final
+
+from themis_server.cli.admin.client import Client
+from themis_server.cli.admin.output import Column, printable, render, table
+from themis_server.cli.output import print_text
+
+_STATEMENT_WIDTH: Final = 100
+_COLUMNS: Final = (
+    Column("NAMESPACE", lambda row: row["namespace"]),
+    Column("CALLS", lambda row: row["calls"]),
+    Column("TOTAL", lambda row: f"{row['total_s']:.3f} s"),
+    Column("MEAN", lambda row: f"{row['total_s'] / row['calls']:.3f} s"),
+    Column("MAX", lambda row: f"{row['slowest']['running_s']:.3f} s", wide=True),
+    Column("ROWS", lambda row: row["rows"], wide=True),
+    Column("DOCUMENTS/ROW", lambda row: f"{row['documents_per_row']:,.1f}"),
+)
+
+
+def list_slow(client: Client, options: argparse.Namespace) -> int:
+    """List the slow statements, and the commands that create the suggested indexes."""
+    listing = client.get("/query/slow")
+    return print_text(render(listing, options.output, lambda wide: _text(listing, wide=wide)))
+
+
+def _text(listing: Mapping[str, Any], *, wide: bool) -> str:
+    if (rows := listing.get("statements")) is None:
+        return "this node's release does not group slow queries; list them with -o json"
+    text = Column("STATEMENT", lambda row: row["statement"] if wide else shorten(row["statement"], _STATEMENT_WIDTH))
+    lines = [table(rows, (*_COLUMNS, text), wide=wide) if rows else "no slow queries"]
+    indexes = [
+        (row["namespace"], one["collection"], *one["fields"]) for row in rows for one in row["suggested_indexes"]
+    ]
+    if indexes:
+        lines.append("\nsuggested indexes:")
+        lines += [printable(f"  themis-admin index create {shlex.join(one)}") for one in dict.fromkeys(indexes)]
+    if listing["missing"]:
+        lines.append(f"\nno response from {', '.join(listing['missing'])}")
+    return "\n".join(lines)
