@@ -146,6 +146,8 @@ def main(arguments: Sequence[str]) -> int:
         parser.error(f"no scenario is called {', '.join(unknown)}; there are {', '.join((*_ALL, *_GROUPS))}")
     if options.peers and "peers" not in names:
         names = [*names, "peers"]
+    if (options.only or options.server) and set(names) - {"application", "application-large"}:
+        parser.error("--only and --server apply only to application and application-large")
     try:
         wrk.require()
     except wrk.WrkError as error:
@@ -154,7 +156,7 @@ def main(arguments: Sequence[str]) -> int:
     scratch_root = tree.CACHE / "bench"
     scratch_root.mkdir(parents=True, exist_ok=True)
     machine = examine(scratch_root)
-    folder = scratch_root if options.quick else tree.ROOT / "benchmarks" / "results"
+    folder = scratch_root if options.quick or options.only or options.server else tree.ROOT / "benchmarks" / "results"
     if options.encrypted:
         os.environ[node_keys.VARIABLE] = "1"
     if node_keys.is_default():
@@ -188,6 +190,12 @@ def _parser() -> argparse.ArgumentParser:
     )
     parser.add_argument("--documents", type=int, metavar="N", help=f"the size of `large` (default: {_DOCUMENTS:,})")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="keep the data of `large` there, and reuse it")
+    parser.add_argument(
+        "--only", metavar="REGEX", default="", help="the requests of `application`; results stay in .cache/bench"
+    )
+    parser.add_argument(
+        "--server", type=Path, metavar="FILE", help="another build's themis-server for `application`; likewise"
+    )
     return parser
 
 
@@ -203,6 +211,8 @@ def _run(name: str, options: argparse.Namespace, scratch_root: Path) -> Outcome:
         _FLIGHTS_QUICK if quick else flights.ALL,
         options.documents or (_DOCUMENTS_QUICK if quick else _DOCUMENTS),
         options.keep,
+        options.only,
+        options.server and options.server.absolute(),
     )
     begun_at, begun_s = datetime.datetime.now(datetime.UTC), time.monotonic()
     try:

@@ -28,6 +28,10 @@ class Bench:
     """How many orders the `large` scenario stores."""
     kept: Path | None = None
     """Where it keeps the loaded data for later runs."""
+    only: str = ""
+    """A regular expression for the names of the requests that `application` sends."""
+    server: Path | None = None
+    """The `themis-server` of another build, for `application`."""
 
     def say(self, text: str) -> None:
         """Tell the one who waits what is being done."""

@@ -113,15 +113,16 @@ def running(
 
 
 @contextlib.contextmanager
-def themis(data: Path, **settings: str) -> Iterator[RunningServer]:
+def themis(data: Path, program: Path | None = None, /, **settings: str) -> Iterator[RunningServer]:
     """Run a ThemisDB node on a directory.
 
     Args:
         data: The directory of its data.
+        program: The `themis-server` of another build.
         settings: What differs from the defaults, `section__key="value"`.
     """
     port = ports.single()
-    command = [str(tree.VENV / "bin" / "themis-server"), "start", "--data", str(data), "--port", str(port)]
+    command = [str(program or tree.VENV / "bin" / "themis-server"), "start", "--data", str(data), "--port", str(port)]
     command += node_keys.default_flags()
     for name, value in settings.items():
         command += ["--set", f"{name.replace('__', '.')}={value}"]

@@ -52,10 +52,17 @@ class ThemisConnection:
 
     def __init__(self, port: int) -> None:
         self._http = http.client.HTTPConnection(servers.HOST, port, timeout=120)
+        self.documents_read = 0
+        """By all requests so far."""
 
     def run(self, request: Request, params: Params) -> list[Any]:
         """Return the rows of a request, without system attributes."""
-        answer = self._send("POST", "/query/aql", {"namespace": NAMESPACE, "query": request.aql, "params": params})
+        body: dict[str, Any] = {"query": request.aql, "params": params}
+        if request.has_literals:
+            body = {"query": _PARAMETER.sub(lambda found: msgspec.json.encode(params[found[1]]).decode(), request.aql)}
+        answer = self._send("POST", "/query/aql", {"namespace": NAMESPACE, **body})
+        stats = answer["extra"]["stats"]
+        self.documents_read += stats["documents_scanned"] + stats["documents_looked_up"]
         return strip_system_attributes(answer["results"])
 
     def touch(self, collection: str, key: str, stamp: int) -> None:
@@ -96,9 +103,13 @@ class PostgresConnection:
             self._prepared[sql] = f"statement{len(self._prepared)}"
             numbered = _PARAMETER.sub(lambda found: f"${list(params).index(found[1]) + 1}", sql)
             types = ", ".join(["jsonb" if isinstance(value, dict) else "unknown" for value in params.values()])
-            self._client.ask(f"PREPARE {self._prepared[sql]} ({types}) AS {numbered};\n\\echo {END}\n")
+            self._client.ask(f"PREPARE {self._prepared[sql]} {_enclosed(types)} AS {numbered};\n\\echo {END}\n")
         arguments = ", ".join([f"'{_literal(value)}'" for value in params.values()])
-        return self._client.ask(f"EXECUTE {self._prepared[sql]}({arguments});\n\\echo {END}\n")
+        return self._client.ask(f"EXECUTE {self._prepared[sql]}{_enclosed(arguments)};\n\\echo {END}\n")
+
+
+def _enclosed(items: str) -> str:
+    return f"({items})" if items else ""
 
 
 def _literal(value: Any) -> str:
@@ -130,6 +141,28 @@ def measure(
         answers.append(request.comparable(connection.run(request, request.draw(sizes, chance))))
         time.sleep(_SETTLE_S)
     return (clock.elapsed_s() - writing_s) / times, answers
+
+
+def measure_concurrently(
+    connections: Sequence[Connection], pids: Sequence[int], request: Request, sizes: Sizes, seed: int, times: int
+) -> tuple[float, list[object]]:
+    """Like `measure`, with each client repeating the request after one write for all.
+
+    The answers to writes depend on their order, and are left out.
+    """
+    chance = Random(f"{request.name} {seed} concurrently")
+    drawn = [[request.draw(sizes, chance) for _ in range(times)] for _ in connections]
+    start = threading.Barrier(len(connections))
+
+    def client(connection: Connection, all_params: list[Params]) -> list[list[Any]]:
+        start.wait()
+        return [connection.run(request, params) for params in all_params]
+
+    _write_before(connections[0], request, sizes, chance)
+    clock = process.CpuClock(pids)
+    with ThreadPoolExecutor(len(connections)) as threads:
+        answers = [rows for some in threads.map(client, connections, drawn) for rows in some]
+    return clock.elapsed_s() / len(answers), list(map(request.comparable, answers)) if request.written_before else []
 
 
 def measure_mix(port: int, pid: int, sizes: Sizes, seed: int, *, clients: int, passes: int, bursts: bool) -> float:

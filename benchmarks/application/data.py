@@ -19,6 +19,7 @@ from benchmarks.peers.postgres import Server
 from tools.demo.entities import uuid5
 
 STATUSES: Final = ("open", "paid", "shipped", "delivered", "returned")
+POST_TAGS: Final = ("question", "news", "review", "howto", "offtopic")
 _WORDS: Final = 5000
 _POLL_S: Final = 0.2
 
@@ -106,6 +107,7 @@ def post(number: int, sizes: Sizes, chance: Random) -> dict[str, Any]:
         "author": sizes.key("members", chance),
         "topic": sizes.group(200, chance),
         "created": number,
+        "tags": [POST_TAGS[number % 2], POST_TAGS[2 + number % 3]],
         "likes": chance.randrange(100),
         "body": " ".join([word(search_word(sizes, chance)) for _ in range(20)]),
     }
@@ -116,7 +118,8 @@ def search_word(sizes: Sizes, chance: Random) -> int:
     return chance.randrange(sizes.orders * _WORDS // 100_000)
 
 
-def _session(number: int, sizes: Sizes, chance: Random) -> dict[str, Any]:
+def session(number: int, sizes: Sizes, chance: Random) -> dict[str, Any]:
+    """Make a session."""
     return {"token": f"token{number}", "visits": 1}
 
 
@@ -135,8 +138,17 @@ _COLLECTIONS: Final = {
     "members": _Collection(10, _member, (("handle",), ("karma", "handle"))),
     "follows": _Collection(2, _follow, (("_from",), ("_to",)), "graph"),
     "posts": _Collection(5, post, (("author", "created"), ("topic", "created"))),
-    "sessions": _Collection(10, _session, (("token",),)),
+    "sessions": _Collection(10, session, (("token",),)),
 }
+_SHAPE_INDEXES: Final = {
+    ("orders", ("status", "created")): "((doc->>'status'), ((doc->>'created')::int))",
+    ("orders", ("lines[*].product",)): "USING gin (jsonb_path_query_array(doc, '$.lines[*].product'))",
+    ("posts", ("created",)): "(((doc->>'created')::int))",
+    ("posts", ("tags[*]", "created")): "USING gin ((doc->'tags'))",
+    ("posts", ("_key",)): "",
+    ("users", ("LOWER(name)",)): "(lower(doc->>'name'))",
+}
+"""The further indexes for `shapes`, each with PostgreSQL's, unless that is its primary key."""
 _NUMERIC: Final = frozenset({"category", "price", "created", "store", "karma", "topic"})
 
 
@@ -162,13 +174,15 @@ def indexes() -> Iterator[tuple[str, tuple[str, ...]]]:
     return ((name, fields) for name, collection in _COLLECTIONS.items() for fields in collection.indexes)
 
 
-def load_themis(port: int, tables: list[Rows]) -> None:
-    """Store the documents and build the indexes; raises `ServerError`."""
+def load_themis(port: int, tables: list[Rows], *, is_other_build: bool = False) -> None:
+    """Store the documents and build the indexes; raises `ServerError`. Another build may lack a kind of index."""
     fill(port, tables)
     building = []
-    for number, (collection, fields) in enumerate(indexes()):
+    for number, (collection, fields) in enumerate([*indexes(), *_SHAPE_INDEXES]):
         body = msgspec.json.encode({"fields": fields, "name": f"index{number}"})
         status, answer = servers.ask(port, "POST", f"/namespaces/{NAMESPACE}/collections/{collection}/indexes", body)
+        if is_other_build and status in (http.client.BAD_REQUEST, http.client.UNPROCESSABLE_ENTITY):
+            continue
         if status != http.client.ACCEPTED:
             raise servers.ServerError(f"an index on {collection} was answered {status}: {answer[:300]!r}")
         building.append(Index(port, collection, f"index{number}"))
@@ -184,6 +198,7 @@ def load_postgres(server: Server, tables: list[Rows]) -> None:
     for collection, fields in indexes():
         method = "gin" if fields[0].endswith("[*]") else "btree"
         server.execute(f"CREATE INDEX ON {collection} USING {method} ({', '.join(map(_expression, fields))})")
+    server.execute(*[f"CREATE INDEX ON {table} {keys}" for (table, _), keys in _SHAPE_INDEXES.items() if keys])
     server.execute("CREATE INDEX ON posts USING gin (to_tsvector('english', doc->>'body'))", "VACUUM ANALYZE")
 
 
@@ -192,4 +207,6 @@ def _expression(field: str) -> str:
         return f"(doc->'{field.removesuffix('[*]')}')"
     *outer, name = field.split(".")
     text = "doc" + "".join([f"->'{one}'" for one in outer]) + f"->>'{name}'"
+    if name == "phone":  # serves prefixes in any locale
+        return f"({text}) text_pattern_ops"
     return f"(({text})::int)" if name in _NUMERIC else f"({text})"

@@ -24,13 +24,17 @@ class Request(NamedTuple):
     sql: str
     comparable: Callable[[list[Any]], object] = list
     """Returns the part of an answer that must be the same in both systems."""
+    has_literals: bool = False
+    """Whether ThemisDB gets the values in the text. PostgreSQL's statement is prepared all the same."""
 
 
-def _unordered(rows: list[Any]) -> list[str]:
+def unordered(rows: list[Any]) -> list[str]:
+    """Return rows in a form that does not depend on their order."""
     return sorted([repr(sorted(row.items()) if isinstance(row, dict) else row) for row in rows])
 
 
-def _key(collection: str) -> Callable[[Sizes, Random], Params]:
+def any_key(collection: str) -> Callable[[Sizes, Random], Params]:
+    """Return a function that draws the key of a document."""
     return lambda sizes, chance: {"key": sizes.key(collection, chance)}
 
 
@@ -38,7 +42,8 @@ def _group(size: int) -> Callable[[Sizes, Random], Params]:
     return lambda sizes, chance: {"group": sizes.group(size, chance)}
 
 
-def _time(sizes: Sizes, chance: Random) -> Params:
+def any_time(sizes: Sizes, chance: Random) -> Params:
+    """Draw the time of an order."""
     return {"time": sizes.number("orders", chance)}
 
 
@@ -50,12 +55,13 @@ def _word(sizes: Sizes, chance: Random) -> Params:
     return {"word": data.word(data.search_word(sizes, chance))}
 
 
-def _new(make: Callable[[int, Sizes, Random], Params], sizes: Sizes, chance: Random) -> Params:
+def new(make: Callable[[int, Sizes, Random], Params], sizes: Sizes, chance: Random) -> Params:
+    """Draw a new document and its key."""
     number = sizes.orders + chance.getrandbits(30)
-    return {"key": uuid5(f"new/{number}"), "doc": make(number, sizes, chance)}
+    return {"key": uuid5(f"new/{number}/{chance.random()}"), "doc": make(number, sizes, chance)}
 
 
-_CREATED: Final = "(doc->>'created')::int"
+CREATED: Final = "(doc->>'created')::int"
 _MATCHES: Final = "to_tsvector('english', doc->>'body') @@ plainto_tsquery('english', @word)"
 _SEARCH: Final = "FOR p IN posts SEARCH ANALYZER(p.body IN TOKENS(@word, 'text_en'), 'text_en')"
 
@@ -63,7 +69,7 @@ _SHOP: Final = (
     Request(
         "user by key",
         "users",
-        _key("users"),
+        any_key("users"),
         "FOR u IN users FILTER u._key == @key RETURN u",
         "SELECT doc FROM users WHERE id = @key",
     ),
@@ -87,7 +93,7 @@ _SHOP: Final = (
         lambda sizes, chance: {"keys": [sizes.key("products", chance) for _ in range(10)]},
         "FOR p IN products FILTER p._key IN @keys RETURN {name: p.name, price: p.price}",
         "SELECT jsonb_build_object('name', doc->'name', 'price', doc->'price') FROM products WHERE id = ANY(@keys)",
-        _unordered,
+        unordered,
     ),
     Request(
         "products with a tag",
@@ -95,7 +101,7 @@ _SHOP: Final = (
         lambda sizes, chance: {"tag": f"tag{sizes.group(200, chance)}"},
         "FOR p IN products FILTER @tag IN p.tags RETURN p",
         "SELECT doc FROM products WHERE doc->'tags' ? @tag",
-        _unordered,
+        unordered,
     ),
     Request(
         "products in a price range",
@@ -110,21 +116,21 @@ _SHOP: Final = (
     Request(
         "a user's last ten orders",
         "orders",
-        _key("users"),
+        any_key("users"),
         "FOR o IN orders FILTER o.user == @key SORT o.created DESC LIMIT 10 RETURN o",
-        f"SELECT doc FROM orders WHERE doc->>'user' = @key ORDER BY {_CREATED} DESC LIMIT 10",
+        f"SELECT doc FROM orders WHERE doc->>'user' = @key ORDER BY {CREATED} DESC LIMIT 10",
     ),
     Request(
         "page of 50 orders after a time",
         "orders",
-        _time,
+        any_time,
         "FOR o IN orders FILTER o.created > @time SORT o.created LIMIT 50 RETURN o",
-        f"SELECT doc FROM orders WHERE {_CREATED} > @time ORDER BY {_CREATED} LIMIT 50",
+        f"SELECT doc FROM orders WHERE {CREATED} > @time ORDER BY {CREATED} LIMIT 50",
     ),
     Request(
         "order with its user",
         "orders",
-        _time,
+        any_time,
         "FOR o IN orders FILTER o.created == @time FOR u IN users FILTER u._key == o.user "
         "RETURN {total: o.total, name: u.name}",
         "SELECT jsonb_build_object('total', o.doc->'total', 'name', u.doc->'name') FROM orders o "
@@ -133,13 +139,13 @@ _SHOP: Final = (
     Request(
         "order with its products",
         "orders",
-        _key("orders"),
+        any_key("orders"),
         "FOR l IN DOCUMENT('orders', @key).lines "
         "RETURN {name: DOCUMENT('products', l.product).name, amount: l.quantity * l.price}",
         "SELECT jsonb_build_object('name', p.doc->'name', 'amount', (l->>'quantity')::int * (l->>'price')::int) "
         "FROM orders o, jsonb_array_elements(o.doc->'lines') l, "
         "LATERAL (SELECT doc FROM products WHERE id = (l->>'product')::uuid LIMIT 1) p WHERE o.id = @key",
-        _unordered,
+        unordered,
     ),
     Request(
         "count 900 orders of a store",
@@ -158,7 +164,7 @@ _SHOP: Final = (
     Request(
         "a user's orders by status",
         "orders",
-        _key("users"),
+        any_key("users"),
         "FOR o IN orders FILTER o.user == @key COLLECT status = o.status WITH COUNT INTO n RETURN [status, n]",
         "SELECT jsonb_build_array(doc->>'status', count(*)) FROM orders WHERE doc->>'user' = @key "
         "GROUP BY doc->>'status' ORDER BY doc->>'status'",
@@ -166,14 +172,14 @@ _SHOP: Final = (
     Request(
         "insert an order",
         "",
-        lambda sizes, chance: _new(data.order, sizes, chance),
+        lambda sizes, chance: new(data.order, sizes, chance),
         "INSERT MERGE(@doc, {_key: @key}) INTO orders RETURN NEW.total",
         "INSERT INTO orders VALUES (@key, @doc) RETURNING doc->'total'",
     ),
     Request(
         "update a product",
         "",
-        _key("products"),
+        any_key("products"),
         "FOR p IN products FILTER p._key == @key UPDATE p WITH {stock: p.stock - 1} IN products RETURN NEW.stock",
         "UPDATE products SET doc = doc || jsonb_build_object('stock', (doc->>'stock')::int - 1) WHERE id = @key "
         "RETURNING doc->'stock'",
@@ -181,7 +187,7 @@ _SHOP: Final = (
     Request(
         "check out: an order and a user in one transaction",
         "",
-        lambda sizes, chance: _new(data.order, sizes, chance),
+        lambda sizes, chance: new(data.order, sizes, chance),
         "LET u = DOCUMENT('users', @doc.user) UPDATE u WITH {credit: u.credit - 1} IN users LET credit = NEW.credit "
         "INSERT MERGE(@doc, {_key: @key}) INTO orders RETURN credit",
         "WITH placed AS (INSERT INTO orders VALUES (@key, @doc)) "
@@ -198,7 +204,7 @@ _FORUM: Final = (
         "FOR m IN members FILTER m.handle == @handle RETURN {karma: m.karma, posts: "
         "(FOR p IN posts FILTER p.author == m._key SORT p.created DESC LIMIT 3 RETURN p.body)}",
         "SELECT jsonb_build_object('karma', m.doc->'karma', 'posts', to_jsonb(ARRAY(SELECT doc->'body' FROM posts "
-        f"WHERE doc->>'author' = m.id::text ORDER BY {_CREATED} DESC LIMIT 3))) "
+        f"WHERE doc->>'author' = m.id::text ORDER BY {CREATED} DESC LIMIT 3))) "
         "FROM members m WHERE m.doc->>'handle' = @handle",
     ),
     Request(
@@ -214,7 +220,7 @@ _FORUM: Final = (
         "posts",
         lambda sizes, chance: {"topic": sizes.group(200, chance), "skip": 10 * chance.randrange(3)},
         "FOR p IN posts FILTER p.topic == @topic SORT p.created DESC LIMIT @skip, 10 RETURN p",
-        f"SELECT doc FROM posts WHERE (doc->>'topic')::int = @topic ORDER BY {_CREATED} DESC OFFSET @skip LIMIT 10",
+        f"SELECT doc FROM posts WHERE (doc->>'topic')::int = @topic ORDER BY {CREATED} DESC OFFSET @skip LIMIT 10",
     ),
     Request(
         "ten posts with their authors",
@@ -223,7 +229,7 @@ _FORUM: Final = (
         "FOR p IN posts FILTER p.topic == @group SORT p.created DESC LIMIT 10 "
         "FOR m IN members FILTER m._key == p.author RETURN [p.created, m.handle]",
         "SELECT jsonb_build_array(p.doc->'created', m.doc->'handle') FROM (SELECT doc FROM posts "
-        f"WHERE (doc->>'topic')::int = @group ORDER BY {_CREATED} DESC LIMIT 10) p "
+        f"WHERE (doc->>'topic')::int = @group ORDER BY {CREATED} DESC LIMIT 10) p "
         "JOIN members m ON m.id = (p.doc->>'author')::uuid ORDER BY (p.doc->>'created')::int DESC",
     ),
     Request(
@@ -232,7 +238,7 @@ _FORUM: Final = (
         _group(200),
         "FOR p IN posts FILTER p.topic == @group RETURN DISTINCT p.author",
         "SELECT DISTINCT doc->'author' FROM posts WHERE (doc->>'topic')::int = @group",
-        _unordered,
+        unordered,
     ),
     Request(
         "followers",
@@ -241,7 +247,7 @@ _FORUM: Final = (
         "FOR m IN 1 INBOUND @vertex follows RETURN m.handle",
         "SELECT m.doc->'handle' FROM follows f JOIN members m ON m.id = substr(f.doc->>'_from', 9)::uuid "
         "WHERE f.doc->>'_to' = @vertex",
-        _unordered,
+        unordered,
     ),
     Request(
         "two hops",
@@ -250,7 +256,7 @@ _FORUM: Final = (
         "FOR m IN 2 OUTBOUND @vertex follows RETURN DISTINCT m.handle",
         "SELECT DISTINCT m.doc->'handle' FROM follows f JOIN follows g ON g.doc->>'_from' = f.doc->>'_to' "
         "JOIN members m ON m.id = substr(g.doc->>'_to', 9)::uuid WHERE f.doc->>'_from' = @vertex AND f.id <> g.id",
-        _unordered,
+        unordered,
     ),
     Request(
         "feed: the newest posts of those followed",
@@ -275,7 +281,7 @@ _FORUM: Final = (
         "posts",
         _word,
         f"{_SEARCH} SORT p.created DESC LIMIT 10 RETURN p.created",
-        f"SELECT doc->'created' FROM posts WHERE {_MATCHES} ORDER BY {_CREATED} DESC LIMIT 10",
+        f"SELECT doc->'created' FROM posts WHERE {_MATCHES} ORDER BY {CREATED} DESC LIMIT 10",
     ),
     Request(
         "upsert a session by index",

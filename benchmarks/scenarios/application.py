@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import statistics
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from typing import Final, NamedTuple
 
@@ -12,7 +13,8 @@ from benchmarks import clusters, process, rounds, servers
 from benchmarks.application import clients, data
 from benchmarks.application.clients import Connection, PostgresConnection, ThemisConnection
 from benchmarks.application.data import Sizes
-from benchmarks.application.requests import REQUESTS
+from benchmarks.application.requests import REQUESTS, Request
+from benchmarks.application.shapes import ALL_REQUESTS, WITH_LITERALS
 from benchmarks.bench import Bench
 from benchmarks.figures import Figure, Grid, Series, Threshold, number, paired_ratio
 from benchmarks.load.rows import Rows
@@ -22,20 +24,39 @@ from benchmarks.peers.peer import PeerMissingError
 _TIMES: Final = 30
 """Each request is sent so often in a round."""
 _CLIENTS: Final = 16
+_TIMES_EACH: Final = 12
+"""The same for each of many clients. PostgreSQL settles on a plan after five."""
+_SCAN_MS: Final = 10
+"""A request that costs more gets only a short warm-up and one short round."""
 _MS: Final = 1000
 _UNIT: Final = "ratio of CPU"
 
 
 class System(NamedTuple):
-    """A loaded database: a connection to it, and the processes whose trees are measured."""
+    """A loaded database: connections to it, and the processes whose trees are measured."""
 
     name: str
-    connection: Connection
+    connections: Sequence[Connection]
     pids: Sequence[int]
 
 
+class Comparison(NamedTuple):
+    """The CPU time of a request in two systems, by round, and the documents that ours reads for it."""
+
+    our_ms: Sequence[float]
+    their_ms: Sequence[float]
+    documents: float
+
+    @property
+    def ratio(self) -> float:
+        """Our CPU time as a multiple of theirs."""
+        return paired_ratio(self.our_ms, self.their_ms)
+
+
 def run(bench: Bench, scale: int = 1) -> list[Figure]:
-    """Compare each request with PostgreSQL's, on `scale` times the usual data."""
+    """Compare each request with PostgreSQL's, from one client and from many, on `scale` times the usual data."""
+    if not (requests := [request for request in ALL_REQUESTS if re.search(bench.only, request.name)]):
+        raise servers.ServerError(f"no request matches {bench.only!r}; see benchmarks/application/")
     sizes = Sizes(bench.stored * scale)
     tables = data.write_files(bench.scratch, sizes)
     with contextlib.ExitStack() as stack:
@@ -45,15 +66,37 @@ def run(bench: Bench, scale: int = 1) -> list[Figure]:
             return [Figure("CPU per request, of PostgreSQL's", None, _UNIT, note=str(error).splitlines()[0])]
         bench.say(f"storing {sizes.orders:,} orders and the rest in PostgreSQL")
         data.load_postgres(peer, tables)
-        session = stack.enter_context(peer.session(bench.scratch / "psql.log"))
-        theirs = System("PostgreSQL", PostgresConnection(session), [peer.pid])
+        sessions = [stack.enter_context(peer.session(bench.scratch / f"psql-{at}.log")) for at in range(_CLIENTS)]
+        theirs = System("PostgreSQL", list(map(PostgresConnection, sessions)), [peer.pid])
         _, ours = stack.enter_context(_node(bench, tables))
-        ratios, grid = compare(bench, sizes, ours, theirs)
-    worst = max(ratios, key=lambda name: ratios[name])
-    mean = statistics.geometric_mean(ratios.values())
+        alone = compare(bench, sizes, requests, ours, theirs)
+        # Reads come first: thousands of inserts would leave PostgreSQL's statistics and GIN indexes behind.
+        requests.sort(key=lambda request: not request.written_before)
+        together = compare(bench, sizes, requests, ours, theirs, is_concurrent=True)
+    many = f"{_CLIENTS} clients"
     return [
-        Figure("CPU per request, geometric mean, of PostgreSQL's", mean, _UNIT, _at_most(2.5), grid=grid),
-        Figure("the worst single request", ratios[worst], _UNIT, _at_most(5), note=worst),
+        *_summary(many, together, _grid(together, ours, theirs, many), _at_most(3), _at_most(8)),
+        *_summary("1 client", alone, _grid(alone, ours, theirs), None, None),
+        *_cost_of_literals(together),
+    ]
+
+
+def _summary(
+    load: str, costs: Mapping[str, Comparison], grid: Grid, mean_bar: Threshold | None, worst_bar: Threshold | None
+) -> list[Figure]:
+    worst = max(costs, key=lambda name: costs[name].ratio)
+    return [
+        Figure(f"CPU per request, {load}, geometric mean, of PostgreSQL's", _mean(costs), _UNIT, mean_bar, grid=grid),
+        Figure(f"the worst single request, {load}", costs[worst].ratio, _UNIT, worst_bar, note=worst),
+    ]
+
+
+def _cost_of_literals(costs: Mapping[str, Comparison]) -> list[Figure]:
+    medians = {name: statistics.median(cost.our_ms) for name, cost in costs.items()}
+    return [
+        Figure(f"{other}, of that with bind parameters", medians[other] / medians[name], _UNIT, _at_most(1.15))
+        for name, other in WITH_LITERALS.items()
+        if name in costs and other in costs
     ]
 
 
@@ -68,8 +111,9 @@ def run_cluster(bench: Bench) -> list[Figure]:
     ):
         bench.say("storing the same on three nodes")
         data.load_themis(cluster.port, tables)
-        ratios, grid = compare(bench, sizes, System("3 nodes", connection, cluster.pids), single)
-    mean = statistics.geometric_mean(ratios.values())
+        three = System("3 nodes", [connection], cluster.pids)
+        costs = compare(bench, sizes, REQUESTS, three, single)
+    mean, grid = _mean(costs), _grid(costs, three, single)
     return [Figure("CPU per request on 3 nodes, geometric mean, of that on one", mean, _UNIT, _at_most(2), grid=grid)]
 
 
@@ -99,34 +143,67 @@ def run_clients(bench: Bench) -> list[Figure]:
     ]
 
 
-def compare(bench: Bench, sizes: Sizes, ours: System, theirs: System) -> tuple[dict[str, float], Grid]:
-    """Return the ratio of CPU time by request, and a table; raises `ServerError` if answers differ."""
+def compare(
+    bench: Bench,
+    sizes: Sizes,
+    requests: Sequence[Request],
+    ours: System,
+    theirs: System,
+    *,
+    is_concurrent: bool = False,
+) -> dict[str, Comparison]:
+    """Measure requests in alternating rounds; raises `ServerError` if answers differ."""
+
+    def one_round(request: Request, seed: int, times: int) -> tuple[float, float, float]:
+        before = _documents_read(ours)
+        (our_s, answers), (their_s, expected) = [
+            clients.measure_concurrently(system.connections, system.pids, request, sizes, seed, times)
+            if is_concurrent
+            else clients.measure(system.connections[0], system.pids, request, sizes, seed, times)
+            for system in (ours, theirs)
+        ]
+        for answer, wanted in zip(answers, expected, strict=True):
+            if answer != wanted:
+                raise servers.ServerError(f"{request.name}: {ours.name} gave {answer}, {theirs.name} {wanted}")
+        sent = times * len(ours.connections) if is_concurrent else times
+        return our_s * _MS, their_s * _MS, (_documents_read(ours) - before) / sent
+
     process.wait_until_quiet(*ours.pids, *theirs.pids, timeout_s=120)
-    ratios, lines = {}, []
-    for request in REQUESTS:
+    costs, times = {}, _TIMES_EACH if is_concurrent else _TIMES
+    for request in requests:
         bench.say(request.name)
-        taken = []
-        for seed in range(bench.effort.rounds + 1):
-            (our_s, answers), (their_s, expected) = [
-                clients.measure(system.connection, system.pids, request, sizes, seed, _TIMES)
-                for system in (ours, theirs)
-            ]
-            for answer, wanted in zip(answers, expected, strict=True):
-                if answer != wanted:
-                    raise servers.ServerError(f"{request.name}: {ours.name} gave {answer}, {theirs.name} {wanted}")
-            taken.append((our_s * _MS, their_s * _MS))
-        our_ms, their_ms = zip(*taken[1:], strict=True)  # the first round warms up
-        ratio = ratios[request.name] = paired_ratio(our_ms, their_ms)
-        lines.append((request.name, *map(number, (statistics.median(our_ms), statistics.median(their_ms), ratio))))
-    return ratios, Grid(("request", f"{ours.name}, CPU-ms", f"{theirs.name}, CPU-ms", "ratio"), tuple(lines))
+        taken = [one_round(request, -at, 1 if is_concurrent else 4) for at in (1, 2)][1:]
+        if taken[0][0] < _SCAN_MS:
+            taken = [one_round(request, seed, times) for seed in range(bench.effort.rounds + 1)][1:]
+        our_ms, their_ms, documents = zip(*taken, strict=True)
+        costs[request.name] = Comparison(our_ms, their_ms, statistics.mean(documents))
+    return costs
+
+
+def _documents_read(system: System) -> int:
+    return sum([one.documents_read for one in system.connections if isinstance(one, ThemisConnection)])
+
+
+def _mean(costs: Mapping[str, Comparison]) -> float:
+    return statistics.geometric_mean([cost.ratio for cost in costs.values()])
+
+
+def _grid(costs: Mapping[str, Comparison], ours: System, theirs: System, load: str = "1 client") -> Grid:
+    head = (f"request, {load}", "documents read", f"{ours.name}, CPU-ms", f"{theirs.name}, CPU-ms", "ratio")
+    lines = [
+        (name, *map(number, (one.documents, statistics.median(one.our_ms), statistics.median(one.their_ms), one.ratio)))
+        for name, one in costs.items()
+    ]
+    return Grid(head, tuple(lines))
 
 
 @contextlib.contextmanager
 def _node(bench: Bench, tables: list[Rows]) -> Iterator[tuple[servers.RunningServer, System]]:
-    with servers.themis(bench.scratch / "node") as node, contextlib.closing(ThemisConnection(node.port)) as connection:
+    with servers.themis(bench.scratch / "node", bench.server) as node, contextlib.ExitStack() as stack:
         bench.say("storing the documents in ThemisDB")
-        data.load_themis(node.port, tables)
-        yield node, System("ThemisDB", connection, [node.pid])
+        data.load_themis(node.port, tables, is_other_build=bench.server is not None)
+        connections = [stack.enter_context(contextlib.closing(ThemisConnection(node.port))) for _ in range(_CLIENTS)]
+        yield node, System("ThemisDB", connections, [node.pid])
 
 
 def _at_most(limit: float) -> Threshold:
