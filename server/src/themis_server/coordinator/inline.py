@@ -14,7 +14,7 @@ import traceback
 from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 from random import Random, SystemRandom
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 import msgspec
 
@@ -32,6 +32,7 @@ from themis_server.coordinator.inline_store import (
     ViewOutdated,
 )
 from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.result_cache import RUNTIME_MIN_S
 from themis_server.coordinator.statements import InlineHistory, StatementCache
 from themis_server.coordinator.time_slice import SliceExpired, TimeSlice
 from themis_server.errors import ThemisServerError
@@ -98,12 +99,14 @@ Barrier = Callable[[ReadSession, QueryRequest], Awaitable[bool]]
 _LookedUp = dict[tuple[int, RoutedLookup], RoutedMatches | None]
 
 
-class _Attempt(NamedTuple):
+class _Attempt(msgspec.Struct):
     store: InlineStore
     plan: Plan
     run: Run
     evaluation: Evaluation
     execution_s: float
+    cost_s: float
+    """Without waits for a core, if it took long: on a busy node they would make every result seem worth caching."""
 
 
 class InlineExecutor:
@@ -190,7 +193,7 @@ class InlineExecutor:
                 break
             if attempt.store.speculative and not await reads.confirm(attempt.store.speculative):
                 continue
-            self._statements.record_success(request, history, attempt.execution_s)
+            self._statements.record_success(request, history, attempt.cost_s)
             if (commit := attempt.evaluation.commit) is None:
                 return _rows(attempt, attempt.evaluation.json)
             if isinstance(commit, DirectWrite):
@@ -316,7 +319,9 @@ class InlineExecutor:
                 )
         finally:
             store.close()
-        return _Attempt(store, plan, run, evaluation, clock.monotonic_s() - started_s)
+        execution_s = clock.monotonic_s() - started_s
+        cost_s = execution_s if execution_s < RUNTIME_MIN_S else time_slice.counted_s()
+        return _Attempt(store, plan, run, evaluation, execution_s, cost_s)
 
 
 def _statement(request: QueryRequest, *, scatters: bool) -> Statement:

@@ -61,6 +61,11 @@ class TimeSlice:
         """Count CPU time from now on. Until then only the elapsed time is limited."""
         self._cpu_start_s = time.thread_time()
 
+    def counted_s(self) -> float:
+        """Return the CPU time since `start_counting`."""
+        assert self._cpu_start_s is not None
+        return time.thread_time() - self._cpu_start_s
+
     def _on_timer(self, _signal: int, frame: FrameType | None) -> None:
         if not self._is_active:
             return

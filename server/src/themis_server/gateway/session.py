@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Mapping
+from functools import lru_cache
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -33,6 +34,8 @@ _KEPT: Final = 64
 _UNREACHABLE_EPOCH: Final = VERSION_MAX
 """The epoch of a folded token. SDKs and nodes of release 0.4 ignore the floor, and this makes their reads strong."""
 _SENT_MAX: Final = 4096
+_CACHED_TOKENS: Final = 64
+"""Between writes, requests and responses repeat the same tokens."""
 _ENTRY: Final = re.compile(r"([A-Za-z0-9_][A-Za-z0-9_.-]{0,62}):([1-9][0-9]{0,15})", re.ASCII)
 
 
@@ -42,6 +45,11 @@ def parse(text: str) -> dict[str, int]:
     Raises:
         ThemisServerError: invalid_header.
     """
+    return dict(_parse(text))
+
+
+@lru_cache(_CACHED_TOKENS)
+def _parse(text: str) -> Mapping[str, int]:
     session: dict[str, int] = {}
     entries, is_folded = text.split(","), False
     if len(entries) > _SENT_MAX:
@@ -66,7 +74,12 @@ def render(session: Mapping[str, int]) -> str:
     """Return the token; empty if there are no versions."""
     if len(session) > SHARDS_MAX:
         session = _fold(session)
-    return ",".join([f"{shard_id}:{version}" for shard_id, version in sorted(session.items()) if version > 0])
+    return _render(*session.items())
+
+
+@lru_cache(_CACHED_TOKENS)
+def _render(*entries: tuple[str, int]) -> str:
+    return ",".join([f"{shard_id}:{version}" for shard_id, version in sorted(entries) if version > 0])
 
 
 def _fold(session: Mapping[str, int]) -> dict[str, int]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, NamedTuple
+from typing import Any
 
 import msgspec
 
@@ -20,7 +20,7 @@ from themis_server.query.transactions.statement import evaluate_statement
 from themis_server.query.vector_check import check_searches, checked_rows
 
 
-class Evaluation(NamedTuple):
+class Evaluation(msgspec.Struct):
     """The rows of a query as comma-separated JSON, and the commit that they depend on, if any."""
 
     json: bytes

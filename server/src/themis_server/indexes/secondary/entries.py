@@ -52,7 +52,7 @@ class Field(NamedTuple):
     """If set, the field is the value of this AQL, and `names` is not a path."""
 
 
-class Index(msgspec.Struct, array_like=True, frozen=True):
+class Index(msgspec.Struct, array_like=True, frozen=True, cache_hash=True):
     """An index definition, shared by shards and queries. Its number is never reused within the collection."""
 
     number: int
