@@ -11,6 +11,7 @@ import { changeTab, type Tab } from "@/workspace/tabs";
 import { ExportDialog } from "./ExportDialog";
 import { JsonView } from "./JsonView";
 import { PlanView } from "./PlanView";
+import { SuggestedIndexes } from "./SuggestedIndexes";
 import { describeRouting } from "./routing";
 import { TableView } from "./TableView";
 
@@ -113,7 +114,10 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
             {view !== "plan" && result && <Rows view={view} result={result} />}
             {view === "plan" &&
                 (plan ? (
-                    <PlanView plan={plan} />
+                    <>
+                        <PlanView plan={plan} />
+                        <SuggestedIndexes namespace={tab.namespace} indexes={plan.suggested_indexes ?? []} />
+                    </>
                 ) : (
                     <Hint>Explain shows the plan with estimated rows. Profile adds the real ones.</Hint>
                 ))}

@@ -93,7 +93,12 @@ export function Queries() {
         },
     ];
     const head = (
-        <Tabs variant="scrollable" value={kind} aria-label="Queries" onChange={(_, chosen: typeof kind) => setKind(chosen)}>
+        <Tabs
+            variant="scrollable"
+            value={kind}
+            aria-label="Queries"
+            onChange={(_, chosen: typeof kind) => setKind(chosen)}
+        >
             <Tab value="running" label={`Running queries (${running.data?.items.length ?? "?"})`} />
             <Tab value="statements" label={`Slow statements (${slow.data?.statements?.length ?? "?"})`} />
             <Tab value="slow" label={`Slow queries (${slow.data?.items.length ?? "?"})`} />
@@ -105,14 +110,24 @@ export function Queries() {
                 {({ items, missing, statements = [] }) => (
                     <>
                         <Missing nodes={missing} />
-                        {kind === "statements" ? <DataTable label="Slow statements" columns={STATEMENT_COLUMNS} rows={statements} pageSize={10} empty="No slow statements." /> : <DataTable
-                            label="Queries"
-                            columns={columns}
-                            rows={items}
-                            rowKey={({ query_id, started_at }) => query_id + started_at}
-                            pageSize={10}
-                            empty={`No ${kind} queries.`}
-                        />}
+                        {kind === "statements" ? (
+                            <DataTable
+                                label="Slow statements"
+                                columns={STATEMENT_COLUMNS}
+                                rows={statements}
+                                pageSize={10}
+                                empty="No slow statements."
+                            />
+                        ) : (
+                            <DataTable
+                                label="Queries"
+                                columns={columns}
+                                rows={items}
+                                rowKey={({ query_id, started_at }) => query_id + started_at}
+                                pageSize={10}
+                                empty={`No ${kind} queries.`}
+                            />
+                        )}
                     </>
                 )}
             </RemoteData>

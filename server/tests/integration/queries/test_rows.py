@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from server.tests.integration.queries.asking import ENDLESS, Asking
 from server.tests.process import Fleet, wait_for
+from themis_server.cli.admin import main as admin
 
 
 def test_rows_come_with_what_the_query_took(shop: Asking) -> None:
@@ -172,6 +173,20 @@ def test_slow_queries_are_listed_and_logged_without_values(shop: Asking) -> None
 
     wait_for(is_logged, "the query in the log")
     assert "hunter2" not in shop.node.output()
+
+
+def test_a_scan_that_timed_out_is_listed_with_the_command_for_its_index(shop: Asking, capsys) -> None:
+    for n in (1, 2):
+        query = f"FOR i IN items FILTER i.n == {n} RETURN SLEEP(60)"
+        shop.ask(query, options={"max_runtime_ms": 100}, expect="query_limit")
+
+    def lines() -> list[str]:
+        assert admin(["slow-queries", "--endpoint", f"http://127.0.0.1:{shop.node.port}"]) == 0
+        return capsys.readouterr().out.splitlines()
+
+    wait_for(lambda: "  themis-admin index create shop items n" in lines(), "the suggestion")
+    (row,) = [line for line in lines() if line.endswith("FOR i IN items FILTER i.n == ? RETURN SLEEP(?)")]
+    assert row.split()[:2] == ["shop", "2"]
 
 
 def test_many_queries_at_once_are_all_answered(fleet: Fleet) -> None:
