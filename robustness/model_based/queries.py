@@ -15,6 +15,7 @@ from robustness.model_based.model.expressions import (
     Expression,
     array_of,
     attribute,
+    both,
     call,
     compare,
     each_row,
@@ -22,6 +23,7 @@ from robustness.model_based.model.expressions import (
     field,
     literal,
     member_of,
+    negation,
     variable,
 )
 from robustness.model_based.model.values import AGGREGATES
@@ -101,10 +103,13 @@ def by_index(build: Builder) -> Query:
 
 
 def by_either_index(build: Builder) -> Query:
-    """A disjunction in which each operand fits an index."""
+    """A disjunction in which each operand fits an index or names a key."""
     paths = [_any_index(build).fields[0] for _ in range(2)]
     one, other = [build.comparison("d", build.collection, path, ("==", "==", "IN", "<")) for path in paths]
-    return _finished(build, [build.scan(), where(either(one, other))])
+    if build.chance(0.3):
+        other = compare(field("d", "_key"), "==", build.parameter(build.collection.any_key(build.values)))
+    condition = either(one, other) if build.chance(0.5) else negation(both(negation(one), negation(other)))
+    return _finished(build, [build.scan(), where(condition)])
 
 
 def count_by_index(build: Builder) -> Query:

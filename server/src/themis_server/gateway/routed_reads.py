@@ -7,6 +7,7 @@ replica of that shard could hide the document again.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import partial
 
 from themis_server.gateway.claim_reads import ClaimReader
 from themis_server.gateway.copy_reads import CopyReader
@@ -14,6 +15,7 @@ from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
+from themis_server.gateway.union_reads import read_union
 from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
 from themis_server.metadata.catalog import Catalog
 from themis_server.query.store import Collection
@@ -51,6 +53,17 @@ class RoutedReader:
         """Serve lookups of one route together; fewer, if their documents are too large."""
         if not (hidden := self.hidden_id(reads, collection.id, lookups[0].route)):
             return dict.fromkeys(lookups)
+        if lookups[0].is_union and len(lookups) == 1:
+            look_up = partial(self._lookup_values, collection, hidden)
+            return {lookups[0]: await read_union(reads, collection.id, hidden, lookups[0], look_up)}
+        # The unions of a join have many values between them.
+        declined = dict.fromkeys([one for one in lookups if one.is_union])
+        single = [one for one in lookups if not one.is_union]
+        return {**declined, **await self._lookup_values(collection, hidden, reads, single)} if single else declined
+
+    async def _lookup_values(
+        self, collection: Collection, hidden: int, reads: ReadSession, lookups: Sequence[RoutedLookup]
+    ) -> Mapping[RoutedLookup, RoutedMatches | None]:
         if not lookups[0].route.is_unique:
             return await CopyReader(reads, collection, hidden).many(lookups)
         claims = ClaimReader(self._shards, reads, collection, hidden)

@@ -238,6 +238,7 @@ class _Explainer:
             if step.index_range.counted:
                 return rows * max(count * selectivity, min(count, 1)), f"index-only count using {names}{route}"
             note = f"index {'union' if step.index_range.union else 'range scan'} using {names}{route}{columns}"
+            note = note if step.union_key is None else f"key lookup and {note}"
             if columns and not projection.entity and len(indexes) == 1 and index.covers(projection.fields):
                 note += ", covering index"
             if alternatives := " or ".join([alternative.index.name for alternative in step.index_range.alternatives]):

@@ -15,6 +15,8 @@ from themis_server._generated.names import uuid_of_name
 from themis_server.gateway import session
 from themis_server.gateway.claim_reads import ClaimReader
 from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.routed_reads import RoutedReader
+from themis_server.indexes.secondary.routes import routing_key
 from themis_server.shard.read_guard import Consistency, Level
 
 BY_EMAIL = "FOR u IN users FILTER u.email == @v RETURN u.n"
@@ -129,6 +131,38 @@ async def test_the_session_of_a_strong_lookup_includes_the_deletes_that_it_shows
         await check_sessions()
         await moves.move(1, 2)
         await check_sessions()
+
+
+@pytest.mark.parametrize("is_unique", [True, False])
+async def test_in_and_or_are_routed_and_miss_no_document_that_moves_between_their_values(
+    tmp_path, monkeypatch, is_unique
+):
+    async with five_nodes(tmp_path) as (cluster, nodes):
+        node, client = nodes[0].node, Client(nodes)
+        await declare(node, "email", unique=is_unique, is_global=not is_unique)
+        await batch(node, [(n, {"n": n, "email": email}) for n, email in enumerate("abcd", 1)])
+        await build(*cluster.nodes.values())
+        await write(node, 4, n=4, email="z")
+        among = "FOR u IN users FILTER u.email IN @v SORT u.n RETURN u.n"
+        await client.expect(among, {"v": ["a", "d", "a"]}, [1], 2 + is_unique)
+        await client.expect(among, {"v": ["a", "b"]}, [1, 2], 2 + 2 * is_unique)
+        await client.expect(among, {"v": ["a", "b", "c", None]}, [1, 2, 3], SHARDS)
+        await client.expect("FOR u IN users FILTER u.email == 'x' || u.email == 'y' RETURN u", {}, [], 2)
+
+        look_up, moves = RoutedReader._lookup_values, []
+
+        async def evaded(self, collection, hidden, reads, lookups):
+            found = {}
+            for lookup in lookups:
+                moves.append("x" if lookup.keys[0] == routing_key(["a"]) else "a")
+                await write(node, 1, n=1, email=moves[-1])
+                found |= await look_up(self, collection, hidden, reads.latest(), [lookup])
+            assert not any(one.pairs for one in found.values())
+            return found
+
+        monkeypatch.setattr(RoutedReader, "_lookup_values", evaded)
+        await client.expect(among, {"v": ["a", "x"]}, [1], SHARDS)
+        assert len(moves) == 4
 
 
 async def test_a_unique_value_is_found_although_it_moves_after_each_read_of_its_claim(tmp_path, monkeypatch):

@@ -70,6 +70,8 @@ class RoutedLookup(msgspec.Struct, frozen=True, array_like=True, cache_hash=True
     order: ScanOrder | None = None
     """If set, only the first `wanted` matches and their ties are read."""
     matches_max: int = MATCHES_MAX
+    is_union: bool = False
+    """Whether a document must be found even if it changes from one of the values to another."""
 
     @property
     def is_of_one_claim(self) -> bool:

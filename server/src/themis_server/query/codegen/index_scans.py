@@ -49,7 +49,7 @@ def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, co
     write = blocks.write
     blocks.read(index_range, in_loop=False)
     index = write.constant(index_range.index)
-    index += f", {write.constant(index_range.route)}, is_covered={index_range.is_covered}"
+    index += f", {write.constant(index_range.route or index_range.union_route)}, is_covered={index_range.is_covered}"
     found = write.once(f"IndexScanner(run, {collection}, {read}, {index}, is_joined={bool(step.build_keys)})")
     if (pushdown := write.pushdowns.get(step.variable.id)) is not None:
         blocks.read(*pushdown.values, in_loop=False)
@@ -59,6 +59,9 @@ def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, co
     scan = f"{found}.scan([{', '.join(candidates)}])"
     if index_range.ordering is not None:
         return f"{_ordered_scan(blocks, step, index_range, found)} or {scan}"
+    if step.union_key is not None:
+        blocks.read(step.union_key, in_loop=False)
+        return f"KeyLookup(run, {collection}, {read}).union({write.value(step.union_key)}, {scan})"
     if not index_range.counted or not blocks.entity(step)[0].is_projected:
         return scan
     blocks.counters[step.variable.id] = found

@@ -23,7 +23,7 @@ from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLook
 from themis_server.query.execution.documents import FieldReader
 from themis_server.query.execution.intervals import Bound, Lookup, spans_of
 from themis_server.query.execution.numeric_strings import check_ordering, excluded_mismatch, mismatches
-from themis_server.query.execution.routed_scan import routed
+from themis_server.query.execution.routed_scan import routed, routed_union
 from themis_server.query.execution.scan import Read, scan_pages
 from themis_server.query.execution.size_checks import NeedsWorker, check_value_size
 from themis_server.query.execution.tracking_store import TrackingStore
@@ -76,6 +76,8 @@ class IndexScanner:
         self.is_counting = False
         """Whether the current rows come from `count`, and so need no filter."""
         self._checked: set[tuple[int, int]] = set()
+        self._declined: Sequence[Sequence[Lookup]] = ()
+        """The last candidates that were not selective. An inner loop may have the same for every row."""
         self._probes = 0
         self._probes_min, self._probe_cost = _PROBES_MIN, _PROBE_COST
         if not run.store.has_all_data and route is None:
@@ -128,11 +130,12 @@ class IndexScanner:
         There may be false positives. Returns None if no candidate is usable and selective. A later one is used only if
         it is far more selective.
         """
-        if self.is_over_budget():
+        if candidates == self._declined or self.is_over_budget():
             return None
         if self.run.scatter is not None and any(low or high for _, _, low, high in candidates[0]):
             self.in_one_round(lambda other: other.scan(candidates))
         pages = self.pages(candidates)
+        self._declined = candidates if pages is None else ()
         return None if pages is None else chain.from_iterable(map(self.read, pages))
 
     def pages(self, candidates: Sequence[Sequence[Lookup]]) -> Iterator[Sequence[Pair]] | None:
@@ -159,7 +162,10 @@ class IndexScanner:
 
     def _scan_routed(self, candidates: Sequence[Sequence[Lookup]]) -> list[Pair] | None:
         union = candidates[0]
-        if (lookup := self.routed(union, spans_by_index(union) or {})) is None:
+        lookup = self.routed(union, spans_by_index(union) or {})
+        if lookup is None and self.run.scatter is not None:  # with all shards at hand, local indexes are cheaper
+            lookup = routed_union(self._route, union, self._needs)
+        if lookup is None:
             return None
         if len(candidates) > 1:
             lookup = replace(lookup, matches_max=_SELECTIVE_MATCHES_MAX)

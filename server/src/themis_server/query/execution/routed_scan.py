@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import product
+from math import prod
 from typing import Any, Final
 
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import OVERFLOW_SPAN, Span
 from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup, routing_key
+from themis_server.query.execution.intervals import Lookup, spans_of
 from themis_server.query.store import Collection, Store
 from themis_server.storage.pages import Pair
 
 _GROWTH: Final = 8
+_VALUES_MAX: Final = 128
 
 Batches = Iterator[Iterable[Pair] | None]
 
@@ -31,6 +35,28 @@ def routed(
     # A unique index admits no document that overflows.
     spans = tuple([span for span in ranges if span is not OVERFLOW_SPAN])
     return RoutedLookup(route, (key,) * len(spans), spans, needs)
+
+
+def routed_union(route: IndexRoute | None, union: Sequence[Lookup], needs: Needs) -> RoutedLookup | None:
+    """Like `routed` for some lookups, which may have several values."""
+    if route is None:
+        return None
+    count = route.key_fields
+    if sum([prod(map(len, lookup[1][:count])) for lookup in union]) > _VALUES_MAX:
+        return None
+    pairs: dict[tuple[bytes, Span], None] = {}
+    for index, equal, low, high in union:
+        if index != route.index or spans_of(index, equal, low, high) is None:
+            return None
+        for values in product(*equal[:count]):
+            fixed = [*[[value] for value in values], *equal[count:]]
+            if (one := routed(route, fixed, spans_of(index, fixed, low, high), needs)) is None:
+                return None
+            pairs |= dict.fromkeys(zip(one.keys, one.spans, strict=True))
+    if not pairs:
+        return None
+    keys, spans = zip(*pairs, strict=True)
+    return RoutedLookup(route, keys, spans, needs, is_union=len(set(keys)) > 1)
 
 
 def ordered_batches(

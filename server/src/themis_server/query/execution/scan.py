@@ -192,6 +192,13 @@ class KeyLookup:
             return chain.from_iterable(map(self._read, self._pages(uuids)))
         return self._read(self.pairs(uuids)) if uuids else ()
 
+    def union(self, keys: Any, others: Iterable[Pair] | None) -> Iterator[Pair] | None:
+        """Add the entities for some keys to those of an index scan, if there is one. Both must be undecoded."""
+        if others is None:
+            return None
+        uuids = set(uuids_of(keys if keys.__class__ is list else [keys]))
+        return chain(self(keys), (pair for pair in others if pair[0] not in uuids))
+
     def _pages(self, uuids: Sequence[bytes]) -> Iterator[list[Pair]]:
         start, step = 0, KEYS_FIRST
         while start < len(uuids):

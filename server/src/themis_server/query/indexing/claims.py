@@ -21,6 +21,8 @@ def follow_claim(
     read: Callable[[int, Sequence[bytes]], Sequence[bytes | None] | None],
 ) -> RoutedMatches | None:
     """Read a claim and its holder without waiting; None if `read` cannot, or if the value has moved in between."""
+    if lookup.is_union:
+        return None
     (key,), route = lookup.keys, lookup.route
     if (claim := read(claims, [key])) is None:
         return None

@@ -12,6 +12,7 @@ and fragmentation after them. The examples in the rules' docstrings are EXPLAIN 
     predicates           helpers that build and negate conditions
     predicate_pushdown   moves filters towards the scans
     key_lookup           primary key lookups
+    key_unions           disjunctions of keys and indexed fields
     index_fields         the index field that an expression reads
     constraints          what predicates imply about fields
     index_ranges         the index ranges that constraints select
@@ -62,6 +63,7 @@ from themis_server.query.optimizer.index_routing import route_index_lookups
 from themis_server.query.optimizer.index_selection import select_index
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST
 from themis_server.query.optimizer.key_lookup import select_key_lookup
+from themis_server.query.optimizer.key_unions import select_key_union
 from themis_server.query.optimizer.late_evaluation import evaluate_after_limit
 from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS
 from themis_server.query.optimizer.modify_by_key import modify_by_key
@@ -108,6 +110,7 @@ RULES: Final = (
     Rule("count-by-index", select_index_count),
     Rule("route-by-index", route_index_lookups),
     Rule("count-without-reading", count_from_statistics),
+    Rule("look-up-by-key-or-index", select_key_union),
     Rule("change-by-key", modify_by_key),
     Rule("write-directly", write_directly),
     Rule("ask-once", cache_subqueries),

@@ -57,7 +57,7 @@ _STEPS_MAX: Final = 5000
 """Splitting nested cases takes exponential time. After this many steps, the rest is not analyzed."""
 _ZERO: Final = Literal(value=0)
 _EMPTY: Final = Literal(value="")
-_FALSY: Final = Array(items=(NULL, Literal(value=False), _ZERO, _EMPTY))
+FALSY: Final = Array(items=(NULL, Literal(value=False), _ZERO, _EMPTY))
 _SIGNS: Final = {"==": (0,), "!=": (-1, 1), "<": (-1,), "<=": (-1, 0), ">": (1,), ">=": (0, 1)}
 _PATTERNS: Final = ("STARTS_WITH", "PREFIX", "LIKE", "ILIKE", "=~")
 _TYPES: Final[dict[str, dict[str, Node]]] = {
@@ -142,11 +142,11 @@ class PredicateAnalyzer:
             case Ternary():
                 return self._cases(node, self._truth)
             case _ if self._field(node) is not None:
-                return self._compare(node, "NOT IN", _FALSY)
+                return self._compare(node, "NOT IN", FALSY)
             case Unary("!", Call("IN_RANGE", (value, low, high, _, _))):
                 return self._lossy(self._any([self._relate(value, "<=", low), self._relate(value, ">=", high)]))
             case Unary("!", operand):
-                return self._compare(operand, "IN", _FALSY)
+                return self._compare(operand, "IN", FALSY)
             case Binary(operator, left, right):
                 return self._relate(left, operator, right, warns=True)
             case Quantified():

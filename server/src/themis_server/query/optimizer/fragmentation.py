@@ -63,7 +63,9 @@ def split_plan(block: Block) -> Block:
     steps = block.steps
     if not (isinstance(steps[0], Scan) and steps[0].key is None and not steps[0].build_keys):
         return block
-    if isinstance(within := steps[0].index_range, IndexRange) and within.route is not None:
+    if isinstance(within := steps[0].index_range, IndexRange) and (
+        within.route or within.union_route or steps[0].union_key
+    ):
         return block
     # The hash tables of later joins are not available in the fragment.
     steps = (msgspec.structs.replace(steps[0], semi_joins=()), *steps[1:])

@@ -8,6 +8,7 @@ from typing import Final
 import msgspec
 
 from themis_server.indexes.fulltext.analyzers import IDENTITY
+from themis_server.query.optimizer.index_ranges import admits_search, without_unselective_range
 from themis_server.query.planner.analysis import conjuncts, has_writing_subquery, is_pure, used_variables
 from themis_server.query.planner.steps import Compute, Filter, FullTextMatch, Scan, Sort, Step, Variable
 from themis_server.query.tree import Array, Attribute, Binary, Call, Literal, Node, Quantified
@@ -34,11 +35,11 @@ def select_fulltext_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[St
           FILTER "fox" IN WORDS(u.bio, "text_en")  about 1 row
           RETURN u                                 about 1 row
 
-    Does not apply in subqueries, if the scan has another access method, to nested attributes, to the identity analyzer,
+    Does not apply in subqueries, if the scan is by key, place or vector, to nested attributes, to the identity analyzer,
     or if the terms depend on a variable.
     """
     scan = steps[0]
-    if is_nested or not isinstance(scan, Scan) or scan.key is not None or scan.index_range or scan.knn:
+    if is_nested or not isinstance(scan, Scan) or not admits_search(scan) or scan.knn:
         return steps
     required: list[Node] = []
     computed: dict[int, Node] = {}
@@ -64,7 +65,7 @@ def select_fulltext_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[St
     attributes = tuple(dict.fromkeys([name for item in required for name in _attributes(item)]))
     conjunction = Array(items=(Literal(value="every"), *required))
     fulltext = msgspec.structs.replace(fulltext, attributes=attributes, query=conjunction)
-    return (msgspec.structs.replace(scan, fulltext=fulltext), *steps[1:])
+    return (msgspec.structs.replace(without_unselective_range(scan), fulltext=fulltext), *steps[1:])
 
 
 def _attributes(required: Node) -> list[str]:

@@ -10,6 +10,7 @@ from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.query.functions.geo import ELLIPSOIDS
 from themis_server.query.optimizer.constraints import is_independent
 from themis_server.query.optimizer.index_fields import attribute_path
+from themis_server.query.optimizer.index_ranges import is_unselective
 from themis_server.query.optimizer.scans import following_conditions, rewrite_scans
 from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.steps import Compute, Filter, GeoRange, Scan, Sort, Step, Variable
@@ -47,7 +48,7 @@ def select_geo_index(steps: Steps, is_nested: bool) -> Steps:
     """  # noqa: E501
 
     def rewrite(at: int, scan: Scan) -> Scan:
-        if scan.key is not None or scan.index_range is not None or not _geo_indexes(scan):
+        if scan.key is not None or not is_unselective(scan.index_range) or not _geo_indexes(scan):
             return scan
         for condition in following_conditions(steps, at):
             for part in conjuncts(condition):
@@ -83,7 +84,7 @@ def select_geo_nearest(steps: Steps, is_nested: bool) -> Steps:
     indexes, or with an ellipsoid argument.
     """  # noqa: E501
     scan = steps[0]
-    if is_nested or not isinstance(scan, Scan) or scan.key is not None or scan.index_range is not None:
+    if is_nested or not isinstance(scan, Scan) or scan.key is not None or not is_unselective(scan.index_range):
         return steps
     computed: dict[int, Node] = {}
     for step in steps[1:]:

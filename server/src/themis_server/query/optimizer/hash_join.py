@@ -8,6 +8,7 @@ from itertools import takewhile
 import msgspec
 
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
+from themis_server.query.optimizer.index_ranges import without_unselective_range
 from themis_server.query.optimizer.scans import Steps, following_conditions, rewrite_scans
 from themis_server.query.planner.analysis import is_infallible, is_pure, used_variables
 from themis_server.query.planner.steps import Compute, Filter, Loop, Scan, SemiJoin, Variable
@@ -51,7 +52,7 @@ def select_hash_join(steps: Steps, is_nested: bool) -> Steps:
         if not pairs:
             return scan
         build_keys, probe_keys = zip(*pairs, strict=True)
-        return msgspec.structs.replace(scan, build_keys=build_keys, probe_keys=probe_keys)
+        return msgspec.structs.replace(without_unselective_range(scan), build_keys=build_keys, probe_keys=probe_keys)
 
     return rewrite_scans(steps, rewrite)
 

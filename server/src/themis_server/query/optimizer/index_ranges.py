@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import takewhile
+from operator import eq
 from typing import Final
 
 from msgspec.structs import replace
@@ -11,6 +13,7 @@ from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.indexes.secondary.routes import IndexRoute, best_route
 from themis_server.query.optimizer.constraints import (
     DISJUNCTS_MAX,
+    FALSY,
     ID,
     KEY,
     REFERENCE,
@@ -21,7 +24,7 @@ from themis_server.query.optimizer.constraints import (
 )
 from themis_server.query.optimizer.key_lookup import key_term
 from themis_server.query.optimizer.predicates import joined
-from themis_server.query.planner.steps import IndexRange, Restriction, Scan, Variable
+from themis_server.query.planner.steps import GeoRange, IndexRange, Restriction, Scan, Variable
 from themis_server.query.tree import Node
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -43,7 +46,8 @@ def candidate_ranges(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]
     if len(indexes) > 1:
         parts = [_implied(scan, [condition], indexes) for condition in conditions]
         shared = tuple([term for part in parts if len(part) == 1 for term in part[0]])
-        found += [_index_union(indexes, part, shared) for part in parts if len(part) > 1]
+        unions = [best_union(indexes, part, shared) for part in parts if len(part) > 1]
+        found += [union for union in unions if union and any(one.index != union.index for one in union.union)]
     return list(dict.fromkeys(filter(None, found)))
 
 
@@ -103,14 +107,14 @@ def _split_bounds(fields: Sequence[Field], terms: Conjunction) -> Iterator[Conju
             yield from _split_bounds(fields[1:], (term._replace(operator="=="), *terms))
 
 
-def _index_union(indexes: Sequence[Index], disjunction: Disjunction, shared: Conjunction) -> IndexRange | None:
-    """Return the union of the best range for each operand of a disjunction, if it needs several indexes."""
+def best_union(indexes: Sequence[Index], disjunction: Disjunction, shared: Conjunction = ()) -> IndexRange | None:
+    """Return the union of the best range for each operand of a disjunction; `shared` terms hold for them all."""
     unaided = [None, *[_match(index, shared) for index in indexes]]
     chosen = []
     for terms in disjunction:
         found = [one for index in indexes if (one := _match(index, terms + shared)) not in unaided]
         chosen.append((terms, max(filter(None, found), key=range_rank, default=None)))
-    return _union(chosen) if len({one.index for _, one in chosen if one is not None}) > 1 else None
+    return _union(chosen)
 
 
 def _union(parts: Sequence[tuple[Conjunction, IndexRange | None]]) -> IndexRange | None:
@@ -180,6 +184,27 @@ def range_rank(within: IndexRange) -> tuple[int, ...]:
     return len(within.equal), bounds, bool(within.restrictions), len(within.index.stored)
 
 
+def is_unselective(within: IndexRange | GeoRange | None) -> bool:
+    """Whether there is no range, or one that usually keeps most documents, as for `!=`. Searches take precedence."""
+    if not isinstance(within, IndexRange):
+        return within is None
+    return any(
+        all(value is FALSY for value in one.equal)
+        and all(each.operator in ("!=", "NOT IN") for each in one.restrictions)
+        for one in (within, *within.union)
+    )
+
+
+def without_unselective_range(scan: Scan) -> Scan:
+    """Prepare a scan for a search or a hash join. A range that remains is tried first."""
+    return replace(scan, index_range=None) if is_unselective(scan.index_range) else scan
+
+
+def admits_search(scan: Scan) -> bool:
+    """Whether a full-text or vector search can be the fallback of a scan's access path."""
+    return scan.key is None and not isinstance(scan.index_range, GeoRange)
+
+
 def is_exact(within: IndexRange, conditions: Sequence[Node], document: Variable) -> bool:
     """Whether a range has one entry for each match of the conditions, and no others."""
     fields, prefix = _fields(within.index), len(within.equal)
@@ -196,8 +221,21 @@ def is_exact(within: IndexRange, conditions: Sequence[Node], document: Variable)
 
 
 def route_of(scan: Scan, within: IndexRange) -> IndexRoute | None:
-    """Return the route by which a range can be read, if any."""
+    """Return the route by which a range can be read with one value, if any."""
+    single = within.equal[: (*within.is_list, True).index(True)]
+    shared = [len(list(takewhile(bool, map(eq, single, one.equal)))) for one in within.union]
+    return _route(scan, within, min([len(single), *shared]))
+
+
+def union_route_of(scan: Scan, within: IndexRange) -> IndexRoute | None:
+    """Return the route by which a range can be read with several values, if any."""
+    return _route(scan, within, min([len(one.equal) for one in (within, *within.union)]))
+
+
+def _route(scan: Scan, within: IndexRange, fields: int) -> IndexRoute | None:
     index = within.index
-    if within.union or (index.sparse and len(within.equal) + (within.low is not None) < len(index.fields)):
-        return None
-    return best_route(scan.collection.routes, index, (*within.is_list, True).index(True))
+    for one in (within, *within.union):
+        may_be_null = len(one.equal) + (one.low is not None) < len(index.fields)
+        if one.index != index or one.when or one.unless or (index.sparse and may_be_null):
+            return None
+    return best_route(scan.collection.routes, index, fields)

@@ -7,7 +7,7 @@ import msgspec
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.codegen.projection import variable_uses
-from themis_server.query.optimizer.index_ranges import route_of
+from themis_server.query.optimizer.index_ranges import route_of, union_route_of
 from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.planner.steps import EdgeSource, GraphSearch, IndexRange, Scan
 
@@ -28,17 +28,23 @@ def route_index_lookups(steps: Steps, is_nested: bool) -> Steps:
           FILTER m.email == "a@b.c"  about 1 row
           RETURN m                   about 1 row
 
-    Does not apply without an equality on every field of a unique index, or on the first of a global one. IN and OR are
-    not routed: a document that changes from one of their values to another could be missed.
+    Does not apply without an equality on every field of a unique index, or on the first of a global one. IN and OR
+    are routed unless the scan is ordered or only counts.
     """
 
     def rewrite(at: int, scan: Scan) -> Scan:
         within = scan.index_range
-        if not isinstance(within, IndexRange) or (route := route_of(scan, within)) is None:
+        if not isinstance(within, IndexRange):
+            return scan
+        route = route_of(scan, within)
+        union_route = (
+            union_route_of(scan, within) if route is None and within.limit is None and not within.counted else None
+        )
+        if (either := route or union_route) is None:
             return scan
         uses = [use for step in steps[at:] for use in variable_uses(step) if use.variable == scan.variable.id]
-        is_covered = route.covers([use.attribute or "" for use in uses])
-        routed = msgspec.structs.replace(within, route=route, is_covered=is_covered)
+        is_covered = either.covers([use.attribute or "" for use in uses])
+        routed = msgspec.structs.replace(within, route=route, union_route=union_route, is_covered=is_covered)
         return msgspec.structs.replace(scan, index_range=routed)
 
     return tuple([_with_routes(one) if isinstance(one, GraphSearch) else one for one in rewrite_scans(steps, rewrite)])

@@ -16,7 +16,7 @@ from themis_server.query.optimizer.constraints import (
     Term,
     scan_conditions,
 )
-from themis_server.query.optimizer.predicates import NULL, binary, call
+from themis_server.query.optimizer.predicates import NULL, binary, call, joined
 from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.planner.analysis import used_variables
 from themis_server.query.planner.steps import Scan
@@ -49,16 +49,25 @@ def select_key_lookup(steps: Steps, is_nested: bool) -> Steps:
         analyzer = PredicateAnalyzer(scan.variable, {KEY, ID, REFERENCE, *row}, has_subqueries=True)
         implied = analyzer.implied_by(scan_conditions(steps, at))
         found = [
-            term for terms in implied if (term := _key_equality(terms, scan.collection.name) or _row_key(terms, row))
+            _guarded(term, terms)
+            for terms in implied
+            if (term := key_equality(terms, scan.collection.name) or _row_key(terms, row))
         ]
-        return msgspec.structs.replace(scan, key=_keys(found)) if len(found) == len(implied) else scan
+        return msgspec.structs.replace(scan, key=keys_of(found)) if len(found) == len(implied) else scan
 
     return rewrite_scans(steps, rewrite)
 
 
-def _key_equality(terms: Conjunction, collection: str) -> Term | None:
+def key_equality(terms: Conjunction, collection: str) -> Term | None:
+    """Return a term that leaves only certain keys, if there is one."""
     on_key = [one for term in terms if (one := key_term(term, collection)) and one.field == KEY]
     return next((term for operator in ("==", "IN") for term in on_key if term.operator == operator), None)
+
+
+def _guarded(term: Term, terms: Conjunction) -> Term:
+    """Evaluate a key only if its preconditions hold. Otherwise it might fail."""
+    preconditions = [one.value for one in terms if one.field is None]
+    return term._replace(value=Ternary(joined("&&", preconditions), term.value, NULL)) if preconditions else term
 
 
 def _row_key(terms: Conjunction, row: Sequence[Field]) -> Term | None:
@@ -71,7 +80,7 @@ def _row_key(terms: Conjunction, row: Sequence[Field]) -> Term | None:
     return Term(KEY, known[row[0]].operator, call("ROW_KEY", *[known[field].value for field in row]))
 
 
-def _keys(terms: Sequence[Term]) -> Node:
+def keys_of(terms: Sequence[Term]) -> Node:
     """Return the key, or the array of keys, that any of some equalities admits."""
     if len(distinct := dict.fromkeys(terms)) == 1:
         return terms[0].value

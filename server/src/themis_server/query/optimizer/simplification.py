@@ -76,7 +76,7 @@ class Simplifier:
                 return self._choice(node, self.condition)
         found = self.value(node)
         if isinstance(found, Unary) and found.operator == "!":
-            return self.condition(found)
+            found = negated(found.operand)
         return found if (holds := self._truth(found)) is None else Literal(holds, at=node.at)
 
     def _connective(self, node: Node, operator: str) -> Node:

@@ -7,6 +7,7 @@ from typing import Literal as OneOf
 
 import msgspec
 
+from themis_server.query.optimizer.index_ranges import admits_search, without_unselective_range
 from themis_server.query.planner.analysis import is_pure, used_variables
 from themis_server.query.planner.null_distances import unguarded
 from themis_server.query.planner.steps import Compute, Filter, KnnSearch, Scan, Sort, Step
@@ -43,11 +44,11 @@ def select_vector_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step
           LIMIT 3                                   about 3 rows
           RETURN u                                  about 3 rows
 
-    Does not apply in subqueries, if the scan uses a key or index, to several sort keys or farthest-first order, to
+    Does not apply in subqueries, if the scan is a key lookup, to several sort keys or farthest-first order, to
     nested attributes, or if the query vector depends on a variable.
     """
     scan = steps[0]
-    if is_nested or not isinstance(scan, Scan) or scan.key is not None or scan.index_range is not None:
+    if is_nested or not isinstance(scan, Scan) or not admits_search(scan):
         return steps
     computed: dict[int, Node] = {}
     for step in steps[1:]:
@@ -63,7 +64,11 @@ def select_vector_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step
                     return steps
                 compared = computed.get(getattr(sorted_by, "id", 0), sorted_by)
                 knn = _knn_search(compared, scan, limit, descending=key.descending)
-                return steps if knn is None else (msgspec.structs.replace(scan, knn=knn), *steps[1:])
+                return (
+                    steps
+                    if knn is None
+                    else (msgspec.structs.replace(without_unselective_range(scan), knn=knn), *steps[1:])
+                )
             case _:
                 return steps
     return steps

@@ -103,8 +103,10 @@ class IndexRange(Node, frozen=True):
     counted: bool = False
     """Whether only the number of matches is needed."""
     route: IndexRoute | None = None
+    union_route: IndexRoute | None = None
+    """In place of `route` for several values. It is used if they are few, compared with the shards."""
     is_covered: bool = False
-    """With `route`: whether it covers all that is used of the documents."""
+    """With a route: whether it covers all that is used of the documents."""
 
     @property
     def low(self) -> Node | None:
@@ -190,6 +192,8 @@ class Scan(Step, frozen=True):
     """Documents without a match in these later joins may be dropped during the scan."""
     index_range: IndexRange | GeoRange | None = None
     """An index to use if it is selective. It may return false positives, so the filters remain."""
+    union_key: Node | None = None
+    """A key, or an array of keys, whose documents are read in addition to `index_range`."""
     knn: KnnSearch | None = None
     fulltext: FullTextMatch | None = None
     order: IndexOrder | None = None
