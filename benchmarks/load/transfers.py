@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from benchmarks import process
+from benchmarks.figures import Series
 from benchmarks.servers import ServerError
 from themis import AsyncThemisClient, AsyncTransaction, ThemisError
 
@@ -30,6 +31,16 @@ class Tally(NamedTuple):
     """The mean, including retries."""
     cpu_s: float
     """Of the servers."""
+
+
+def series_of(name: str, unit: str, tallies: Sequence[Tally]) -> list[Series]:
+    """Return the rate per CPU-second and per second, the latency and the retries; `unit` names what was committed."""
+    return [
+        Series(name, f"{unit}s/CPU-s", tuple(tally.commits / tally.cpu_s for tally in tallies)),
+        Series(name, f"{unit}s/s", tuple(tally.commits / tally.duration_s for tally in tallies)),
+        Series(f"{name}, mean", "ms", tuple(tally.latency_ms for tally in tallies)),
+        Series(name, f"retries/{unit}", tuple(tally.retries / tally.commits for tally in tallies)),
+    ]
 
 
 @dataclass(frozen=True, slots=True)

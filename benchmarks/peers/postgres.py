@@ -22,6 +22,7 @@ from benchmarks import process, servers
 from benchmarks.load import documents
 from benchmarks.load.questions import BenchmarkQuery
 from benchmarks.load.rows import Rows
+from benchmarks.load.transfers import Tally
 from benchmarks.peers.database import END, Client, client
 from benchmarks.peers.peer import Contender, PeerContext, PeerMissingError, install
 from tools import ports
@@ -130,11 +131,20 @@ class Server:
 
         return measure
 
-    def pgbench(self, script: str, duration_s: float, seed: int, *flags: str) -> str:
+    def transactions(self, script: str, clients: int, duration_s: float, seed: int) -> Tally:
+        """Run a script for one round, and retry its serialization failures; raises `ServerError`."""
+        before_s = process.cpu_s(self.pid)
+        output = self.pgbench(script, duration_s, seed, "--max-tries=0", clients=clients)
+        # A conflict after the end of the round is not retried, and pgbench counts it as a failure.
+        commits = parse_transactions(output, failures_max=clients)
+        latency_ms = clients * duration_s / commits * 1000
+        return Tally(commits, parse_retries(output), duration_s, latency_ms, process.cpu_s(self.pid) - before_s)
+
+    def pgbench(self, script: str, duration_s: float, seed: int, *flags: str, clients: int = CONNECTIONS) -> str:
         """Run a script with prepared statements, and return pgbench's report; raises `ServerError`."""
         file = self.home.parent / "asked.sql"
         file.write_text(script, encoding="utf-8")
-        command = [_program("pgbench", self.programs), "-n", "-M", "prepared", "-c", str(CONNECTIONS), "-j", "1"]
+        command = [_program("pgbench", self.programs), "-n", "-M", "prepared", "-c", str(clients), "-j", "1"]
         command += ["-T", f"{duration_s:.0f}", f"--random-seed={seed}", *flags, "-f", str(file), *self.connect]
         ended = subprocess.run(command, capture_output=True, text=True, timeout=duration_s + _GRACE_S, check=False)
         if ended.returncode:

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import contextlib
 import random
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
+from functools import partial
 
-from benchmarks import process, rounds, servers
+from benchmarks import rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Figure, Series, paired_ratio
+from benchmarks.figures import Figure, paired_ratio
 from benchmarks.load import documents
-from benchmarks.load.transfers import BALANCE, Bank, Tally
+from benchmarks.load.transfers import BALANCE, Bank, series_of
 from benchmarks.peers import postgres
 from benchmarks.peers.peer import PeerMissingError
 
@@ -66,28 +67,15 @@ def _compare(bench: Bench, node: servers.RunningServer, peer: postgres.Server, a
     bench.say(f"transfers among {accounts:,} accounts, ThemisDB and PostgreSQL in turn")
     script = _SCRIPT.format(table=table, accounts=accounts)
     taken = rounds.alternate(
-        bench.effort, [bank.contender(bank.transfer, _CLIENTS, [node.pid]), _pgbench(peer, script)]
+        bench.effort,
+        [bank.contender(bank.transfer, _CLIENTS, [node.pid]), partial(peer.transactions, script, _CLIENTS)],
     )
     bank.check_total()
     _require(peer, f"(SELECT sum((doc->'balance')::int) FROM {table}) = {BALANCE * accounts}")
-    ours = _series(f"ThemisDB, {accounts:,} accounts", taken[0])
-    theirs = _series(f"PostgreSQL, {accounts:,} accounts", taken[1])
+    ours = series_of(f"ThemisDB, {accounts:,} accounts", "transfer", taken[0])
+    theirs = series_of(f"PostgreSQL, {accounts:,} accounts", "transfer", taken[1])
     series = tuple(one for pair in zip(ours, theirs, strict=True) for one in pair)
     return Figure(_name(accounts), paired_ratio(ours[0].rounds, theirs[0].rounds), _UNIT, None, series, _NOTE)
-
-
-def _pgbench(peer: postgres.Server, script: str) -> Callable[[float, int], Tally]:
-    def measure(duration_s: float, number: int) -> Tally:
-        before_s = process.cpu_s(peer.pid)
-        output = peer.pgbench(script, duration_s, number, "--max-tries=0")
-        # A conflict after the end of the round is not retried, and pgbench counts it as a failure.
-        commits = postgres.parse_transactions(output, failures_max=_CLIENTS)
-        latency_ms = _CLIENTS * duration_s / commits * 1000
-        return Tally(
-            commits, postgres.parse_retries(output), duration_s, latency_ms, process.cpu_s(peer.pid) - before_s
-        )
-
-    return measure
 
 
 def _require(peer: postgres.Server, condition: str) -> None:
@@ -95,15 +83,6 @@ def _require(peer: postgres.Server, condition: str) -> None:
         peer.execute(f"DO $$ BEGIN ASSERT {condition}; END $$")
     except PeerMissingError as error:
         raise servers.ServerError(f"in PostgreSQL this does not hold: {condition}") from error
-
-
-def _series(name: str, tallies: Sequence[Tally]) -> list[Series]:
-    return [
-        Series(name, "transfers/CPU-s", tuple(tally.commits / tally.cpu_s for tally in tallies)),
-        Series(name, "transfers/s", tuple(tally.commits / tally.duration_s for tally in tallies)),
-        Series(f"{name}, mean", "ms", tuple(tally.latency_ms for tally in tallies)),
-        Series(name, "retries/transfer", tuple(tally.retries / tally.commits for tally in tallies)),
-    ]
 
 
 def _name(accounts: int) -> str:

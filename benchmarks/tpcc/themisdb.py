@@ -1,0 +1,101 @@
+"""The workload on ThemisDB: one namespace, and clients of the Python SDK."""
+
+from __future__ import annotations
+
+import asyncio
+import itertools
+import time
+from collections import Counter
+from collections.abc import Sequence
+from random import Random
+from typing import Final, Literal
+
+from benchmarks import process
+from benchmarks.load.transfers import Tally
+from benchmarks.tpcc import conditions
+from benchmarks.tpcc.data import DISTRICTS, PRIMARY_KEYS, SECONDARY_INDEXES, Scale, Tables, key
+from benchmarks.tpcc.transactions import MIX, NEW_ORDER, PAYMENT, Profile, Terminal, UnknownItem
+from themis import AsyncThemisClient, AsyncTransaction, ThemisClient
+
+# Document keys have no order, so a range of a primary key needs an index.
+_INDEXES: Final = {**SECONDARY_INDEXES, "new_order": ("w", "d", "o"), "order_line": ("w", "d", "o")}
+_TIMEOUT_S: Final = 120.0
+
+
+class ThemisSystem:
+    """A namespace under the workload, named after its placement. Methods raise `ThemisError`.
+
+    Attributes:
+        attempts: Of all rounds, by profile.
+        completions: The transactions that committed, or rolled back as intended.
+    """
+
+    def __init__(
+        self, endpoint: str, pids: Sequence[int], placement: Literal["hashed", "colocated"], scale: Scale, clients: int
+    ) -> None:
+        self.name = placement
+        self.attempts = Counter[Profile]()
+        self.completions = Counter[Profile]()
+        self._rollbacks = 0
+        self._endpoint = endpoint
+        self._pids = pids
+        self._scale = scale
+        self._clients = clients
+        # A deck (clause 5.2.4.2) keeps the mix of a short round close to the intended one.
+        self._deck = itertools.cycle(Random(1).sample(MIX, 100, counts=[profile.percent for profile in MIX]))
+
+    def load(self, tables: Tables) -> None:
+        """Create the namespace with its documents and indexes."""
+        with ThemisClient(self._endpoint, self.name, _TIMEOUT_S) as db:
+            db.create_namespace(self.name, placement=self.name)
+            for name, rows in tables.items():
+                db.create_collection(name, "document")
+                if name in _INDEXES:
+                    db.create_index(name, list(_INDEXES[name]), wait=True)
+                keys = [key(*[row[column] for column in PRIMARY_KEYS[name]] or [at]) for at, row in enumerate(rows)]
+                db.collection(name).put_many(dict(zip(keys, rows, strict=True)))
+
+    def measure(self, duration_s: float, seed: int) -> Tally:
+        """Run the mix for one round."""
+        attempts, completions = self.attempts.total(), self.completions.total()
+        clock = process.CpuClock(self._pids)
+        busy_s = asyncio.run(self._run_clients(duration_s, Random(seed)))
+        process.wait_until_quiet(*self._pids)
+        count = self.completions.total() - completions
+        retries = self.attempts.total() - attempts - count
+        return Tally(count, retries, max(busy_s), sum(busy_s) / count * 1000, clock.elapsed_s())
+
+    def violations(self) -> list[str]:
+        """Return the consistency conditions that do not hold, and any difference from the acknowledged commits."""
+        with ThemisClient(self._endpoint, self.name, _TIMEOUT_S) as db:
+            tables = {name: list(db.query("FOR row IN @@table RETURN row", {"@table": name})) for name in PRIMARY_KEYS}
+        initial = self._scale.warehouses * DISTRICTS * self._scale.customers
+        added = {"orders": self.completions[NEW_ORDER] - self._rollbacks, "history": self.completions[PAYMENT]}
+        return conditions.violations(tables, self._scale) + [
+            f"{name} has {len(tables[name]) - initial} new rows after {count} commits"
+            for name, count in added.items()
+            if len(tables[name]) != initial + count
+        ]
+
+    async def _run_clients(self, duration_s: float, chance: Random) -> list[float]:
+        """Return for how long each client was busy."""
+        async with AsyncThemisClient(self._endpoint, self.name, _TIMEOUT_S) as db:
+            began_s = time.monotonic()
+
+            async def client(w: int) -> float:
+                while (busy_s := time.monotonic() - began_s) < duration_s:
+                    await self._run_transaction(db, next(self._deck), w, chance.getrandbits(64))
+                return busy_s
+
+            return await asyncio.gather(*[client(at % self._scale.warehouses + 1) for at in range(self._clients)])
+
+    async def _run_transaction(self, db: AsyncThemisClient, profile: Profile, w: int, seed: int) -> None:
+        async def attempt(tx: AsyncTransaction) -> None:
+            self.attempts[profile] += 1
+            await profile.run(Terminal(tx, self._scale, w, seed))
+
+        try:
+            await db.run_transaction(attempt, read_only=profile.read_only)
+        except UnknownItem:
+            self._rollbacks += 1
+        self.completions[profile] += 1
