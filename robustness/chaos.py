@@ -37,6 +37,7 @@ from robustness.proxy.control import LinkProxy
 from robustness.report import Report
 from robustness.suites import RoundSetup, Suite, moves
 from robustness.suites.keys import KeySuite
+from robustness.suites.predicates import PredicateSuite
 from robustness.suites.transactions import TransactionSuite
 from robustness.timeline import Timeline, watch
 from robustness.undo import Undo
@@ -51,7 +52,11 @@ _ROUND_S = 20.0
 _MOVES = 50
 _PORT_SHIFT = 2000
 _BASE_PORT = 8180
-_SUITES: dict[str, Callable[[RoundSetup], Suite]] = {"keys": KeySuite, "transactions": TransactionSuite}
+_SUITES: dict[str, Callable[[RoundSetup], Suite]] = {
+    "keys": KeySuite,
+    "transactions": TransactionSuite,
+    "predicates": PredicateSuite,
+}
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -65,17 +70,21 @@ def main(arguments: list[str] | None = None) -> int:
     if unknown:
         print(f"There is no fault {', '.join(sorted(unknown))}; see --list.", file=sys.stderr)
         return 2
-    if options.suite == "moves" and (options.data or options.faults or options.minutes or options.enforced):
-        print("The suite moves takes --moves, and none of --data, --faults, --minutes and --enforced.", file=sys.stderr)
+    has_moves = options.suite == "moves" or (options.suite == "predicates" and options.moves)
+    if has_moves and (options.data or options.faults or options.minutes or options.enforced):
+        print("A run with moves takes none of --data, --faults, --minutes and --enforced.", file=sys.stderr)
         return 2
-    if options.suite != "moves" and (options.moves or options.no_crashes or options.length):
-        print("--moves, --no-crashes and --length need --suite moves.", file=sys.stderr)
+    if (not has_moves and (options.moves or options.no_crashes)) or (options.length and options.suite != "moves"):
+        print(
+            "--moves, --no-crashes and --length need --suite moves; --suite predicates takes --moves too.",
+            file=sys.stderr,
+        )
         return 2
     if (options.encrypted or options.enforced) and options.data:
         print("--encrypted and --enforced are for a new cluster, not for the one in --data.", file=sys.stderr)
         return 2
     try:
-        found = _run_moves(options) if options.suite == "moves" else _run_faults(options)
+        found = _run_moves(options) if has_moves else _run_faults(options)
     except ClusterError as error:
         print(error, file=sys.stderr)
         return 1
@@ -93,9 +102,15 @@ def parser() -> argparse.ArgumentParser:
         "--suite",
         choices=[*_SUITES, "moves"],
         default="keys",
-        help="operations on single keys (default); transactions, snapshots and the change feed; or range moves",
+        help="operations on single keys (default); transactions, snapshots and the change feed; "
+        "queries in transactions; or range moves",
     )
-    made.add_argument("--moves", metavar="N", type=int, help=f"moves: how many (default: {_MOVES})")
+    made.add_argument(
+        "--moves",
+        metavar="N",
+        type=int,
+        help=f"moves: how many (default: {_MOVES}); predicates: play moves instead of faults",
+    )
     made.add_argument("--no-crashes", action="store_true", help="moves: kill no node, and let no request fail")
     made.add_argument("--length", choices=LENGTHS, help="moves: the data of the model-based tester (default: small)")
     made.add_argument(
@@ -146,7 +161,7 @@ def _run_moves(options: argparse.Namespace) -> Report:
 
         with _cluster(options, undo, adjusted) as cluster:
             if options.placement:
-                for namespace in (NAMESPACE, MODEL_NAMESPACE):
+                for namespace in (NAMESPACE, MODEL_NAMESPACE) if options.suite == "moves" else (NAMESPACE,):
                     create_namespace(cluster, namespace, options.placement)
             return asyncio.run(_moves(options, cluster, undo, coverage))
 
@@ -157,12 +172,17 @@ async def _moves(options: argparse.Namespace, cluster: Cluster, undo: Undo, cove
     nodes, timeline = SharedNodes(cluster, coverage), Timeline(now())
     fault = Moves(nodes, options.moves or _MOVES, crashes=crashes)
     model = Options(seed, options.nodes, options.length or "small")
-    suite = partial(moves.MoveSuite, nodes=nodes, coverage=coverage, moves=fault, model=model, crashes=crashes)
+    suite = _SUITES.get(options.suite) or partial(
+        moves.MoveSuite, nodes=nodes, coverage=coverage, model=model, crashes=crashes
+    )
     stage = FaultContext(cluster, undo, random.Random(seed))
-    timing = rounds.RoundTiming(warm_s=0.5, recover_s=0, pause_s=moves.PAUSE_S)
+    timing = rounds.RoundTiming(warm_s=0.5, recover_s=0)
+    if options.suite == "moves":
+        timing = replace(timing, pause_s=moves.PAUSE_S)
     with Recorder(_new_history(options.out)) as recorder:
         cluster.wait_settled()
         done = await _round(1, 1, fault, stage, recorder, timeline, timing, suite)
+        done.counts.update(fault.counts)
         found = Report(len(cluster.nodes), seed, time.monotonic() - begun_s, [done], {}, [], reports.machine())
         reports.write(found, timeline, recorder.entries, options.out)
     return found

@@ -131,7 +131,30 @@ class Audit(msgspec.Struct, frozen=True, array_like=True, tag="audit"):
     balances: tuple[int, ...]
 
 
-Step: TypeAlias = Append | ReadList | Transfer | Audit
+class WriteRow(msgspec.Struct, frozen=True, array_like=True, tag="write"):
+    """Sets a row to a value that is unique in the history, or deletes an existing row (None).
+
+    A row is written only after the outcome of its previous write is known.
+    """
+
+    key: str
+    value: int | None
+
+
+class ReadRange(msgspec.Struct, frozen=True, array_like=True, tag="range"):
+    """Reads the values of all rows from `low` up to, but without, `high`. `form` names the kind of query."""
+
+    form: str
+    low: int
+    high: int
+    values: tuple[int, ...]
+
+    def covers(self, value: int | None) -> bool:
+        """Whether a row with this value belongs to the result."""
+        return value is not None and self.low <= value < self.high
+
+
+Step: TypeAlias = Append | ReadList | Transfer | Audit | WriteRow | ReadRange
 
 
 class Transaction(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -160,6 +183,10 @@ class Transaction(msgspec.Struct, frozen=True, omit_defaults=True):
     def standing(self) -> Standing:
         """Its outcome, with conflicts told from refusals."""
         return "conflict" if self.outcome == "refused" and self.code == CONFLICT else self.outcome
+
+    def describe(self, number: int) -> str:
+        """Name it in a checker's message."""
+        return f"T{number} ({self.method}, client {self.client}, invoked {self.invoked}, {self.standing})"
 
 
 Entry: TypeAlias = Operation | Transaction

@@ -14,7 +14,7 @@ Transactions", 1999.
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from enum import IntEnum
 from itertools import pairwise
 from typing import NamedTuple
@@ -45,6 +45,14 @@ class Cycle(NamedTuple):
 
     anomaly: str
     edges: list[Dependency]
+
+    def explain(self, describe: Callable[[int], str]) -> str:
+        """Return the anomaly, and why each transaction precedes the next."""
+        lines = [f"{self.anomaly}: a cycle of {len(self.edges)} transactions"]
+        for earlier, later, kind, reason in self.edges:
+            why = "began after the former was acknowledged" if kind == Kind.RT else reason
+            lines += [describe(earlier), f"  {kind.name.lower()}: precedes T{later}, which {why}"]
+        return "\n        ".join(lines)
 
 
 class DependencyGraph:

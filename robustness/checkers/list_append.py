@@ -14,7 +14,7 @@ from itertools import pairwise
 from typing import Final, NamedTuple
 
 from robustness.checkers import Verdict, verdict
-from robustness.checkers.dependencies import Cycle, DependencyGraph, Kind
+from robustness.checkers.dependencies import DependencyGraph, Kind
 from robustness.history import Append, ReadList, Transaction
 
 NAME = "list-append"
@@ -79,7 +79,7 @@ class _Analysis:
             yield from self._intermediate_read(observation)
         yield from self._lost_appends()
         graph = self._graph(observations, {key: longest.elements for key, longest in orders.items()})
-        yield from map(self._explain, graph.cycles())
+        yield from (cycle.explain(self._describe) for cycle in graph.cycles())
 
     def _observe(self, number: int, observations: list[_Observation]) -> Iterator[str]:
         """Add what a transaction saw of the others to `observations`, and yield its internal anomalies."""
@@ -169,18 +169,8 @@ class _Analysis:
                 )
         return graph
 
-    def _explain(self, cycle: Cycle) -> str:
-        lines = [f"{cycle.anomaly}: a cycle of {len(cycle.edges)} transactions"]
-        for earlier, later, kind, reason in cycle.edges:
-            why = "began after the former was acknowledged" if kind == Kind.RT else reason
-            lines += [self._describe(earlier), f"  {kind.name.lower()}: precedes T{later}, which {why}"]
-        return "\n        ".join(lines)
-
     def _describe(self, number: int | None) -> str:
-        if number is None:
-            return "the final read"
-        each = self._history[number]
-        return f"T{number} ({each.method}, client {each.client}, invoked {each.invoked}, {each.standing})"
+        return "the final read" if number is None else self._history[number].describe(number)
 
 
 def _show(elements: Sequence[int]) -> str:

@@ -13,7 +13,6 @@ from typing import Final
 
 from robustness.checkers import Verdict, verdict
 from robustness.faults import blocking
-from robustness.faults.moves import Moves
 from robustness.model_based.coverage import Coverage
 from robustness.model_based.nodes import SharedNodes
 from robustness.model_based.run import Options, Run
@@ -36,13 +35,12 @@ class MoveSuite(TransactionSuite):
     """Without crashes no client retries, and any failed request is a violation."""
 
     def __init__(
-        self, setup: RoundSetup, nodes: SharedNodes, coverage: Coverage, moves: Moves, model: Options, *, crashes: bool
+        self, setup: RoundSetup, nodes: SharedNodes, coverage: Coverage, model: Options, *, crashes: bool
     ) -> None:
         patient = partial(sdk_client, timeout_s=_TIMEOUT_S, attempt_timeout_s=_TIMEOUT_S, retries_max=0)
         super().__init__(setup, sdk_client if crashes else patient)
         self._nodes = nodes
         self._coverage = coverage
-        self._moves = moves
         self._crashes = crashes
         self._points = PointWorkload(setup.collection("points"))
         self._expiry = ExpiryWorkload(setup.collection("sessions"))
@@ -76,13 +74,13 @@ class MoveSuite(TransactionSuite):
             await blocking(self._verify_shards),
         ]
         if not self._crashes:
-            failed = [f"{one.method}: {one.code}" for one in self._history if one.standing not in ("ok", "conflict")]
+            history = self._clients.history
+            failed = [f"{one.method}: {one.code}" for one in history if one.standing not in ("ok", "conflict")]
             failed += [failure for follower in self._followers for failure in follower.failures]
-            verdicts.append(verdict("no-failure", [*failed, *session.failures], len(self._history) + session.requests))
+            verdicts.append(verdict("no-failure", [*failed, *session.failures], len(history) + session.requests))
         await blocking(self._nodes.read_metrics)
         counts = {
             **found.counts,
-            **self._moves.counts,
             **{f"model: {what}": count for what, count in session.counts.items() if not what.startswith("write ")},
             **{f"model: times reached {path.name}": 0 for path in self._coverage.missing()},
             "model: requests": session.requests,

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping
+from functools import partial
 from typing import Any, Final
 
 from robustness.history import Append, ReadList, Step
@@ -30,16 +31,20 @@ class ListWorkload:
         self._ring = ring
         self._elements = itertools.count(1)
         self.transactions: Mapping[str, Method] = {"lists by transaction": self._mix}
-        self.statements: Mapping[str, Method] = {"lists by AQL": self._append_by_query}
+        self.queries: Mapping[str, Method] = {"lists by transaction with queries": partial(self._mix, query_share=0.5)}
+        self.statements: Mapping[str, Method] = {"lists by AQL": self._statement}
         self.reads: Mapping[str, Method] = {
             "lists by snapshot query": self._read_snapshot,
             "lists by strong get": self._read_one,
         }
 
-    async def _mix(self, client: TransactionClient, steps: list[Step]) -> None:
+    async def _mix(self, client: TransactionClient, steps: list[Step], query_share: float = 0) -> None:
         async with client.db.transaction() as tx:
             lists = tx.collection(self._collection)
             for _ in range(client.chance.randint(2, _STEPS_MAX)):
+                if client.chance.random() < query_share:
+                    await self._append_by_query(tx.query, steps)
+                    continue
                 key = self._ring.draw()
                 elements = elements_of(await lists.get(key))
                 if client.chance.random() < 0.5:
@@ -48,14 +53,19 @@ class ListWorkload:
                     steps.append(append := Append(key, next(self._elements)))
                     await lists.put(key, {"elements": [*elements, append.element]})
 
-    async def _append_by_query(self, client: TransactionClient, steps: list[Step]) -> None:
+    async def _statement(self, client: TransactionClient, steps: list[Step]) -> None:
+        await self._append_by_query(client.write_by_query, steps)
+
+    async def _append_by_query(
+        self, query: Callable[[str, Mapping[str, Any]], Awaitable[list[Any]]], steps: list[Step]
+    ) -> None:
         appends = [Append(key, next(self._elements)) for key in dict.fromkeys(self._ring.draw() for _ in range(2))]
         steps += appends
         other = self._ring.draw()
         wanted = [{"key": append.key, "element": append.element} for append in appends]
         params = {"@lists": self._collection, "steps": wanted, "other": f"{self._collection}/{other}"}
-        rows = await client.write_by_query(_APPEND, params)
-        steps.insert(0, ReadList(other, elements_of(rows[0][2])))
+        rows = await query(_APPEND, params)
+        steps.insert(-len(appends), ReadList(other, elements_of(rows[0][2])))
         steps += [ReadList(key, tuple(elements)) for key, elements, _ in rows]
 
     async def _read_snapshot(self, client: TransactionClient, steps: list[Step]) -> None:
