@@ -140,7 +140,7 @@ def test_merging_in_the_client_loses_no_digit(db: ThemisClient) -> None:
 
 def test_no_run_begins_after_max_elapsed(db: ThemisClient) -> None:
     def always_stale(tx: Any) -> None:
-        tx.get("document", "things", "a")
+        tx.batch_get("document", "things", ["a", "b"])
         db.put("document", "things", "a", {})
 
     with pytest.raises(TransactionConflict) as caught:

@@ -190,8 +190,12 @@ def batch_get(
     timeout_s: float | None,
     *,
     exact_numbers: bool = False,
+    snapshot: str | None = None,
 ) -> Flow[BatchGetResult]:
-    """Read many. With `exact_numbers`, fractions stay `msgspec.Raw`, so that encoding them again loses no digit."""
+    """Read many. With `exact_numbers`, fractions stay `msgspec.Raw`, so that encoding them again loses no digit.
+
+    `snapshot` is the token of a read-only transaction.
+    """
     deadline = core.clock() + timeout_of(core, timeout_s)
     address = within.address if within is not None else (yield from address_resolver(core, keys, timeout_s))
     operation = OPERATION["batchGet"]
@@ -200,7 +204,7 @@ def batch_get(
         b'{"urns":[',
         with_query(operation.path, read.parameters()),
         deadline,
-        {"Content-Type": "application/json"},
+        {"Content-Type": "application/json"} | ({} if snapshot is None else {"Themis-Transaction": snapshot}),
         repeatable=True,
         read=read,
         independent=not read.is_snapshot,

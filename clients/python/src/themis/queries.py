@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import re
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
-from typing import Any, Final
+from typing import Any, Final, TypeAlias
 
 import msgspec
 
@@ -37,6 +37,9 @@ _RUN_READ_ONLY: Final = replace(_RUN, idempotent=True)
 _NEXT: Final = OPERATION["queryNext"]
 _EXPLAIN: Final = OPERATION["queryExplain"]
 
+Sender: TypeAlias = Callable[[Call], Flow[Reply]]
+"""Sends the first call of a query as a statement of a transaction, which makes it safe to retry."""
+
 
 def may_write(text: str) -> bool:
     """Whether a query contains a write keyword."""
@@ -51,9 +54,9 @@ def merge_params(mapping: Mapping[str, Any] | None, named: Mapping[str, Any]) ->
     return given | dict(named)
 
 
-def query(core: Core, text: str, params: Mapping[str, Any]) -> Flow[Rows]:
+def query(core: Core, text: str, params: Mapping[str, Any], send: Sender | None = None) -> Flow[Rows]:
     """Fetch all rows of a query within one client timeout."""
-    reader, began = full_result_reader(core, text, params), core.clock()
+    reader, began = full_result_reader(core, text, params, send), core.clock()
     rows: list[Any] = []
     while True:
         extra = yield from reader.fetch(began)
@@ -63,12 +66,12 @@ def query(core: Core, text: str, params: Mapping[str, Any]) -> Flow[Rows]:
             return Rows(rows, extra)
 
 
-def full_result_reader(core: Core, text: str, params: Mapping[str, Any]) -> CursorReader:
+def full_result_reader(core: Core, text: str, params: Mapping[str, Any], send: Sender | None = None) -> CursorReader:
     """Create a reader for fetching the complete result."""
     if core.options.query.batch_size is None:
         # The caller needs all rows, so use as few responses as possible. The server limits their size.
         core = core.with_options(query=msgspec.structs.replace(core.options.query, batch_size=ROWS_MAX))
-    return CursorReader(core, text, params)
+    return CursorReader(core, text, params, send)
 
 
 def explain(core: Core, text: str, params: Mapping[str, Any]) -> Flow[Plan]:
@@ -84,12 +87,13 @@ class CursorReader:
         is_exhausted: Whether there are no more rows to fetch.
     """
 
-    def __init__(self, core: Core, text: str, params: Mapping[str, Any]) -> None:
+    def __init__(self, core: Core, text: str, params: Mapping[str, Any], send: Sender | None = None) -> None:
         self.rows: deque[Any] = deque()
         self.is_exhausted = False
         self._core = core
         self._text = text
         self._params = params
+        self._send = send
         self._cursor: str | None = None
         self._node: Endpoint | None = None
         self._before = 0
@@ -128,11 +132,11 @@ class CursorReader:
             yield from call_operation(self._core, "queryClose", QueryStopped, None, path={"cursor": cursor})
 
     def _first(self, began: float | None) -> Flow[QueryResult]:
-        core, writes = self._core, may_write(self._text)
+        core, writes = self._core, self._send is None and may_write(self._text)
         call = _call(core, _RUN if writes else _RUN_READ_ONLY, self._text, self._params, began, writes=writes)
         # Even with a key the query is not resent: release 0.3 ignores the key.
         call.headers.update(key_header(core, core.options.query_idempotency_key or False))
-        return self._fetch(call)
+        return self._fetch(call, self._send)
 
     def _next(self, after: int, began: float | None) -> Flow[QueryResult]:
         target = target_of("queryNext", {"cursor": self._cursor}, {})
@@ -151,16 +155,16 @@ class CursorReader:
         )
         return self._fetch(call)
 
-    def _fetch(self, call: Call) -> Flow[QueryResult]:
-        reply = yield from _perform_query_call(self._text, self._core, call)
+    def _fetch(self, call: Call, send: Sender | None = None) -> Flow[QueryResult]:
+        reply = yield from _perform_query_call(self._text, self._core, call, send)
         self._node = reply.endpoint
         return decode_body(reply, QueryResult)
 
 
-def _perform_query_call(text: str, core: Core, call: Call) -> Flow[Reply]:
+def _perform_query_call(text: str, core: Core, call: Call, send: Sender | None = None) -> Flow[Reply]:
     """Perform a query call, attaching the query text to errors."""
     try:
-        return (yield from perform(core, call))
+        return (yield from perform(core, call) if send is None else send(call))
     except QueryError as error:
         error.query = text
         raise

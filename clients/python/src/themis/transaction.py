@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Awaitable, Callable
-from typing import Protocol, Self, TypeVar
+import threading
+from collections.abc import Awaitable, Callable, Coroutine, Mapping
+from typing import Any, Protocol, Self, TypeVar
 
 from themis._generated.async_transaction_collection_methods import AsyncTransactionCollectionMethods
 from themis._generated.async_transaction_methods import AsyncTransactionMethods
@@ -14,9 +15,13 @@ from themis.errors import ConfigurationError
 from themis.flow import Flow
 from themis.keys import keys_in
 from themis.methods import AsyncMethods, Methods
-from themis.transaction_attempt import Attempt, CollectionRef, RerunPolicy
+from themis.queries import merge_params
+from themis.query_result import Rows, emit_warnings
+from themis.transaction_attempt import Attempt, CollectionRef
 from themis.transaction_collection_methods import TransactionCollectionMethods
 from themis.transaction_methods import TransactionMethods
+from themis.transaction_reruns import RerunPolicy
+from themis.transaction_scheduler import AsyncRunner, CallScheduler
 
 __all__ = [
     "AsyncTransaction",
@@ -32,10 +37,6 @@ _T = TypeVar("_T")
 
 class _Runner(Protocol):
     def __call__(self, flow: Flow[_T], /) -> _T: ...
-
-
-class _AsyncRunner(Protocol):
-    def __call__(self, flow: Flow[_T], /) -> Awaitable[_T]: ...
 
 
 class TransactionCollection(TransactionCollectionMethods):
@@ -60,17 +61,29 @@ class Transaction(TransactionMethods):
         self._runner = run
         self._attempt = attempt
         self._core = attempt.core
+        self._turn = threading.RLock()
+
+    def query(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> Rows:
+        """Run an AQL statement in this transaction, and return all rows as a list.
+
+        It sees the transaction's writes, and adds its own. One that fails adds none. The commit validates all that it
+        has read, phantoms included. Parameters, options and errors are those of `ThemisClient.query`.
+        """
+        rows = self._run(self._attempt.query(text, merge_params(mapping, params)))
+        emit_warnings(rows.warnings)
+        return rows
 
     def collection(
         self, name: str, *, model: Model | None = None, namespace: str | None = None
     ) -> TransactionCollection:
         """Return a handle to one collection within this transaction. Without a `model`, that is looked up."""
         return TransactionCollection(
-            self._runner, self._attempt, _collection_ref(model, namespace_of(self._core, namespace), name)
+            self._run, self._attempt, _collection_ref(model, namespace_of(self._core, namespace), name)
         )
 
     def _run(self, flow: Flow[_T]) -> _T:
-        return self._runner(flow)
+        with self._turn:
+            return self._runner(flow)
 
     def __enter__(self) -> Self:
         self._attempt.begin()
@@ -78,20 +91,24 @@ class Transaction(TransactionMethods):
 
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
         self._attempt.end()
-        if kind is None:
-            self._run(self._attempt.commit())
+        try:
+            if kind is None:
+                self._runner(self._attempt.commit())
+        finally:
+            if self._attempt.holds_token and not self._attempt.is_managed:
+                self._runner(self._attempt.release())
 
 
 class TransactionStarter(Methods):
     """The methods of `ThemisClient` that start transactions."""
 
-    def transaction(self) -> Transaction:
+    def transaction(self, *, read_only: bool = False) -> Transaction:
         """Return a context manager for one attempt at a transaction. No request is sent.
 
         Leaving the block commits, and raises TransactionConflict if something that it read has changed. An exception
-        discards the writes. Prefer `run_transaction`, which handles conflicts.
+        discards the writes. Prefer `run_transaction`, which handles conflicts and describes `read_only`.
         """
-        return Transaction(self._run, Attempt(self._core))
+        return Transaction(self._run, Attempt(self._core, read_only=read_only))
 
     def run_transaction(
         self,
@@ -99,6 +116,7 @@ class TransactionStarter(Methods):
         *,
         max_attempts: int | None = None,
         max_elapsed: float | None = None,
+        read_only: bool = False,
     ) -> _T:
         """Run a function in a serializable transaction, commit, and return the function's value.
 
@@ -110,27 +128,31 @@ class TransactionStarter(Methods):
             function: Reads and writes through the transaction that it is given.
             max_attempts: Maximum runs of the function; by default only time limits them.
             max_elapsed: Seconds after which no new run begins; by default the client's `timeout`.
+            read_only: Read one snapshot, taken at the first read. The transaction cannot write, and never conflicts.
 
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
         if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
             raise ConfigurationError("a generator would run after its transaction has ended: return a list instead")
-        policy = RerunPolicy(self._core, max_attempts, max_elapsed)
+        policy = RerunPolicy(self._core, max_attempts, max_elapsed, read_only=read_only)
         while True:
-            attempt = Attempt(self._core)
+            attempt = policy.next_attempt()
             try:
                 with Transaction(self._run, attempt) as transaction:
                     return _plain_value(function(transaction))
             except Exception as error:
                 if not self._run(policy.should_rerun(attempt, error)):
                     raise
+            finally:
+                if attempt.holds_token:
+                    self._run(attempt.release())
 
 
 class AsyncTransactionCollection(AsyncTransactionCollectionMethods):
     """One collection within a transaction, created by `tx.collection("accounts")`."""
 
-    def __init__(self, run: _AsyncRunner, attempt: Attempt, collection: CollectionRef) -> None:
+    def __init__(self, run: AsyncRunner, attempt: Attempt, collection: CollectionRef) -> None:
         self._runner = run
         self._attempt = attempt
         self._collection = collection
@@ -145,42 +167,61 @@ class AsyncTransaction(AsyncTransactionMethods):
     Its calls may run concurrently, but all must have ended before the commit.
     """
 
-    def __init__(self, run: _AsyncRunner, attempt: Attempt) -> None:
+    def __init__(self, run: AsyncRunner, attempt: Attempt) -> None:
         self._runner = run
         self._attempt = attempt
         self._core = attempt.core
+        self._scheduler = CallScheduler(run, attempt)
+
+    def query(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> Coroutine[Any, Any, Rows]:
+        """Run an AQL statement in this transaction, as `Transaction.query` does.
+
+        Concurrent statements run one after the other. If one is not awaited, the transaction fails and writes nothing.
+        """
+        return self._scheduler.track(self._query(text, merge_params(mapping, params)))
+
+    async def _query(self, text: str, params: Mapping[str, Any]) -> Rows:
+        rows = await self._scheduler.run(self._attempt.query(text, params), is_statement=True)
+        emit_warnings(rows.warnings)
+        return rows
 
     def collection(
         self, name: str, *, model: Model | None = None, namespace: str | None = None
     ) -> AsyncTransactionCollection:
         """Return a handle to one collection within this transaction. Without a `model`, that is looked up."""
         return AsyncTransactionCollection(
-            self._runner, self._attempt, _collection_ref(model, namespace_of(self._core, namespace), name)
+            self._run, self._attempt, _collection_ref(model, namespace_of(self._core, namespace), name)
         )
 
     async def _run(self, flow: Flow[_T]) -> _T:
-        return await self._runner(flow)
+        return await self._scheduler.run(flow)
 
     async def __aenter__(self) -> Self:
         self._attempt.begin()
         return self
 
     async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        self._attempt.end()
-        if kind is None:
-            await self._run(self._attempt.commit())
+        try:
+            if kind is None:
+                await self._scheduler.check_all_awaited()
+                self._attempt.end()
+                await self._runner(self._attempt.commit())
+        finally:
+            self._attempt.end()
+            if self._attempt.holds_token and not self._attempt.is_managed:
+                await self._runner(self._attempt.release())
 
 
 class AsyncTransactionStarter(AsyncMethods):
     """The methods of `AsyncThemisClient` that start transactions."""
 
-    def transaction(self) -> AsyncTransaction:
+    def transaction(self, *, read_only: bool = False) -> AsyncTransaction:
         """Return a context manager for one attempt at a transaction. No request is sent.
 
         Leaving the block commits, and raises TransactionConflict if something that it read has changed. An exception
-        discards the writes. Prefer `run_transaction`, which handles conflicts.
+        discards the writes. Prefer `run_transaction`, which handles conflicts and describes `read_only`.
         """
-        return AsyncTransaction(self._run, Attempt(self._core))
+        return AsyncTransaction(self._run, Attempt(self._core, read_only=read_only))
 
     async def run_transaction(
         self,
@@ -188,6 +229,7 @@ class AsyncTransactionStarter(AsyncMethods):
         *,
         max_attempts: int | None = None,
         max_elapsed: float | None = None,
+        read_only: bool = False,
     ) -> _T:
         """Run a function in a serializable transaction, commit, and return the function's value.
 
@@ -199,19 +241,23 @@ class AsyncTransactionStarter(AsyncMethods):
             function: Reads and writes through the transaction that it is given.
             max_attempts: Maximum runs of the function; by default only time limits them.
             max_elapsed: Seconds after which no new run begins; by default the client's `timeout`.
+            read_only: Read one snapshot, taken at the first read. The transaction cannot write, and never conflicts.
 
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
-        policy = RerunPolicy(self._core, max_attempts, max_elapsed)
+        policy = RerunPolicy(self._core, max_attempts, max_elapsed, read_only=read_only)
         while True:
-            attempt = Attempt(self._core)
+            attempt = policy.next_attempt()
             try:
                 async with AsyncTransaction(self._run, attempt) as transaction:
                     return await _awaitable(function(transaction))
             except Exception as error:
                 if not await self._run(policy.should_rerun(attempt, error)):
                     raise
+            finally:
+                if attempt.holds_token:
+                    await self._run(attempt.release())
 
 
 def _collection_ref(model: Model | None, namespace: str, name: str) -> CollectionRef:

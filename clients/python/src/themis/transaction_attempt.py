@@ -1,10 +1,12 @@
-"""One attempt at a transaction, and the rule for running it again, as flows.
+"""One attempt at a transaction, as flows.
 
     reads ──▶ strong reads, recorded with their versions      writes ──▶ the buffer
-    commit ─▶ one request: the writes, and the versions that were read (optimistic concurrency control)
+    query ──▶ evaluated over the buffered writes; its reads and writes come back into the buffer
+    commit ─▶ one request: the writes, and what was read (optimistic concurrency control)
 
-The server holds nothing until the commit, so an abandoned attempt needs no rollback. The commit has one idempotency
-key across its retries. An attempt is run again only if it certainly wrote nothing.
+Until the commit the server holds only what a token names: the snapshot of a read-only transaction, or the reservation
+of one that keeps conflicting. Both expire. The commit has one idempotency key across its retries. An attempt is run
+again only if it certainly wrote nothing.
 """
 
 from __future__ import annotations
@@ -18,8 +20,8 @@ from weakref import ref
 
 import msgspec
 
-from themis import batch, entities
-from themis._generated.models import CollectionSchema, Model, TransactionResponse
+from themis import batch, entities, transaction_requests
+from themis._generated.models import CollectionSchema, Model, TransactionResponse, TransactionRetry
 from themis.calls import call_operation, decode_body, key_header
 from themis.core import OPERATION, Call, Core, perform
 from themis.documents import primary_key_of, split_address, strip_system_attributes
@@ -33,23 +35,22 @@ from themis.errors import (
     TransactionConflict,
     TransactionEnded,
 )
-from themis.flow import Flow, Sleep
+from themis.flow import Flow
 from themis.json_codec import Document, decode_as, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
 from themis.named_errors import duplicate_key, with_name
-from themis.options import STRONG, check_timeout
+from themis.options import STRONG
 from themis.placement import key_hash
-from themis.retry import RetryPolicy
+from themis.query_result import Rows
 from themis.transaction_buffer import CHECKS_MAX, Operation, TransactionBuffer, local_error
 from themis.urn import Urn
 
-__all__ = ["Attempt", "CollectionRef", "RerunPolicy"]
+__all__ = ["STILL_RUNNING", "Attempt", "CollectionRef"]
 
 _T = TypeVar("_T")
 
 _COMMIT: Final = OPERATION["commitTransaction"]
-# The cap is low because a client that sleeps long keeps losing to those that have just begun.
-_BACKOFF: Final = RetryPolicy(backoff_base_s=0.01, backoff_max_s=0.5)
+STILL_RUNNING: Final = "a call of the transaction is still running, so nothing was written: await it"
 # Rejections of what a commit writes, which may have been computed from inconsistent reads.
 _DATA_STATUSES: Final = frozenset({404, 409, 422})
 _NO_SCHEMA_CODES: Final = frozenset({"schema_not_found", "collection_not_found", "namespace_not_found"})
@@ -67,15 +68,26 @@ class CollectionRef(NamedTuple):
 
 
 class Attempt:
-    """The state of one attempt, and its operations. Raises ConfigurationError for options that it cannot honor."""
+    """The state of one attempt, and its operations. Raises ConfigurationError for options that it cannot honor.
 
-    def __init__(self, core: Core) -> None:
+    Attributes:
+        is_managed: Whether it belongs to `run_transaction`.
+        duration_s: For how long it was open.
+    """
+
+    def __init__(self, core: Core, *, read_only: bool, is_managed: bool = False, token: str | None = None) -> None:
         if core.options.query_idempotency_key is not None:
             raise ConfigurationError(
                 "a transaction cannot honor query_idempotency_key, because each attempt needs a key of its own: "
                 "use a client without it"
             )
         self.core = core
+        self.is_managed = is_managed
+        self.duration_s = 0.0
+        self._began = core.clock()
+        self._read_only = read_only
+        self._token = token
+        self._conflict: TransactionConflict | None = None
         self._state: Literal["new", "open", "ended"] = "new"
         self._buffer = TransactionBuffer()
         self._models: dict[CollectionRef, Model] = {}
@@ -96,7 +108,28 @@ class Attempt:
 
     def end(self) -> None:
         """Refuse all further reads and writes."""
-        self._state = "ended"
+        if self._state != "ended":
+            self._state, self.duration_s = "ended", self.core.clock() - self._began
+
+    @property
+    def holds_token(self) -> bool:
+        """Whether there is a snapshot or a reservation to release."""
+        return self._token is not None
+
+    @property
+    def lacks_snapshot(self) -> bool:
+        """Whether the next read opens the snapshot, so that no other may run beside it."""
+        return self._read_only and self._token is None
+
+    def query(self, text: str, params: Mapping[str, Any]) -> Flow[Rows]:
+        """Run a statement. No other call may run beside it."""
+        with self._call():
+            buffer, token = (None, (yield from self._snapshot())) if self._read_only else (self._buffer, self._token)
+            try:
+                return (yield from transaction_requests.run_statement(self.core, text, params, buffer, token))
+            except TransactionConflict as conflict:
+                self._conflict = conflict  # it fails the attempt even if the caller catches it
+                raise
 
     # Reading
 
@@ -120,16 +153,7 @@ class Attempt:
         with self._call():
             keys = yield from self._keys(collection)
             wanted = [keys.address(key) for key in given]
-            unread = list({where.urn: where for where in wanted if not self._buffer.knows(where.urn)}.values())
-            self._buffer.check_room_to_read(len(unread))
-            result = yield from batch.batch_get(self.core, keys, unread, STRONG, None, exact_numbers=True)
-            if result.failed:
-                raise result.failed[0].error
-            for entity in result.ok:
-                self._buffer.record_read(entity.urn, entity.version, msgspec.json.encode(entity.doc))
-            for urn in result.missing:
-                self._buffer.record_read(urn, 0, None)
-            documents = [self._buffer.document(where) for where in wanted]
+            documents = yield from self._documents(wanted)
         return [None if document is None else decode_document(document) for document in documents]
 
     # Writing
@@ -145,7 +169,7 @@ class Attempt:
         """Buffer a put."""
         if if_none_match not in (None, "*"):
             raise ConfigurationError("if_none_match of a write must be '*' (create only if the entity does not exist)")
-        with self._call():
+        with self._call(writes=True):
             where, document = self._encode((yield from self._keys(collection)), key, data)
             yield from self._require_version(where, if_match)
             if if_none_match is not None and (yield from self._is_taken(where)):
@@ -155,7 +179,7 @@ class Attempt:
 
     def insert(self, collection: CollectionRef, data: Document) -> Flow[str]:
         """Buffer the creation of an entity, and return its key."""
-        with self._call():
+        with self._call(writes=True):
             keys, formats = (yield from self._keys(collection)), self.core.options.formats
             where, rest = split_address(data, keys, formats)
             document = encode_document(rest, formats=formats)
@@ -172,7 +196,7 @@ class Attempt:
         self, collection: CollectionRef, key: EntityKey, changes: Document, if_match: IfMatch | None
     ) -> Flow[None]:
         """Buffer a patch."""
-        with self._call():
+        with self._call(writes=True):
             where, patch = self._encode((yield from self._keys(collection)), key, changes)
             yield from self._require_version(where, if_match)
             while not self._buffer.patch(where, patch):
@@ -180,7 +204,7 @@ class Attempt:
 
     def delete(self, collection: CollectionRef, key: EntityKey, if_match: IfMatch | None) -> Flow[None]:
         """Buffer a delete."""
-        with self._call():
+        with self._call(writes=True):
             where = (yield from self._keys(collection)).address(key)
             yield from self._require_version(where, if_match)
             yield from self._validate_patch(where)
@@ -191,9 +215,13 @@ class Attempt:
     def commit(self) -> Flow[None]:
         """Send the writes with the versions that were read."""
         if self._calls_running:
-            raise ConfigurationError("a call of the transaction is still running, so nothing was written: await it")
-        operations = self._buffer.operations()
-        if not operations:
+            raise ConfigurationError(STILL_RUNNING)
+        if self._conflict is not None:
+            raise self._conflict
+        buffer = self._buffer
+        operations = buffer.operations()
+        # A lone read is serializable at its own instant. Only a single attempt promises to report that it is stale.
+        if not (buffer.has_writes or buffer.may_be_inconsistent or (operations and not self.is_managed)):
             return
         try:
             yield from self._commit(operations)
@@ -202,23 +230,36 @@ class Attempt:
             self._forget_models(error)
             raise
 
+    def release(self) -> Flow[None]:
+        """Release the snapshot or the reservation, if the attempt still has one."""
+        token, self._token = self._token, None
+        if token is not None:
+            yield from transaction_requests.release(self.core, token)
+
+    def footprint(self, conflicts: int, duration_ms: int) -> TransactionRetry:
+        """The request to reserve all that the attempt has read and written."""
+        return self._buffer.footprint(conflicts, duration_ms)
+
     def cause_for_rerun(self, error: Exception) -> Flow[ApiError | None]:
-        """The conflict or lock timeout that explains why the attempt failed with `error`; None if `error` stands."""
+        """The transient failure that explains why the attempt failed with `error`; None if `error` stands."""
         if getattr(error, "outcome_unknown", False):
             return None
-        if isinstance(error, ApiError) and error.code == "lock_timeout":
+        if self._conflict is not None:
+            return self._conflict
+        if isinstance(error, ApiError) and (
+            error.code == "lock_timeout" or (self._read_only and error.code == "snapshot_lost")
+        ):
             return error
         if error is self._commit_error:
             if isinstance(error, TransactionConflict):
                 return error
             if not isinstance(error, ApiError) or error.status not in _DATA_STATUSES:
                 return None
-        checks = self._buffer.checks()
-        # A single read is consistent by itself. Several may have straddled another transaction's commit.
-        if len(checks) < 2:
+        if not self._buffer.may_be_inconsistent:
             return None
+        checks = self._buffer.checks()
         try:
-            for start in range(0, len(checks), CHECKS_MAX):
+            for start in range(0, len(checks) or 1, CHECKS_MAX):
                 yield from self._send(checks[start : start + CHECKS_MAX], key_header(self.core, None))
         except ThemisError as failure:
             if isinstance(failure, TransactionConflict) or (
@@ -242,17 +283,23 @@ class Attempt:
     def _send(
         self, operations: list[Operation], key: Mapping[str, str], mode: str | None = None
     ) -> Flow[TransactionResponse]:
-        head = b"" if mode is None else b'"mode":"%b",' % mode.encode()
+        body: dict[str, object] = {} if mode is None else {"mode": mode}
+        body["operations"] = [msgspec.Raw(operation.encoded) for operation in operations]
+        if mode != "preview":
+            if self._buffer.statement_reads:
+                body["reads"] = list(self._buffer.statement_reads)
+            if self._token is not None:
+                body["token"], self._token = self._token, None  # the request releases it
         call = Call(
             _COMMIT,
             _COMMIT.path,
             self.core.options.timeout_s,
             {"Content-Type": "application/json", **key},
-            b'{%b"operations":[%b]}' % (head, b",".join([operation.encoded for operation in operations])),
+            msgspec.json.encode(body),
             # The shard of the first operation holds the commit record, so its leader saves a hop.
-            key_hash(operations[0].urn.uuid),
+            key_hash(operations[0].urn.uuid) if operations else None,
             repeatable=bool(key),
-            namespace=operations[0].urn.namespace,
+            namespace=operations[0].urn.namespace if operations else self.core.options.namespace,
         )
         try:
             reply = yield from perform(self.core, call)
@@ -266,11 +313,13 @@ class Attempt:
         return response
 
     @contextmanager
-    def _call(self) -> Generator[None]:
+    def _call(self, *, writes: bool = False) -> Generator[None]:
         if self._state == "new":
             raise ConfigurationError("the transaction has not begun: use it in a `with` statement")
         if self._state == "ended":
             raise TransactionEnded("the transaction has ended: use it only inside its function or `with` block")
+        if writes and self._read_only:
+            raise ConfigurationError("a read-only transaction cannot write: run it without read_only")
         self._calls_running += 1
         try:
             yield
@@ -314,7 +363,37 @@ class Attempt:
         version, document = yield from entities.get_encoded(self.core, urn)
         self._buffer.record_read(urn, version, document)
 
+    def _snapshot(self) -> Flow[str]:
+        if self._token is None:
+            self._token = yield from transaction_requests.open_snapshot(self.core)
+        return self._token
+
+    def _documents(self, wanted: Sequence[Address]) -> Flow[list[bytes | None]]:
+        if not wanted:
+            return []
+        # A snapshot repeats its reads by itself, so they are neither kept nor limited.
+        buffer, snapshot = (
+            (TransactionBuffer(), (yield from self._snapshot())) if self._read_only else (self._buffer, None)
+        )
+        unread = list({where.urn: where for where in wanted if not buffer.knows(where.urn)}.values())
+        if snapshot is None:
+            buffer.check_room_to_read(len(unread))
+        first = wanted[0].urn
+        keys = keys_in(first.model, first.namespace, first.collection)
+        result = yield from batch.batch_get(
+            self.core, keys, unread, STRONG, None, exact_numbers=True, snapshot=snapshot
+        )
+        if result.failed:
+            raise result.failed[0].error
+        for entity in result.ok:
+            buffer.record_read(entity.urn, entity.version, msgspec.json.encode(entity.doc))
+        for urn in result.missing:
+            buffer.record_read(urn, 0, None)
+        return [buffer.document(where) for where in wanted]
+
     def _document(self, where: Address) -> Flow[bytes | None]:
+        if self._read_only:
+            return (yield from self._documents([where]))[0]
         if not self._buffer.knows(where.urn):
             yield from self._read(where.urn)
         return self._buffer.document(where)
@@ -359,31 +438,3 @@ class Attempt:
 
 def _refuses_modes(error: ApiError) -> bool:
     return error.code == "invalid_body" and "member 'mode'" in error.detail
-
-
-class RerunPolicy:
-    """Decides whether and when `run_transaction` runs its function again. Raises ConfigurationError."""
-
-    def __init__(self, core: Core, max_attempts: int | None, max_elapsed_s: float | None) -> None:
-        if max_attempts is not None and not max_attempts >= 1:
-            raise ConfigurationError(f"max_attempts must be at least 1, not {max_attempts!r}")
-        allowed_s = core.options.timeout_s if max_elapsed_s is None else check_timeout(max_elapsed_s, "max_elapsed")
-        self._core = core
-        self._attempts_max = max_attempts
-        self._deadline = core.clock() + allowed_s
-        self._attempts = 0
-
-    def should_rerun(self, attempt: Attempt, error: Exception) -> Flow[bool]:
-        """Back off and return True, or return False if `error` stands. Raises the conflict at the limits."""
-        self._attempts += 1
-        cause = yield from attempt.cause_for_rerun(error)
-        if cause is None:
-            return False
-        wait_s = _BACKOFF.wait_s(self._attempts, None, self._core.uniform)
-        is_last = self._attempts_max is not None and self._attempts >= self._attempts_max
-        if is_last or self._core.clock() + wait_s >= self._deadline:
-            limit = "max_attempts" if is_last else "max_elapsed"
-            cause.add_note(f"run_transaction gave up after attempt {self._attempts}; raise {limit} to try longer.")
-            raise cause
-        yield Sleep(wait_s)
-        return True

@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Final, Literal, NamedTuple
 
 import msgspec
 
+from themis._generated.models import TransactionRetry
 from themis.errors import ApiError, api_error
 from themis.keys import Address
 from themis.merge_patch import apply_patch, compose_patches
 from themis.urn import Urn
 
-__all__ = ["BYTES_MAX", "CHECKS_MAX", "WRITES_MAX", "Operation", "TransactionBuffer", "local_error"]
+__all__ = ["BYTES_MAX", "CHECKS_MAX", "WRITES_MAX", "Operation", "StatementWrite", "TransactionBuffer", "local_error"]
 
 WRITES_MAX: Final = 10_000
 CHECKS_MAX: Final = 10_000
@@ -26,6 +28,16 @@ class Operation(NamedTuple):
     encoded: bytes
 
 
+class StatementWrite(msgspec.Struct, frozen=True):
+    """A write that a statement asks for. Its document stays encoded, so that no number is rounded."""
+
+    op: Literal["put", "delete"]
+    urn: str
+    doc: msgspec.Raw = msgspec.Raw()
+    name: str = ""
+    is_update: bool = False
+
+
 class _Read(NamedTuple):
     """An entity as it was read. An absent one has version 0 and no document."""
 
@@ -37,6 +49,7 @@ class _Write(NamedTuple):
     op: Literal["put", "patch", "delete"]
     body: bytes = b""
     name: str = ""
+    is_update: bool = False
 
 
 class TransactionBuffer:
@@ -52,6 +65,8 @@ class TransactionBuffer:
         "_steps",
         "_writes",
         "may_hide_cascades",
+        "read_count",
+        "statement_reads",
     )
 
     def __init__(self) -> None:
@@ -67,6 +82,9 @@ class TransactionBuffer:
         """Whether there was a delete since the server was last asked for the cascades."""
         self._depends_on_order = False
         """Whether cascades or defaults could give the steps another effect than the net writes."""
+        self.statement_reads: dict[str, None] = {}
+        """What statements have read, in the server's opaque form."""
+        self.read_count = 0
 
     def version(self, urn: Urn) -> int | None:
         """The version that was read: 0 if there was no entity, None if it was not read."""
@@ -90,6 +108,19 @@ class TransactionBuffer:
     def record_read(self, urn: Urn, version: int, document: bytes | None) -> None:
         """Record a read. Of concurrent reads of one entity the first counts, so that reads are repeatable."""
         self._reads.setdefault(urn, _Read(version, document))
+
+    def record_statement_reads(self, reads: str | None, read_count: int) -> None:
+        """Record what a statement has read."""
+        if reads is not None:
+            self.statement_reads[reads] = None
+        self.read_count = read_count
+
+    def record_statement_writes(self, given: Sequence[StatementWrite]) -> None:
+        """Add all writes of a statement, or raise TooLarge."""
+        steps = [(Urn.parse(one.urn), _Write(one.op, bytes(one.doc), one.name, one.is_update)) for one in given]
+        self._check_room_to_write(dict(steps))
+        for urn, write in steps:
+            self._append(Address(urn, write.name), write, write)
 
     def record_cascade(self, urn: Urn, version: int) -> None:
         """Record that the steps so far remove an entity, provided that it keeps its version."""
@@ -118,7 +149,6 @@ class TransactionBuffer:
     def delete(self, where: Address) -> None:
         """Replace any earlier write of the entity with a delete."""
         self._store(where, _Write("delete"))
-        self.may_hide_cascades = True
 
     def patch(self, where: Address, changes: bytes) -> bool:
         """Add a patch. Returns False if the entity must be read first; raises EntityNotFound."""
@@ -156,6 +186,27 @@ class TransactionBuffer:
         checks = [self._operation(urn, None) for urn in self._reads if urn not in self._writes]
         return [self._operation(urn, step) for urn, step in self._steps] + checks
 
+    def writes(self) -> list[Operation]:
+        """The writes that a statement must see."""
+        writes = self._steps if self.mode == "sequential" else self._writes.items()
+        return [self._operation(urn, write) for urn, write in writes]
+
+    @property
+    def has_writes(self) -> bool:
+        """Whether anything was written."""
+        return bool(self._writes)
+
+    @property
+    def may_be_inconsistent(self) -> bool:
+        """Whether the reads may have straddled another transaction's commit, which one read by key cannot."""
+        return len(self._reads) > 1 or bool(self.statement_reads)
+
+    def footprint(self, conflicts: int, duration_ms: int) -> TransactionRetry:
+        """The request to reserve all that was read and written."""
+        read, written = [str(urn) for urn in self._reads], [str(urn) for urn in self._writes]
+        reads = list(self.statement_reads)
+        return TransactionRetry(conflicts=conflicts, duration_ms=duration_ms, read=read, written=written, reads=reads)
+
     def address(self, urn: object) -> Address | None:
         """The entity with the URN that an error gives, if the transaction knows it by a name."""
         return next((Address(each, name) for each, name in self._names.items() if str(each) == urn), None)
@@ -174,18 +225,26 @@ class TransactionBuffer:
 
     def _store(self, where: Address, write: _Write, step: _Write | None = None) -> None:
         """Set the net write of an entity; `step` is the write that was made, if it is another."""
-        urn, step = where.urn, step or write
-        earlier = self._writes.get(urn)
-        if earlier is None and len(self._writes) >= WRITES_MAX:
-            raise _too_large(len(self._writes) + 1, "writes", WRITES_MAX)
-        size = self._bytes + len(write.body) - (len(earlier.body) if earlier else 0)
-        if size > BYTES_MAX:
+        self._check_room_to_write({where.urn: write})
+        self._append(where, write, step or write)
+
+    def _check_room_to_write(self, writes: dict[Urn, _Write]) -> None:
+        replaced = [len(self._writes[urn].body) for urn in writes if urn in self._writes]
+        if (count := len(self._writes) + len(writes) - len(replaced)) > WRITES_MAX:
+            raise _too_large(count, "writes", WRITES_MAX)
+        if (size := self._bytes + sum([len(write.body) for write in writes.values()]) - sum(replaced)) > BYTES_MAX:
             raise _too_large(size, "bytes of documents", BYTES_MAX)
-        self._writes[urn], self._bytes = write, size
+
+    def _append(self, where: Address, write: _Write, step: _Write) -> None:
+        urn = where.urn
+        earlier = self._writes.get(urn)
+        self._writes[urn] = write
+        self._bytes += len(write.body) - (len(earlier.body) if earlier else 0)
         self._remember(where)
         if len(self._steps) <= _OPERATIONS_MAX and self._step_bytes <= BYTES_MAX:
             self._steps.append((urn, step))
         self._step_bytes += len(step.body)
+        self.may_hide_cascades |= step.op == "delete"
         self._has_delete |= step.op == "delete"
         if (self._has_delete and self._step_bytes > 0) or (step.op == "patch" and earlier is not None):
             self._depends_on_order = True
@@ -198,6 +257,7 @@ class TransactionBuffer:
             members = b'"op":"%b"' % write.op.encode()
             members += b',"doc":%b' % write.body if write.body else b""
             members += b',"name":%b' % msgspec.json.encode(write.name) if write.name else b""
+            members += b',"is_update":true' if write.is_update else b""
         condition = b"" if version is None else b',"if_match":%d' % version
         return Operation(urn, b'{"urn":"%b",%b%b}' % (str(urn).encode(), members, condition))
 

@@ -9,14 +9,15 @@ from itertools import islice
 from typing import Any, Final, TextIO
 
 from themis import ThemisError
-from themis.shell.cursor import QueryCursor, QueryInterrupted
-from themis.shell.dot_commands import Quit, UsageError, execute_command
-from themis.shell.errors import format_error
+from themis.shell.cursor import QueryInterrupted
+from themis.shell.dot_commands import Quit, execute_command
+from themis.shell.errors import UsageError, format_error
 from themis.shell.layout import UNLIMITED_LINES, Screen, as_table
 from themis.shell.session import Session
 from themis.shell.statements import split
 from themis.shell.summary import format_summary, format_warnings
 from themis.shell.text import escape_controls
+from themis.shell.transaction import control_statement
 from themis.shell.writers import WRITERS
 
 __all__ = ["run"]
@@ -28,6 +29,14 @@ _ROWS_IN_A_TABLE: Final = 1000
 
 def run(session: Session, text: str) -> int:
     """Run the statements up to the first failure. Returns the exit status."""
+    status = _run_statements(session, text)
+    if session.transaction.roll_back():
+        _print_stderr("The transaction was rolled back" + ("." if status else ": the input ended without COMMIT."))
+        return status or _FAILED
+    return status
+
+
+def _run_statements(session: Session, text: str) -> int:
     try:
         for statement in split(text):
             _execute(session, statement)
@@ -46,9 +55,11 @@ def run(session: Session, text: str) -> int:
 
 
 def _execute(session: Session, statement: str) -> None:
+    if control := control_statement(statement):
+        session.transaction.control(control, session.client.namespace)
+        return
     if not statement.startswith("."):
-        session.latest = statement
-        with QueryCursor(session.client, statement, session.params_of(statement)) as cursor:
+        with session.run(statement) as cursor:
             _write(session.format, cursor, sys.stdout)
             is_terminal = session.format == "table" and sys.stdout.isatty()
             for line in [format_summary(cursor)] if is_terminal else format_warnings(cursor):

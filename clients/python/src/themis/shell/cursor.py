@@ -6,17 +6,25 @@ import secrets
 import threading
 import time
 from collections import deque
-from collections.abc import Generator, Iterator
+from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager, suppress
 from itertools import islice
 from typing import Any, Final, Self
 
-from themis import QueryStats, QueryWarning, ThemisClient, ThemisError
+from themis import QueryStats, QueryWarning, Rows, ThemisClient, ThemisError
 from themis.shell.statements import changes_data
 
-__all__ = ["CursorExpired", "QueryCursor", "QueryInterrupted", "interruptible"]
+__all__ = [
+    "WAIT_S",
+    "CursorExpired",
+    "QueryCursor",
+    "QueryInterrupted",
+    "interruptible",
+    "new_query_id",
+    "stop_on_interrupt",
+]
 
-_WAIT_S: Final = 86_400
+WAIT_S: Final = 86_400
 """Effectively no client timeout: the server enforces its own limits, and the user can press Ctrl-C."""
 _STOP_S: Final = 5
 _IDLE_TIMEOUT_S: Final = 600
@@ -33,17 +41,19 @@ class CursorExpired(Exception):
 @contextmanager
 def interruptible(client: ThemisClient) -> Generator[ThemisClient, None, None]:
     """Yield a client for one query. Ctrl-C stops the query on the server and raises QueryInterrupted."""
-    query_id = _new_id()
-    with _stop_on_interrupt(client, query_id):
-        yield client.with_options(query_id=query_id, timeout=_WAIT_S)
+    query_id = new_query_id()
+    with stop_on_interrupt(client, query_id):
+        yield client.with_options(query_id=query_id, timeout=WAIT_S)
 
 
-def _new_id() -> str:
+def new_query_id() -> str:
+    """Return an ID by which a query can be stopped."""
     return f"shell-{secrets.token_hex(6)}"
 
 
 @contextmanager
-def _stop_on_interrupt(client: ThemisClient, query_id: str, stopped: str = "Stopped.") -> Generator[None, None, None]:
+def stop_on_interrupt(client: ThemisClient, query_id: str, stopped: str = "Stopped.") -> Generator[None, None, None]:
+    """Turn Ctrl-C into a stop of the query on the server, and raise QueryInterrupted."""
     try:
         yield
     except KeyboardInterrupt:
@@ -60,20 +70,34 @@ def _stop_on_interrupt(client: ThemisClient, query_id: str, stopped: str = "Stop
 class QueryCursor:
     """A streaming query result with lookahead. As a context manager, it closes the query on exit.
 
+    With `fetch_all`, which runs a statement of a transaction, the whole result is fetched at once.
+
     Attributes:
         consumed: The number of rows consumed.
         waited_s: The total time spent waiting for rows.
     """
 
-    def __init__(self, client: ThemisClient, text: str, params: dict[str, Any], *, batch_size: int = 1000) -> None:
+    def __init__(
+        self,
+        client: ThemisClient,
+        text: str,
+        params: dict[str, Any],
+        *,
+        batch_size: int = 1000,
+        fetch_all: Callable[[str, dict[str, Any]], Rows] | None = None,
+    ) -> None:
         self.consumed = 0
-        self.waited_s = 0.0
         self._client = client
-        self._query_id = _new_id()
+        self._query_id = new_query_id()
         self._batch_size = batch_size
-        self._stopped_message = "Stopped. Writes made so far are kept." if changes_data(text) else "Stopped."
-        query_client = client.with_options(query_id=self._query_id, timeout=_WAIT_S, batch_size=batch_size)
-        self._rows = query_client.stream(text, params)
+        self._stopped_message = (
+            "Stopped. Writes made so far are kept." if fetch_all is None and changes_data(text) else "Stopped."
+        )
+        query_client = client.with_options(query_id=self._query_id, timeout=WAIT_S, batch_size=batch_size)
+        started = time.monotonic()
+        self._rows = query_client.stream(text, params) if fetch_all is None else fetch_all(text, params)
+        self.waited_s = time.monotonic() - started
+        self._unread = iter(self._rows)
         self._buffer: deque[Any] = deque()
         self._timer: threading.Timer | None = None
         self._is_expired = False
@@ -89,8 +113,8 @@ class QueryCursor:
         self._cancel_idle_timer()
         started = time.monotonic()
         try:
-            with _stop_on_interrupt(self._client, self._query_id, self._stopped_message):
-                self._buffer.extend(islice(self._rows, max(count - len(self._buffer), 0)))
+            with stop_on_interrupt(self._client, self._query_id, self._stopped_message):
+                self._buffer.extend(islice(self._unread, max(count - len(self._buffer), 0)))
         finally:
             self.waited_s += time.monotonic() - started
         return list(islice(self._buffer, count))
@@ -142,7 +166,8 @@ class QueryCursor:
             self._timer.cancel()
         # If the request fails, the server expires the cursor by itself.
         with suppress(ThemisError):
-            self._rows.close()
+            if not isinstance(self._rows, Rows):
+                self._rows.close()
 
     def __enter__(self) -> Self:
         return self

@@ -8,10 +8,11 @@ from typing import Any, Final, NamedTuple, TypeAlias
 
 from themis.shell import manual
 from themis.shell.cursor import interruptible
+from themis.shell.errors import UsageError
 from themis.shell.layout import format_table
 from themis.shell.session import Session, parse_parameter
 
-__all__ = ["COMMANDS", "CommandOutput", "Quit", "UsageError", "execute_command"]
+__all__ = ["COMMANDS", "CommandOutput", "Quit", "execute_command"]
 
 CommandOutput: TypeAlias = str | list[dict[str, Any]]
 """Text, or rows to display like a query result."""
@@ -21,10 +22,6 @@ _TEXT_SHOWN: Final = 200
 
 class Quit(Exception):
     """Raised by `.quit` to leave the shell."""
-
-
-class UsageError(Exception):
-    """An unknown command or an invalid argument. The message shows the correct usage."""
 
 
 class Command(NamedTuple):
@@ -68,6 +65,8 @@ def _explain(session: Session, text: str) -> CommandOutput:
 
 
 def _profile(session: Session, text: str) -> CommandOutput:
+    if session.transaction.is_open:
+        raise UsageError(".profile would run the query outside the transaction; end that first, or use .explain.")
     return _plan(session, text, profile=True)
 
 
@@ -109,6 +108,8 @@ def _indexes(session: Session, collection: str) -> CommandOutput:
 
 
 def _namespace(session: Session, name: str) -> CommandOutput:
+    if name and session.transaction.is_open:
+        raise UsageError("A transaction stays in its namespace; end it with COMMIT or ROLLBACK first.")
     found = {namespace.name: namespace for namespace in session.client.list_namespaces()}
     if not name:
         return [
@@ -174,7 +175,8 @@ def _quit(_session: Session, _: str) -> CommandOutput:
 
 _KEYS: Final = """\
 Enter runs a query once it is complete. A write query could still get a RETURN,
-so end it with an empty line or a ; (which end any query). Ctrl-C stops a query."""
+so end it with an empty line or a ; (which end any query). Ctrl-C stops a query.
+BEGIN or BEGIN READ ONLY starts a transaction; COMMIT or ROLLBACK ends it."""
 
 COMMANDS: Final = {
     ".help": Command("[WORD]", "show help on an AQL keyword or function, or search functions", _help),

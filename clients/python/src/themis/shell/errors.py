@@ -9,9 +9,13 @@ from typing import Final
 from themis import ApiError, QueryError, ThemisError, TransportError
 from themis.shell.text import escape_controls, truncate, width
 
-__all__ = ["format_error"]
+__all__ = ["UsageError", "format_error"]
 
 _INDENT: Final = "  "
+
+
+class UsageError(Exception):
+    """An unknown or misplaced command, or an invalid argument. The message shows the correct usage."""
 
 
 def format_error(error: ThemisError) -> str:
@@ -29,7 +33,7 @@ def format_error(error: ThemisError) -> str:
         lines += _source_excerpt(error, columns)
         if error.writes_executed:
             lines.append(f"Documents written before the failure: {error.writes_executed:,}.")
-    return "\n".join(lines)
+    return "\n".join([*lines, *map(escape_controls, getattr(error, "__notes__", ()))])
 
 
 def _source_excerpt(error: QueryError, columns: int) -> list[str]:

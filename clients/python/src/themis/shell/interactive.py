@@ -8,13 +8,14 @@ from typing import Any, Final, Protocol
 
 from themis import ThemisError
 from themis.shell.cursor import CursorExpired, QueryCursor, QueryInterrupted
-from themis.shell.dot_commands import Quit, UsageError, execute_command
-from themis.shell.errors import format_error
+from themis.shell.dot_commands import Quit, execute_command
+from themis.shell.errors import UsageError, format_error
 from themis.shell.layout import UNLIMITED_LINES, Layout, Screen, as_documents, as_table
 from themis.shell.session import Session
 from themis.shell.statements import split
 from themis.shell.summary import format_elapsed, format_row_count, format_summary
 from themis.shell.text import escape_controls
+from themis.shell.transaction import control_statement
 from themis.shell.writers import WRITERS
 
 __all__ = ["Prompt", "run_repl"]
@@ -49,6 +50,8 @@ def run_repl(session: Session, prompt: Prompt) -> None:
         pass
     finally:
         repl.close_cursor()
+        if session.transaction.roll_back():
+            print("The open transaction was rolled back.")
 
 
 class _Repl:
@@ -95,14 +98,13 @@ class _Repl:
             return
         self.close_cursor()
         session = self._session
-        session.latest = statement
-        if session.format in _LAYOUTS:
-            self._cursor = QueryCursor(
-                session.client, statement, session.params_of(statement), batch_size=_screen().lines + 1
-            )
+        if control := control_statement(statement):
+            print(session.transaction.control(control, session.client.namespace))
+        elif session.format in _LAYOUTS:
+            self._cursor = session.run(statement, batch_size=_screen().lines + 1)
             self._show_more()
         else:
-            with QueryCursor(session.client, statement, session.params_of(statement)) as cursor:
+            with session.run(statement) as cursor:
                 WRITERS[session.format](cursor, sys.stdout)
                 print(format_summary(cursor))
 

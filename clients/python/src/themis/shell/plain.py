@@ -28,7 +28,7 @@ class PlainPrompt:
         """Read one complete input."""
         if warning := self._history.take_warning():
             print(warning)
-        text = input(f"{self._session.client.namespace}> ")
+        text = input(self._session.prompt)
         while not is_complete(text):
             text += "\n" + input("... ")
         self._history.add(text)

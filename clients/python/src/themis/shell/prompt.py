@@ -55,7 +55,7 @@ class RichPrompt:
         """Read one complete input."""
         if warning := self._history.take_warning():
             print(warning)
-        return self._prompt.prompt(f"{self._session.client.namespace}> ")
+        return self._prompt.prompt(self._session.prompt)
 
 
 def _hint() -> str:

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 import msgspec
 
 from themis import QueryLanguage, ThemisClient
+from themis.shell.cursor import QueryCursor
 from themis.shell.statements import tokenize
+from themis.shell.transaction import ShellTransaction
 
 __all__ = ["Session", "parse_parameter"]
 
@@ -22,6 +24,7 @@ class Session:
         format: The output format: table, json, jsonl or csv.
         params: The bind parameter values.
         latest: The most recent query.
+        transaction: The state of BEGIN, COMMIT and ROLLBACK.
     """
 
     client: ThemisClient
@@ -29,6 +32,21 @@ class Session:
     params: dict[str, Any]
     latest: str = ""
     _language: QueryLanguage | None = None
+    transaction: ShellTransaction = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.transaction = ShellTransaction(self.client)
+
+    @property
+    def prompt(self) -> str:
+        """The namespace, and the state of the transaction."""
+        return f"{self.client.namespace}{self.transaction.label}> "
+
+    def run(self, query: str, batch_size: int = 1000) -> QueryCursor:
+        """Start a query, in the transaction if one is open."""
+        self.latest = query
+        fetch_all = self.transaction.query if self.transaction.is_open else None
+        return QueryCursor(self.client, query, self.params_of(query), batch_size=batch_size, fetch_all=fetch_all)
 
     def language(self) -> QueryLanguage:
         """Return the server's AQL language description (cached). Raises ThemisError."""

@@ -3,7 +3,7 @@
 In a file, a query ends at `;` or at the end of the file. At a prompt, Enter also ends it once it has a final `RETURN`
 and no open bracket, string or comment, so short queries run at once and long ones can span lines. A query that ends in
 a write could still get a `RETURN`, so it needs a `;` or an empty line, which end any input. A dot command ends with its
-line, unless it takes a query.
+line, unless it takes a query. So do BEGIN, COMMIT and ROLLBACK.
 """
 
 from __future__ import annotations
@@ -30,6 +30,9 @@ _TOKEN: Final = re.compile(
 )
 _ENDS: Final = {"comment": ("line", "block"), "text": ("quote",)}
 _WITH_A_QUERY: Final = re.compile(r"\.(?:explain|profile)\b")
+_CONTROL_LINE: Final = re.compile(
+    r"(?:begin|commit|rollback)(?: +transaction)?(?: +read +only)?[ \t\r]*\n(?!\s*read\b)", re.IGNORECASE
+)
 _OPERATIONS: Final = frozenset(
     (
         "FOR", "FILTER", "LET", "SORT", "LIMIT", "COLLECT", "WINDOW", "RETURN", "INSERT", "UPDATE", "REPLACE", "REMOVE",
@@ -74,7 +77,7 @@ def split(text: str) -> list[str]:
         at = next((token.at for token in tokenize(text, end) if not _is_separator(token)), len(text))
         if at == len(text):
             return found
-        if text[at] == "." and not _WITH_A_QUERY.match(text, at):
+        if (text[at] == "." and not _WITH_A_QUERY.match(text, at)) or _CONTROL_LINE.match(text, at):
             line_end = text.find("\n", at)
             end = len(text) if line_end < 0 else line_end
         else:

@@ -1,0 +1,103 @@
+"""BEGIN, COMMIT and ROLLBACK. As in PostgreSQL, a transaction in which a statement has failed can only roll back."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import Any, Final
+
+from themis import Rows, ThemisClient, ThemisError, Transaction, TransactionConflict
+from themis.shell.cursor import WAIT_S, QueryInterrupted, new_query_id, stop_on_interrupt
+from themis.shell.errors import UsageError
+from themis.shell.statements import tokenize
+
+__all__ = ["ShellTransaction", "control_statement"]
+
+_VERBS: Final = ("BEGIN", "COMMIT", "ROLLBACK")
+_READ_ONLY: Final = "BEGIN READ ONLY"
+_UNKNOWN: Final = "The transaction may or may not have committed: read its data to find out."
+
+
+def control_statement(statement: str) -> str | None:
+    """Return the normal form of a statement that starts with BEGIN, COMMIT or ROLLBACK; None for any other."""
+    words = (token.text.upper() for token in tokenize(statement) if token.kind not in ("comment", "space"))
+    verb = next(words, "")
+    return " ".join([verb, *words]).replace(f"{verb} TRANSACTION", verb, 1) if verb in _VERBS else None
+
+
+class ShellTransaction:
+    """The transaction of a shell, if one is open."""
+
+    def __init__(self, client: ThemisClient) -> None:
+        self._client = client
+        self._open: Transaction | None = None
+        self._query_id = ""
+        self._state = ""
+
+    @property
+    def is_open(self) -> bool:
+        """Whether statements belong to a transaction."""
+        return self._open is not None
+
+    @property
+    def label(self) -> str:
+        """The state as the prompt shows it."""
+        return f" ({self._state})" if self.is_open else ""
+
+    def control(self, statement: str, namespace: str) -> str:
+        """Execute a result of `control_statement`, and return its confirmation. Raises UsageError and ThemisError."""
+        if statement not in (*_VERBS, _READ_ONLY):
+            self._state = "failed"
+            raise UsageError("Usage: BEGIN; or BEGIN READ ONLY; then queries, then COMMIT; or ROLLBACK;")
+        if statement.startswith("BEGIN"):
+            self._begin(namespace, read_only=statement == _READ_ONLY)
+            return "Transaction started."
+        if self._open is None:
+            raise UsageError("No transaction is open; BEGIN starts one.")
+        if statement == "ROLLBACK":
+            self.roll_back()
+            return "Rolled back."
+        if self._state == "failed":
+            self.roll_back()
+            raise UsageError("Rolled back, because a statement of the transaction had failed. Nothing was written.")
+        transaction, self._open = self._open, None
+        _commit(transaction)
+        return "Committed."
+
+    def query(self, text: str, params: dict[str, Any]) -> Rows:
+        """Run a statement in the open transaction. Raises UsageError, QueryInterrupted and ThemisError."""
+        assert self._open is not None
+        if self._state == "failed":
+            raise UsageError("The transaction has failed and runs no more statements; end it with ROLLBACK.")
+        try:
+            with stop_on_interrupt(self._client, self._query_id, "Stopped. End the transaction with ROLLBACK."):
+                return self._open.query(text, params)
+        except BaseException:
+            self._state = "failed"
+            raise
+
+    def roll_back(self) -> bool:
+        """Discard the open transaction; returns whether there was one."""
+        transaction, self._open = self._open, None
+        if transaction is not None:
+            with suppress(KeyboardInterrupt):  # a snapshot also expires by itself
+                transaction.__exit__(UsageError)
+        return transaction is not None
+
+    def _begin(self, namespace: str, *, read_only: bool) -> None:
+        if self.is_open:
+            raise UsageError("A transaction is already open; end it with COMMIT or ROLLBACK.")
+        self._query_id, self._state = new_query_id(), "read only" if read_only else "transaction"
+        client = self._client.with_options(namespace=namespace, query_id=self._query_id, timeout=WAIT_S)
+        self._open = client.transaction(read_only=read_only).__enter__()
+
+
+def _commit(transaction: Transaction) -> None:
+    try:
+        transaction.__exit__(None)
+    except KeyboardInterrupt:
+        raise QueryInterrupted(_UNKNOWN) from None
+    except ThemisError as error:
+        remedy = " Run it again from BEGIN." if isinstance(error, TransactionConflict) else ""
+        is_unknown = getattr(error, "outcome_unknown", False)
+        error.add_note(_UNKNOWN if is_unknown else f"The transaction was rolled back.{remedy}")
+        raise

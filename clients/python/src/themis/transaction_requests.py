@@ -1,0 +1,116 @@
+"""The requests of a transaction other than its key reads and its commit, as flows: statements, begin and rollback."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Final
+
+import msgspec
+
+from themis import queries
+from themis._generated.models import TransactionBegin, TransactionHandle, TransactionRetry
+from themis.calls import decode_body
+from themis.core import OPERATION, Call, Core, Reply, perform
+from themis.errors import ApiError, ConfigurationError, ThemisError
+from themis.flow import Flow
+from themis.hooks import logger
+from themis.options import STRONG
+from themis.query_result import Rows
+from themis.transaction_buffer import StatementWrite, TransactionBuffer
+
+__all__ = ["open_snapshot", "release", "reserve", "run_statement"]
+
+_QUERY: Final = OPERATION["queryInTransaction"]
+_RELEASE_TIMEOUT_S: Final = 2.0
+
+
+class _Effects(msgspec.Struct):
+    read_count: int
+    writes: list[StatementWrite]
+    reads: str | None = None
+
+
+class _StatementResult(msgspec.Struct):
+    transaction: _Effects
+
+
+def run_statement(
+    core: Core, text: str, params: Mapping[str, Any], buffer: TransactionBuffer | None, token: str | None
+) -> Flow[Rows]:
+    """Run a statement and add its effects to the buffer, which a read-only transaction lacks.
+
+    A statement that fails adds its reads, because the caller may act on the error, but none of its writes.
+    """
+    writes: list[StatementWrite] = []
+
+    def send(plain: Call) -> Flow[Reply]:
+        body: dict[str, object] = {"statement": msgspec.Raw(plain.body)}
+        if token is not None:
+            body["token"] = token
+        if buffer is not None:
+            body["operations"] = [msgspec.Raw(operation.encoded) for operation in buffer.writes()]
+            body["read_count"] = buffer.read_count
+        call = msgspec.structs.replace(plain, operation=_QUERY, target=_QUERY.path, body=msgspec.json.encode(body))
+        try:
+            reply = yield from _perform(core, call, "a query in a transaction")
+        except ApiError as error:
+            if buffer is not None:
+                buffer.record_statement_reads(error.problem.get("reads"), buffer.read_count)
+            raise
+        if buffer is not None:
+            effects = decode_body(reply, _StatementResult).transaction
+            buffer.record_statement_reads(effects.reads, effects.read_count)
+            writes.extend(effects.writes)
+        return reply
+
+    strong = core if core.options.read == STRONG else core.with_options(read=STRONG)
+    rows = yield from queries.query(strong, text, params, send)
+    if buffer is not None:
+        buffer.record_statement_writes(writes)
+    return rows
+
+
+def open_snapshot(core: Core) -> Flow[str]:
+    """Begin a read-only transaction, and return its token."""
+    call = _call(core, "beginTransaction", TransactionBegin(read_only=True), core.options.timeout_s)
+    reply = yield from _perform(core, call, "a read-only transaction")
+    token = decode_body(reply, TransactionHandle).token
+    if token is None:
+        raise reply.malformed("it has no token")
+    return token
+
+
+def reserve(core: Core, retry: TransactionRetry, timeout_s: float) -> Flow[str | None]:
+    """Reserve what the last attempt used, and return the token. None if that fails: a rerun is correct without it."""
+    call = _call(core, "beginTransaction", TransactionBegin(retry=retry), timeout_s)
+    try:
+        reply = yield from perform(core, msgspec.structs.replace(call, retries_max=0, is_long_running=True))
+        return decode_body(reply, TransactionHandle).token
+    except ThemisError:
+        logger.debug("a transaction runs again without a reservation", exc_info=True)
+        return None
+
+
+def release(core: Core, token: str) -> Flow[None]:
+    """Release a snapshot or a reservation. If that fails, it expires by itself."""
+    call = _call(core, "rollbackTransaction", TransactionHandle(token=token), _RELEASE_TIMEOUT_S)
+    try:
+        yield from perform(core, msgspec.structs.replace(call, retries_max=0))
+    except ThemisError:
+        logger.debug("the token of a transaction was not released", exc_info=True)
+
+
+def _call(core: Core, operation_id: str, body: msgspec.Struct, timeout_s: float) -> Call:
+    operation, headers = OPERATION[operation_id], {"Content-Type": "application/json"}
+    return Call(
+        operation, operation.path, timeout_s, headers, msgspec.json.encode(body), namespace=core.options.namespace
+    )
+
+
+def _perform(core: Core, call: Call, feature: str) -> Flow[Reply]:
+    try:
+        return (yield from perform(core, call))
+    except ApiError as error:
+        if error.code == "route_not_found":
+            raise ConfigurationError(f"{feature} needs ThemisDB 0.5 or later: upgrade every node") from error
+        raise

@@ -1,0 +1,67 @@
+"""When `run_transaction` runs its function again: after a backoff at first, then with a reservation of its data."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from themis.core import Core
+from themis.errors import ApiError, ConfigurationError, TransactionConflict
+from themis.flow import Flow, Sleep
+from themis.options import check_timeout
+from themis.retry import RetryPolicy
+from themis.transaction_attempt import Attempt
+from themis.transaction_requests import reserve
+
+__all__ = ["RerunPolicy"]
+
+# The cap is low because a client that sleeps long keeps losing to those that have just begun.
+_BACKOFF: Final = RetryPolicy(backoff_base_s=0.01, backoff_max_s=0.5)
+_CONFLICTS_BEFORE_RESERVING: Final = 2
+
+
+class RerunPolicy:
+    """Creates the attempts of one `run_transaction`. Raises ConfigurationError."""
+
+    def __init__(self, core: Core, max_attempts: int | None, max_elapsed_s: float | None, *, read_only: bool) -> None:
+        if max_attempts is not None and not max_attempts >= 1:
+            raise ConfigurationError(f"max_attempts must be at least 1, not {max_attempts!r}")
+        allowed_s = core.options.timeout_s if max_elapsed_s is None else check_timeout(max_elapsed_s, "max_elapsed")
+        self._core = core
+        self._read_only = read_only
+        self._attempts_max = max_attempts
+        self._deadline = core.clock() + allowed_s
+        self._attempts = 0
+        self._conflicts = 0
+        self._duration_s = 0.0
+        self._reservation: str | None = None
+
+    def next_attempt(self) -> Attempt:
+        """Return a new attempt, which its caller must release."""
+        self._attempts += 1
+        return Attempt(self._core, read_only=self._read_only, is_managed=True, token=self._reservation)
+
+    def should_rerun(self, attempt: Attempt, error: Exception) -> Flow[bool]:
+        """Wait for the next turn and return True, or return False if `error` stands. Raises the conflict at a limit."""
+        cause = yield from attempt.cause_for_rerun(error)
+        if cause is None:
+            return False
+        yield from attempt.release()
+        if self._reservation is None:  # otherwise the function may have waited for its own reservation
+            self._duration_s = max(self._duration_s, attempt.duration_s)
+        self._conflicts += isinstance(cause, TransactionConflict)
+        wait_s = _BACKOFF.wait_s(self._attempts, None, self._core.uniform)
+        self._check_limits(cause, wait_s)
+        if self._conflicts >= _CONFLICTS_BEFORE_RESERVING:
+            retry = attempt.footprint(self._conflicts, round(self._duration_s * 1000))
+            self._reservation = yield from reserve(self._core, retry, self._deadline - self._core.clock())
+        if self._reservation is None:
+            self._check_limits(cause, wait_s)
+            yield Sleep(wait_s)
+        return True
+
+    def _check_limits(self, cause: ApiError, wait_s: float) -> None:
+        is_last = self._attempts_max is not None and self._attempts >= self._attempts_max
+        if is_last or self._core.clock() + wait_s >= self._deadline:
+            limit = "max_attempts" if is_last else "max_elapsed"
+            cause.add_note(f"run_transaction gave up after attempt {self._attempts}; raise {limit} to try longer.")
+            raise cause

@@ -1,0 +1,78 @@
+"""Orders the concurrent calls of an async transaction, and finds those that nobody has awaited."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+from collections.abc import Awaitable, Coroutine
+from typing import Any, Protocol, TypeVar
+
+from themis.errors import ConfigurationError
+from themis.flow import Flow
+from themis.transaction_attempt import STILL_RUNNING, Attempt
+
+__all__ = ["AsyncRunner", "CallScheduler"]
+
+_T = TypeVar("_T")
+
+
+class AsyncRunner(Protocol):
+    """Runs flows."""
+
+    def __call__(self, flow: Flow[_T], /) -> Awaitable[_T]:
+        """Run one to its end."""
+        ...
+
+
+class CallScheduler:
+    """Calls by key overlap. A statement runs alone, because it reads and changes the whole write buffer."""
+
+    def __init__(self, run: AsyncRunner, attempt: Attempt) -> None:
+        self._run = run
+        self._attempt = attempt
+        self._turn = asyncio.Lock()
+        self._overlapping: set[asyncio.Future[None]] = set()
+        self._unfinished = 0
+        self._statements: list[Coroutine[Any, Any, Any]] = []
+        self._tasks_with_errors: list[asyncio.Task[Any]] = []
+
+    async def run(self, flow: Flow[_T], *, is_statement: bool = False) -> _T:
+        """Run a call in its turn."""
+        self._unfinished += 1
+        ended = asyncio.get_running_loop().create_future()
+        try:
+            async with self._turn:
+                if is_statement or self._attempt.lacks_snapshot:
+                    if self._overlapping:
+                        await asyncio.wait(self._overlapping)
+                    return await self._run(flow)
+                self._overlapping.add(ended)
+            return await self._run(flow)
+        except Exception:
+            if (task := asyncio.current_task()) is not None:
+                self._tasks_with_errors.append(task)
+            raise
+        finally:
+            self._unfinished -= 1
+            self._overlapping.discard(ended)
+            ended.set_result(None)
+
+    def track(self, statement: Coroutine[Any, Any, _T]) -> Coroutine[Any, Any, _T]:
+        """Remember a statement that must be awaited before the commit, and return it."""
+        self._statements.append(statement)
+        return statement
+
+    async def check_all_awaited(self) -> None:
+        """Raise if a call has not run to its end, or has failed in a task whose error nobody has seen."""
+        await asyncio.sleep(0)  # lets the tasks begin that were just created
+        for task in self._tasks_with_errors:
+            # asyncio has no public way to ask whether an exception was retrieved.
+            if task.done() and not task.cancelled() and getattr(task, "_log_traceback", True):
+                task.result()
+        forgotten = [one for one in self._statements if inspect.getcoroutinestate(one) == inspect.CORO_CREATED]
+        for statement in forgotten:
+            statement.close()
+        if forgotten:
+            raise ConfigurationError("a query of the transaction was never awaited, so nothing was written: await it")
+        if self._unfinished:
+            raise ConfigurationError(STILL_RUNNING)
