@@ -118,12 +118,13 @@ class BatchState {
   }
 }
 
-/** Read many. */
+/** Read many; `snapshot` is the token of a read-only transaction. */
 export async function batchGet(
   core: Core,
   places: Places,
   names: Iterable<string | Urn>,
   options: ReadOptions,
+  snapshot?: string,
 ): Promise<BatchGetResult> {
   const operation = OPERATIONS.batchGet;
   const entries = listed(names, (name): Entry => ({ name }));
@@ -137,7 +138,10 @@ export async function batchGet(
     target: withQuery(operation.path, read.parameters),
     deadline,
     signal,
-    headers: { "Content-Type": "application/json" },
+    headers: {
+      "Content-Type": "application/json",
+      ...(snapshot === undefined ? {} : { "Themis-Transaction": snapshot }),
+    },
     repeatable: true,
     read,
     // An item sent again would be read from another snapshot.

@@ -128,7 +128,7 @@ export function namespaceOf(core: Core, namespace: string | undefined): string {
 }
 
 /** The members that are there; of a body's `options`, likewise. */
-function given(members: Readonly<Record<string, unknown>>): Record<string, unknown> {
+export function given(members: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const found: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(members)) {
     if (value !== undefined) {

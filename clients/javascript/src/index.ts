@@ -168,6 +168,7 @@ export {
   TransactionCollection,
   type TransactionOptions,
   type TransactionPutOptions,
+  type TransactionQueryOptions,
 } from "./transaction.js";
 export { MODELS, NIL_UUID, Urn } from "./urn.js";
 export { VERSION } from "./version.js";

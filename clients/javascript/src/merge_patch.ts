@@ -13,9 +13,7 @@ export function membersOf(text: string): Members {
     const char = text[at];
     if (char === '"') {
       const opening = at;
-      for (at++; at < text.length && text[at] !== '"'; at++) {
-        at += text[at] === "\\" ? 1 : 0;
-      }
+      at = closingQuote(text, at);
       name ??= JSON.parse(text.slice(opening, at + 1)) as string;
     } else if (char === "{" || char === "[") {
       depth++;
@@ -29,6 +27,29 @@ export function membersOf(text: string): Members {
     }
   }
   return members;
+}
+
+/** Splits the valid JSON of an array of objects into its items. */
+export function itemsOf(text: string): string[] {
+  const items: string[] = [];
+  for (let at = 0, depth = 0, start = 0; at < text.length; at++) {
+    if (text[at] === '"') {
+      at = closingQuote(text, at);
+    } else if (text[at] === "{" && depth++ === 0) {
+      start = at;
+    } else if (text[at] === "}" && --depth === 0) {
+      items.push(text.slice(start, at + 1));
+    }
+  }
+  return items;
+}
+
+function closingQuote(text: string, opening: number): number {
+  let at = opening + 1;
+  while (at < text.length && text[at] !== '"') {
+    at += text[at] === "\\" ? 2 : 1;
+  }
+  return at;
 }
 
 /** The JSON of the object with these members. */

@@ -10,9 +10,10 @@ import { queryAqlBody, type QueryOptions as Asking } from "./_generated/methods.
 import type { QueryExtra, QueryPlan, QueryStats, QueryWarning } from "./_generated/models.js";
 import { OPERATIONS } from "./_generated/operations.js";
 import { isQueryPlan, isQueryResult, isQueryStopped } from "./_generated/shapes.js";
-import { answered, ask, type CallResult, decoded, keyHeader, namespaceOf } from "./calls.js";
+import { answered, ask, type CallResult, decoded, given, keyHeader, namespaceOf } from "./calls.js";
 import type { Answer, Call, Core } from "./core.js";
 import { ConfigurationError } from "./errors.js";
+import { encodeDocument } from "./json.js";
 import { checkCount, type NamespaceOption, type ReadOptions } from "./options.js";
 import { SESSION_HEADER } from "./session.js";
 import type { Endpoint } from "./transport/message.js";
@@ -53,15 +54,16 @@ const CURSOR = /^(\d{1,15}):([A-Za-z0-9._-]+)$/;
 // A word begins where no letter stands before it: `1INSERT` has one, too. Wherever it stands, be it in a comment.
 const CHANGING = /(?<![a-z_])(?:insert|update|replace|remove|upsert)(?![a-z0-9_])/i;
 
-/** All rows of a query, or some and a cursor. */
+/** All rows of a query, or some and a cursor. `send` replaces its first request. */
 export async function query<T>(
   core: Core,
   text: string,
   params: QueryParams,
   options: PageOptions,
+  send?: () => Promise<Answer>,
 ): Promise<QueryResult<T>> {
   const began = core.world.clock();
-  const rows = new RowReader<T>(core, text, params, options);
+  const rows = new RowReader<T>(core, text, params, options, send);
   const results: T[] = [];
   let page: readonly T[];
   try {
@@ -90,6 +92,11 @@ export async function explain(
   return ask(core, "queryExplain", isQueryPlan, options, asked, { headers, anyReplica, query: text });
 }
 
+/** The JSON of the request that runs a query. */
+export function encodeQuery(core: Core, text: string, params: QueryParams, options: QueryOptions): string {
+  return encodeDocument(given(requestOf(core, text, params, options).asked.body ?? {}), core.options.formats);
+}
+
 type ResultInfo = Omit<QueryResult, "results" | "cursor">;
 
 /** The rows of a query on their way, an answer at a time. */
@@ -98,6 +105,7 @@ export class RowReader<T> {
   readonly #text: string;
   readonly #params: QueryParams;
   readonly #options: QueryOptions;
+  readonly #send: (() => Promise<Answer>) | undefined;
   #cursor: string | undefined;
   #received = 0;
   #node: Endpoint | undefined;
@@ -105,7 +113,7 @@ export class RowReader<T> {
   #isClosed = false;
 
   /** @throws ConfigurationError for options that cannot work. */
-  constructor(core: Core, text: string, params: QueryParams, options: PageOptions) {
+  constructor(core: Core, text: string, params: QueryParams, options: PageOptions, send?: () => Promise<Answer>) {
     if (typeof text !== "string") {
       throw new ConfigurationError(`a query is a text, not of type ${typeof text}`);
     }
@@ -125,6 +133,7 @@ export class RowReader<T> {
     this.#text = text;
     this.#params = params;
     this.#options = options;
+    this.#send = send;
   }
 
   /** Where the next rows begin; undefined before the first and after the last. */
@@ -169,6 +178,9 @@ export class RowReader<T> {
   }
 
   #first(began: number): Promise<Answer> {
+    if (this.#send !== undefined) {
+      return this.#send();
+    }
     const mayWrite = CHANGING.test(this.#text);
     const { asked, headers, anyReplica } = requestOf(this.#core, this.#text, this.#params, this.#options);
     // Not sent again even so: a node of release 0.3 ignores the key.

@@ -6,9 +6,10 @@ import { namespaceOf } from "./calls.js";
 import type { CollectionPlace } from "./collection.js";
 import type { Core } from "./core.js";
 import type { Document, VersionMatch } from "./entities.js";
-import { ConfigurationError } from "./errors.js";
+import { type ApiError, ConfigurationError, TransactionConflictError } from "./errors.js";
 import { checkObject, checkSignal, checkTimeout, type NamespaceOption } from "./options.js";
 import { newScope } from "./platform.js";
+import type { QueryOptions, QueryParams, QueryResult } from "./queries.js";
 import { RetryPolicy } from "./retry.js";
 import { readAs, type TypeOption } from "./schema.js";
 import { Attempt, type CollectionRef } from "./transaction_attempt.js";
@@ -16,6 +17,8 @@ import type { Urn } from "./urn.js";
 
 // The cap is low because a client that sleeps long keeps losing to those that have just begun.
 const BACKOFF = /* @__PURE__ */ new RetryPolicy({ backoffBaseMs: 10, backoffMaxMs: 500 });
+const CONFLICTS_BEFORE_RESERVING = 2;
+const PLAIN_QUERY_OPTIONS = ["batchSize", "consistency", "cursor", "idempotencyKey", "maxLagMs", "signal"];
 /** The attempts whose functions the current code runs in; some may have ended. */
 const enclosing = /* @__PURE__ */ newScope<readonly Attempt[]>();
 
@@ -23,7 +26,15 @@ const enclosing = /* @__PURE__ */ newScope<readonly Attempt[]>();
 export interface TransactionOptions {
   /** Cancels its requests. If that happens during the commit, the outcome is unknown. */
   readonly signal?: AbortSignal;
+  /** Reads one snapshot, taken at the first read. The transaction cannot write, and never conflicts. */
+  readonly readOnly?: boolean;
 }
+
+/** Options of `query` in a transaction. */
+export type TransactionQueryOptions = Omit<
+  QueryOptions,
+  "batchSize" | "consistency" | "idempotencyKey" | "maxLagMs" | "signal"
+>;
 
 /** Options of `runTransaction`. */
 export interface RunTransactionOptions extends TransactionOptions {
@@ -77,12 +88,14 @@ export class TransactionCollection<T extends object = Document> {
   }
 
   /** Create or replace a document at the commit. */
-  async put(key: string | Urn, data: T, options: TransactionPutOptions = {}): Promise<void> {
-    const { ifMatch, ifNoneMatch } = only(options, "ifMatch", "ifNoneMatch");
-    if (ifNoneMatch !== undefined && (ifNoneMatch as unknown) !== "*") {
-      throw new ConfigurationError('ifNoneMatch of a write is "*": only if there is no entity yet');
-    }
-    return this.#attempt.put(this.#collection, key, data, ifMatch, ifNoneMatch !== undefined);
+  put(key: string | Urn, data: T, options: TransactionPutOptions = {}): Promise<void> {
+    return this.#attempt.watch(() => {
+      const { ifMatch, ifNoneMatch } = only(options, "ifMatch", "ifNoneMatch");
+      if (ifNoneMatch !== undefined && (ifNoneMatch as unknown) !== "*") {
+        throw new ConfigurationError('ifNoneMatch of a write is "*": only if there is no entity yet');
+      }
+      return this.#attempt.put(this.#collection, key, data, ifMatch, ifNoneMatch !== undefined);
+    });
   }
 
   /**
@@ -90,8 +103,8 @@ export class TransactionCollection<T extends object = Document> {
    *
    * @throws DuplicateKeyError if the key exists.
    */
-  async insert(data: T): Promise<string> {
-    return this.#attempt.insert(this.#collection, data);
+  insert(data: T): Promise<string> {
+    return this.#attempt.watch(() => this.#attempt.insert(this.#collection, data));
   }
 
   /**
@@ -99,13 +112,15 @@ export class TransactionCollection<T extends object = Document> {
    *
    * @throws EntityNotFoundError as soon as the document is known to be missing, at the latest from the commit.
    */
-  async patch(key: string | Urn, changes: object, options: TransactionChangeOptions = {}): Promise<void> {
-    return this.#attempt.patch(this.#collection, key, changes, only(options, "ifMatch").ifMatch);
+  patch(key: string | Urn, changes: object, options: TransactionChangeOptions = {}): Promise<void> {
+    return this.#attempt.watch(() =>
+      this.#attempt.patch(this.#collection, key, changes, only(options, "ifMatch").ifMatch),
+    );
   }
 
   /** Delete a document at the commit, if it exists. */
-  async delete(key: string | Urn, options: TransactionChangeOptions = {}): Promise<void> {
-    return this.#attempt.delete(this.#collection, key, only(options, "ifMatch").ifMatch);
+  delete(key: string | Urn, options: TransactionChangeOptions = {}): Promise<void> {
+    return this.#attempt.watch(() => this.#attempt.delete(this.#collection, key, only(options, "ifMatch").ifMatch));
   }
 }
 
@@ -116,6 +131,26 @@ export class Transaction {
   /** @internal */
   constructor(attempt: Attempt) {
     this.#attempt = attempt;
+  }
+
+  /**
+   * Run an AQL statement in this transaction, and return all rows as `client.query` does.
+   *
+   * It sees the transaction's writes, and adds its own. One that fails adds none, and fails the commit if nobody has
+   * awaited it. The commit validates all that it has read, phantoms included. Statements run in the order made.
+   */
+  query<T = unknown>(
+    text: string,
+    params: QueryParams = {},
+    options: TransactionQueryOptions = {},
+  ): Promise<QueryResult<T>> {
+    return this.#attempt.watch(() => {
+      const refused = PLAIN_QUERY_OPTIONS.find((name) => (options as Record<string, unknown>)[name] !== undefined);
+      if (refused !== undefined) {
+        throw new ConfigurationError(`a query in a transaction cannot honor the option ${refused}: leave it out`);
+      }
+      return this.#attempt.query<T>(text, params, options);
+    });
   }
 
   /** A handle to one collection within this transaction. Without a `model`, that is looked up. */
@@ -154,43 +189,49 @@ export class Transaction {
   }
 
   /** Create or replace an entity at the commit. */
-  async put(
+  put(
     model: Model,
     collection: string,
     key: string | Urn,
     data: object,
     options: TransactionPutOptions & NamespaceOption = {},
   ): Promise<void> {
-    const [handle, rest] = this.#in(model, collection, options);
-    return handle.put(key, data, rest);
+    return this.#attempt.watch(() => {
+      const [handle, rest] = this.#in(model, collection, options);
+      return handle.put(key, data, rest);
+    });
   }
 
   /** Create an entity at the commit, as {@link TransactionCollection.insert} does, and return its key. */
-  async insert(model: Model, collection: string, data: object, options: NamespaceOption = {}): Promise<string> {
-    return this.#in(model, collection, only(options, "namespace"))[0].insert(data);
+  insert(model: Model, collection: string, data: object, options: NamespaceOption = {}): Promise<string> {
+    return this.#attempt.watch(() => this.#in(model, collection, only(options, "namespace"))[0].insert(data));
   }
 
   /** Change members of an entity at the commit, as {@link TransactionCollection.patch} does. */
-  async patch(
+  patch(
     model: Model,
     collection: string,
     key: string | Urn,
     changes: object,
     options: TransactionChangeOptions & NamespaceOption = {},
   ): Promise<void> {
-    const [handle, rest] = this.#in(model, collection, options);
-    return handle.patch(key, changes, rest);
+    return this.#attempt.watch(() => {
+      const [handle, rest] = this.#in(model, collection, options);
+      return handle.patch(key, changes, rest);
+    });
   }
 
   /** Delete an entity at the commit, if it exists. */
-  async delete(
+  delete(
     model: Model,
     collection: string,
     key: string | Urn,
     options: TransactionChangeOptions & NamespaceOption = {},
   ): Promise<void> {
-    const [handle, rest] = this.#in(model, collection, options);
-    return handle.delete(key, rest);
+    return this.#attempt.watch(() => {
+      const [handle, rest] = this.#in(model, collection, options);
+      return handle.delete(key, rest);
+    });
   }
 
   #in<O extends NamespaceOption>(
@@ -219,12 +260,17 @@ export class ExplicitTransaction extends Transaction {
    * @throws TransactionConflictError if something that it read has changed. Nothing was written.
    */
   async commit(): Promise<void> {
-    await this.#attempt.commit();
+    try {
+      await this.#attempt.commit();
+    } finally {
+      await this.#attempt.release();
+    }
   }
 
   /** End the transaction without writing. It does nothing after a commit. */
   discard(): void {
     this.#attempt.end();
+    void this.#attempt.release();
   }
 
   /** `discard`, for `using`. */
@@ -236,7 +282,8 @@ export class ExplicitTransaction extends Transaction {
 /** Begin one attempt. */
 export function beginTransaction(core: Core, options: TransactionOptions): ExplicitTransaction {
   checkNotNested(core);
-  return new ExplicitTransaction(new Attempt(core, checkSignal(only(options, "signal").signal)));
+  const { signal, readOnly = false } = only(options, "signal", "readOnly");
+  return new ExplicitTransaction(new Attempt(core, { signal: checkSignal(signal), readOnly, isManaged: false }));
 }
 
 /** Run a function until an attempt commits, fails for another reason than a conflict, or a limit is reached. */
@@ -245,7 +292,11 @@ export async function runTransaction<T>(
   run: (transaction: Transaction) => T | Promise<T>,
   options: RunTransactionOptions,
 ): Promise<T> {
-  const { maxAttempts = Infinity, maxElapsed } = only(options, "signal", "maxAttempts", "maxElapsed");
+  const {
+    maxAttempts = Infinity,
+    maxElapsed,
+    readOnly = false,
+  } = only(options, "signal", "readOnly", "maxAttempts", "maxElapsed");
   if (typeof maxAttempts !== "number" || !(maxAttempts >= 1)) {
     throw new ConfigurationError(`maxAttempts must be at least 1, not ${String(maxAttempts)}`);
   }
@@ -253,18 +304,41 @@ export async function runTransaction<T>(
   const { clock, uniform, sleep } = core.world;
   const deadline = clock() + checkTimeout(maxElapsed ?? core.options.timeoutMs);
   const outer = checkNotNested(core);
-  for (let attempts = 1; ; attempts++) {
-    const attempt = new Attempt(core, signal);
+  let reservation: string | undefined;
+  for (let attempts = 1, conflicts = 0, durationMs = 0; ; attempts++) {
+    const attempt = new Attempt(core, { signal, readOnly, isManaged: true, reservation });
+    const began = clock();
+    let ended: number | undefined;
+    let cause: ApiError | null;
     try {
       const value = await enclosing.run([...outer, attempt], () => run(new Transaction(attempt)));
+      ended = clock();
       await attempt.commit();
       return value;
     } catch (error) {
       attempt.end();
-      const cause = await attempt.causeForRerun(error);
-      const waitMs = BACKOFF.waitMs(attempts, null, uniform);
-      if (cause === null || attempts >= maxAttempts || clock() + waitMs >= deadline) {
-        throw cause ?? error;
+      ended ??= clock();
+      cause = await attempt.causeForRerun(error);
+      if (cause === null) {
+        throw error;
+      }
+    } finally {
+      await attempt.release();
+    }
+    // With a reservation the function may have waited for that itself.
+    durationMs = reservation === undefined ? Math.max(durationMs, ended - began) : durationMs;
+    conflicts += cause instanceof TransactionConflictError ? 1 : 0;
+    const waitMs = BACKOFF.waitMs(attempts, null, uniform);
+    const leftMs = deadline - clock();
+    if (attempts >= maxAttempts || waitMs >= leftMs) {
+      throw cause;
+    }
+    if (conflicts >= CONFLICTS_BEFORE_RESERVING) {
+      reservation = await attempt.reserve(conflicts, durationMs, leftMs);
+    }
+    if (reservation === undefined) {
+      if (clock() + waitMs >= deadline) {
+        throw cause;
       }
       await sleep(waitMs, signal);
     }

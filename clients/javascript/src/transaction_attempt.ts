@@ -2,8 +2,9 @@
  * One attempt at a transaction.
  *
  * Reads are strong and recorded with their versions; writes are buffered. The commit is one request with both
- * (optimistic concurrency control), under one idempotency key across its retries. The server holds nothing until then,
- * so an abandoned attempt needs no rollback.
+ * (optimistic concurrency control), under one idempotency key across its retries. A statement is evaluated over the
+ * buffered writes, and adds its reads and writes. Until the commit the server holds only what a token names: the
+ * snapshot of a read-only transaction, or the reservation of one that keeps conflicting. Both expire.
  */
 
 import type { CollectionSchema, TransactionResult } from "./_generated/models.js";
@@ -15,15 +16,24 @@ import { ask, decoded, keyHeader, limitsOf } from "./calls.js";
 import { type Core, perform } from "./core.js";
 import { type Keys, primaryKeyOf, unnamed, withoutNames } from "./documents.js";
 import { formatEtags, getEncoded, meansAbsent, type VersionMatch } from "./entities.js";
-import { ApiError, ModelMismatchError, TransactionConflictError, TransactionEndedError } from "./errors.js";
+import {
+  ApiError,
+  ConfigurationError,
+  ModelMismatchError,
+  TransactionConflictError,
+  TransactionEndedError,
+} from "./errors.js";
 import { newUuid } from "./ids.js";
 import { decodeJson, EncodedDocument, encodeDocument } from "./json.js";
 import { membersOf, objectOf } from "./merge_patch.js";
 import { asDuplicateKey, withName } from "./named_errors.js";
 import type { CallOptions } from "./options.js";
 import { keyHalves } from "./placement.js";
+import type { QueryOptions, QueryParams, QueryResult } from "./queries.js";
 import { CHECKS_MAX, type CommitOperation, labelOf, localError, TransactionBuffer } from "./transaction_buffer.js";
+import { openSnapshot, release, reserve, Statement } from "./transaction_requests.js";
 import { Urn } from "./urn.js";
+import { WatchedPromise } from "./watched_promise.js";
 
 // Rejections of what a commit writes, which may have been computed from inconsistent reads.
 const DATA_STATUSES: ReadonlySet<number> = new Set([404, 409, 422]);
@@ -36,6 +46,15 @@ export interface CollectionRef {
   readonly name: string;
 }
 
+/** How an attempt runs. */
+export interface AttemptOptions {
+  readonly signal: AbortSignal | undefined;
+  readonly readOnly: boolean;
+  /** Whether it belongs to `runTransaction`. */
+  readonly isManaged: boolean;
+  readonly reservation?: string | undefined;
+}
+
 /** The state of one attempt, and its operations. */
 export class Attempt {
   readonly core: Core;
@@ -44,11 +63,23 @@ export class Attempt {
   readonly #models = new Map<string, Promise<string>>();
   readonly #schemas = new Map<string, CollectionSchema | null>();
   readonly #running = new Set<Promise<unknown>>();
+  /** The writes and statements whose errors nobody would see. */
+  readonly #unawaited = new Set<Promise<unknown>>();
+  readonly #readOnly: boolean;
+  readonly #isManaged: boolean;
+  #reservation: string | undefined;
+  #snapshot: Promise<string> | undefined;
+  #conflict: TransactionConflictError | undefined;
+  #hasLateWrite = false;
+  #allCalls: Promise<unknown> = Promise.resolve();
   #lastWrite: Promise<unknown> = Promise.resolve();
   #isOpen = true;
   #commitError: unknown;
 
-  constructor(core: Core, signal: AbortSignal | undefined) {
+  constructor(core: Core, { signal, readOnly, isManaged, reservation }: AttemptOptions) {
+    this.#readOnly = readOnly;
+    this.#isManaged = isManaged;
+    this.#reservation = reservation;
     this.core = core;
     this.#options = signal === undefined ? {} : { signal };
   }
@@ -63,8 +94,39 @@ export class Attempt {
     this.#isOpen = false;
   }
 
+  /** Starts a write or a statement. If it fails and nobody awaits it, the commit fails with its error. */
+  watch<T>(start: () => Promise<T>): Promise<T> {
+    const call = new Promise<T>((resolve) => {
+      resolve(start());
+    });
+    if (!this.#isOpen) {
+      this.#hasLateWrite = true;
+      return call;
+    }
+    this.#unawaited.add(call);
+    return WatchedPromise.of(call, () => this.#unawaited.delete(call));
+  }
+
+  /** Runs a statement after all earlier calls, and before all later ones. */
+  query<T>(text: string, params: QueryParams, options: QueryOptions): Promise<QueryResult<T>> {
+    const statement = new Statement(this.core, text, params, { ...options, ...this.#options });
+    const call = this.#after(this.#allCalls, async () =>
+      this.#readOnly
+        ? statement.run<T>(null, await this.#openSnapshot())
+        : statement.run<T>(this.#buffer, this.#reservation),
+    );
+    this.#lastWrite = call.catch((error: unknown) => {
+      // A conflict fails the attempt even if the caller catches it.
+      this.#conflict ??= error instanceof TransactionConflictError ? error : undefined;
+    });
+    return call;
+  }
+
   /** A new copy of the document, or null. */
   get(collection: CollectionRef, key: string | Urn): Promise<unknown> {
+    if (this.#readOnly) {
+      return this.batchGet(collection, [key]).then(([document]) => document);
+    }
     return this.#call(collection, async ({ locate }) => this.#parsed(await this.#document(locate(key))));
   }
 
@@ -72,19 +134,25 @@ export class Attempt {
   batchGet(collection: CollectionRef, given: readonly (string | Urn)[]): Promise<unknown[]> {
     return this.#call(collection, async ({ locate }) => {
       const wanted = given.map((key) => locate(key));
-      const unread = new Set(wanted.filter(({ urn }) => !this.#buffer.knows(urn)).map(({ urn }) => urn.uuid));
-      this.#buffer.checkRoomToRead(unread.size);
-      const result = await batch.batchGet(this.core, () => locate, unread, { ...this.#options, consistency: "strong" });
+      // A snapshot repeats its reads by itself, so they are neither kept nor limited.
+      const buffer = this.#readOnly ? new TransactionBuffer() : this.#buffer;
+      const snapshot = this.#readOnly ? await this.#openSnapshot() : undefined;
+      const unread = new Set(wanted.filter(({ urn }) => !buffer.knows(urn)).map(({ urn }) => urn.uuid));
+      if (snapshot === undefined) {
+        buffer.checkRoomToRead(unread.size);
+      }
+      const options = { ...this.#options, consistency: "strong" } as const;
+      const result = await batch.batchGet(this.core, () => locate, unread, options, snapshot);
       if (result.failed[0] !== undefined) {
         throw result.failed[0].error;
       }
       for (const { urn, version, doc } of result.ok) {
-        this.#buffer.recordRead({ urn, version, document: encodeDocument(doc), isRounded: true });
+        buffer.recordRead({ urn, version, document: encodeDocument(doc), isRounded: true });
       }
       for (const urn of result.missing) {
-        this.#buffer.recordRead({ urn, version: 0, document: null });
+        buffer.recordRead({ urn, version: 0, document: null });
       }
-      return wanted.map((address) => this.#parsed(this.#buffer.document(address)));
+      return wanted.map((address) => this.#parsed(buffer.document(address)));
     });
   }
 
@@ -156,8 +224,13 @@ export class Attempt {
   async commit(): Promise<void> {
     this.#checkOpen();
     this.end();
-    await Promise.all(this.#running);
-    const operations = this.#buffer.operations();
+    await this.#finishCalls();
+    const buffer = this.#buffer;
+    const operations = buffer.operations();
+    // A lone read is serializable at its own instant. Only a single attempt promises to report that it is stale.
+    if (this.#isManaged && !buffer.hasWrites && !buffer.mayBeInconsistent) {
+      return;
+    }
     try {
       await this.#commit(operations);
     } catch (error) {
@@ -167,12 +240,32 @@ export class Attempt {
     }
   }
 
-  /** The conflict or lock timeout that explains why the attempt failed with `error`; null if `error` stands. */
+  /** Releases the snapshot or the reservation, if the attempt still has one. */
+  async release(): Promise<void> {
+    const [reservation, snapshot] = [this.#reservation, this.#snapshot];
+    this.#reservation = this.#snapshot = undefined;
+    // The read that failed to open the snapshot has that error.
+    const token = reservation ?? (await snapshot?.catch(() => undefined));
+    if (token !== undefined) {
+      await release(this.core, token);
+    }
+  }
+
+  /** Reserves all that the attempt has read and written for the next one, and returns the token, if any. */
+  reserve(conflicts: number, durationMs: number, timeout: number): Promise<string | undefined> {
+    const retry = { conflicts, duration_ms: Math.round(durationMs), ...this.#buffer.footprint() };
+    return reserve(this.core, retry, { ...this.#options, timeout });
+  }
+
+  /** The transient failure that explains why the attempt failed with `error`; null if `error` stands. */
   async causeForRerun(error: unknown): Promise<ApiError | null> {
     if ((error as Partial<ApiError> | null | undefined)?.outcomeUnknown === true) {
       return null;
     }
-    if (isLockTimeout(error)) {
+    if (this.#conflict !== undefined) {
+      return this.#conflict;
+    }
+    if (isLockTimeout(error) || (this.#readOnly && error instanceof ApiError && error.code === "snapshot_lost")) {
       return error;
     }
     if (error !== undefined && error === this.#commitError) {
@@ -183,10 +276,12 @@ export class Attempt {
         return null;
       }
     }
-    // A single read is consistent by itself. Several may have straddled another transaction's commit.
+    if (!this.#buffer.mayBeInconsistent) {
+      return null;
+    }
     const checks = this.#buffer.checks();
     try {
-      for (let start = 0; checks.length > 1 && start < checks.length; start += CHECKS_MAX) {
+      for (let start = 0; start === 0 || start < checks.length; start += CHECKS_MAX) {
         await this.#send(checks.slice(start, start + CHECKS_MAX), keyHeader(this.core, undefined));
       }
     } catch (failure) {
@@ -194,6 +289,27 @@ export class Attempt {
       return failure instanceof TransactionConflictError || isLockTimeout(failure) ? failure : null;
     }
     return null;
+  }
+
+  async #finishCalls(): Promise<void> {
+    const wasBusy = this.#running.size > 0;
+    await Promise.all([...this.#running, ...this.#unawaited]);
+    if (wasBusy) {
+      // Code that was waiting for those calls may go on to write, and half of its writes must not commit.
+      await this.core.world.sleep(0, this.#options.signal);
+    }
+    if (this.#conflict !== undefined) {
+      throw this.#conflict;
+    }
+    if (this.#hasLateWrite) {
+      throw new ConfigurationError(
+        "the transaction was still in use at its commit, so nothing was written: await its calls",
+      );
+    }
+  }
+
+  #openSnapshot(): Promise<string> {
+    return (this.#snapshot ??= openSnapshot(this.core, this.#options));
   }
 
   async #commit(operations: readonly CommitOperation[]): Promise<void> {
@@ -216,11 +332,18 @@ export class Attempt {
     mode?: string,
   ): Promise<readonly TransactionResult[]> {
     const [first] = operations;
-    if (first === undefined) {
+    const reads = mode === "preview" ? [] : [...this.#buffer.statementReads];
+    if (first === undefined && reads.length === 0) {
       return [];
     }
     const operation = OPERATIONS.commitTransaction;
-    const head = mode === undefined ? "" : `"mode":"${mode}",`;
+    let head = mode === undefined ? "" : `"mode":"${mode}",`;
+    head += reads.length === 0 ? "" : `"reads":${JSON.stringify(reads)},`;
+    if (mode !== "preview" && this.#reservation !== undefined) {
+      // The request releases it.
+      head += `"token":${JSON.stringify(this.#reservation)},`;
+      this.#reservation = undefined;
+    }
     const answer = await perform(this.core, {
       operation,
       target: operation.path,
@@ -228,8 +351,8 @@ export class Attempt {
       headers: { "Content-Type": "application/json", ...key },
       body: `{${head}"operations":[${operations.map(({ encoded }) => encoded).join(",")}]}`,
       // The shard of the first operation holds the commit record, so its leader saves a hop.
-      hash: keyHalves(first.urn.uuid),
-      namespace: first.urn.namespace,
+      ...(first === undefined ? {} : { hash: keyHalves(first.urn.uuid) }),
+      namespace: first?.urn.namespace ?? this.core.options.namespace,
       repeatable: "Idempotency-Key" in key,
     }).catch((error: unknown) => {
       const address = error instanceof ApiError ? this.#buffer.address(error.problem["urn"]) : undefined;
@@ -250,18 +373,28 @@ export class Attempt {
 
   /** Runs after all earlier writes, so that calls take effect in the order made even if they are not awaited. */
   #call<T>(collection: CollectionRef, run: (keys: Keys) => Promise<T>): Promise<T> {
+    return this.#after(this.#lastWrite, async () => run(await this.#keys(collection)));
+  }
+
+  #after<T>(earlier: Promise<unknown>, run: () => Promise<T>): Promise<T> {
     this.#checkOpen();
-    const call = this.#lastWrite.then(async () => run(await this.#keys(collection)));
+    const call = earlier.then(run);
     this.#running.add(call);
-    void call
-      .catch((error: unknown) => {
+    const ended = call.then(
+      () => this.#running.delete(call),
+      (error: unknown) => {
+        this.#running.delete(call);
         this.#forgetModels(error);
-      })
-      .then(() => this.#running.delete(call));
+      },
+    );
+    this.#allCalls = this.#allCalls.then(() => ended);
     return call;
   }
 
   #write<T>(collection: CollectionRef, run: (keys: Keys) => Promise<T>): Promise<T> {
+    if (this.#readOnly) {
+      throw new ConfigurationError("a read-only transaction cannot write: run it without readOnly");
+    }
     const call = this.#call(collection, run);
     // Its caller gets its error.
     this.#lastWrite = call.catch(() => undefined);

@@ -28,10 +28,14 @@ export interface Read {
   readonly isRounded?: boolean;
 }
 
+/** A write that a statement asks for. */
+export type StatementWrite = Omit<Write, "bytes">;
+
 interface Write extends Address {
   readonly op: "put" | "patch" | "delete";
   readonly body: string;
   readonly bytes: number;
+  readonly isUpdate?: boolean;
 }
 
 /** The read set and the write set of one attempt. A method that throws changes nothing. */
@@ -48,6 +52,19 @@ export class TransactionBuffer {
   mayHideCascades = false;
   /** Whether cascades or defaults could give the steps another effect than the net writes. */
   #dependsOnOrder = false;
+  /** What statements have read, in the server's opaque form. */
+  readonly statementReads = new Set<string>();
+  readCount = 0;
+
+  /** Whether anything was written. */
+  get hasWrites(): boolean {
+    return this.#writes.size > 0;
+  }
+
+  /** Whether the reads may have straddled another transaction's commit, which one read by key cannot. */
+  get mayBeInconsistent(): boolean {
+    return this.#reads.size > 1 || this.statementReads.size > 0;
+  }
 
   /** The version that was read: 0 if there was no entity, undefined if it was not read. */
   version(urn: Urn): number | undefined {
@@ -79,6 +96,16 @@ export class TransactionBuffer {
     } else if (first.isRounded === true && read.isRounded !== true) {
       // If the version has changed the commit fails, so rounded numbers are never written.
       this.#reads.set(String(read.urn), first.version === read.version ? read : { ...first, isRounded: false });
+    }
+  }
+
+  /** Adds all writes of a statement, or throws TooLargeError. */
+  recordStatementWrites(given: readonly StatementWrite[]): void {
+    const writes = given.map((write) => ({ ...write, bytes: utf8Length(write.body) }));
+    this.#setAll(writes);
+    for (const write of writes) {
+      this.#remember(write);
+      this.#log(write);
     }
   }
 
@@ -117,7 +144,6 @@ export class TransactionBuffer {
   /** Replaces any earlier write of the entity with a delete. */
   delete(address: Address): void {
     this.#store(address, "delete", "");
-    this.mayHideCascades = true;
   }
 
   /** Adds a patch. Returns false if the entity must be read first; throws EntityNotFoundError. */
@@ -165,6 +191,17 @@ export class TransactionBuffer {
     return [...this.#steps.map((step) => this.#operation(step.urn, step)), ...this.#unwritten()];
   }
 
+  /** The writes that a statement must see. */
+  writes(): CommitOperation[] {
+    const writes = this.mode() === "sequential" ? this.#steps : this.#writes.values();
+    return Array.from(writes, (write) => this.#operation(write.urn, write));
+  }
+
+  /** All that was read and written, as a reservation names it. */
+  footprint(): Record<"read" | "written" | "reads", string[]> {
+    return { read: [...this.#reads.keys()], written: [...this.#writes.keys()], reads: [...this.statementReads] };
+  }
+
   /** The entity with the URN that an error gives, if the transaction knows it by a name. */
   address(urn: unknown): Address | undefined {
     return this.#named.get(urn);
@@ -189,17 +226,9 @@ export class TransactionBuffer {
   #store(address: Address, op: Write["op"], body: string, changes?: string): void {
     const { urn } = address;
     const earlier = this.#writes.get(String(urn));
-    if (earlier === undefined && this.#writes.size >= WRITES_MAX) {
-      throw tooLarge(this.#writes.size + 1, "writes", WRITES_MAX);
-    }
     const bytes = utf8Length(body);
-    const total = this.#bytes + bytes - (earlier?.bytes ?? 0);
-    if (total > BYTES_MAX) {
-      throw tooLarge(total, "bytes of documents", BYTES_MAX);
-    }
     const write = { urn, name: op === "put" ? (address.name ?? earlier?.name ?? null) : null, op, body, bytes };
-    this.#writes.set(String(urn), write);
-    this.#bytes = total;
+    this.#setAll([write]);
     this.#remember(address);
     this.#dependsOnOrder ||= changes !== undefined && earlier !== undefined;
     this.#log(
@@ -207,11 +236,30 @@ export class TransactionBuffer {
     );
   }
 
+  #setAll(writes: readonly Write[]): void {
+    const net = new Map(writes.map((write) => [String(write.urn), write]));
+    let count = this.#writes.size;
+    let total = this.#bytes;
+    for (const [urn, { bytes }] of net) {
+      count += this.#writes.has(urn) ? 0 : 1;
+      total += bytes - (this.#writes.get(urn)?.bytes ?? 0);
+    }
+    if (count > WRITES_MAX) {
+      throw tooLarge(count, "writes", WRITES_MAX);
+    }
+    if (total > BYTES_MAX) {
+      throw tooLarge(total, "bytes of documents", BYTES_MAX);
+    }
+    net.forEach((write, urn) => this.#writes.set(urn, write));
+    this.#bytes = total;
+  }
+
   #log(step: Write): void {
     if (this.#steps.length <= OPERATIONS_MAX && this.#stepBytes <= BYTES_MAX) {
       this.#steps.push(step);
     }
     this.#stepBytes += step.bytes;
+    this.mayHideCascades ||= step.op === "delete";
     this.#hasDelete ||= step.op === "delete";
     this.#dependsOnOrder ||= this.#hasDelete && this.#stepBytes > 0;
   }
@@ -223,6 +271,7 @@ export class TransactionBuffer {
       members = `"op":"${write.op}"`;
       members += write.body === "" ? "" : `,"doc":${write.body}`;
       members += write.name === null ? "" : `,"name":${JSON.stringify(write.name)}`;
+      members += write.isUpdate === true ? ',"is_update":true' : "";
     }
     const condition = version === undefined ? "" : `,"if_match":${String(version)}`;
     return { urn, encoded: `{"urn":"${String(urn)}",${members}${condition}}` };

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { ConfigurationError, EntityNotFoundError, TransactionEndedError } from "../dist/esm/index.js";
+import { ConfigurationError, EntityNotFoundError, QueryError, TransactionEndedError } from "../dist/esm/index.js";
 import { connect, newUuid } from "./connect.mjs";
 import { noServer, startNode } from "./node_process.mjs";
 
@@ -66,6 +66,54 @@ live("writes that are not awaited are committed in order, as they were at the ca
   });
   await assert.rejects(failing, EntityNotFoundError);
   assert.ok(await client.exists("document", "things", "a"));
+});
+
+const APPEND = "UPDATE 'a' WITH {list: PUSH(DOCUMENT('things/a').list, @n)} IN things";
+
+live("statements that are not awaited run in order, with their parameters as they were", async (client) => {
+  await client.createCollection("things", "document");
+  await client.runTransaction((tx) => {
+    void tx.collection("things").put("a", { list: [] });
+    for (const params = { n: 0 }; params.n < 4; params.n++) void tx.query(APPEND, params);
+    void tx.patch("document", "things", "a", { done: true });
+  });
+  assert.deepEqual(await client.getByUrn("things/a"), { list: [0, 1, 2, 3], done: true });
+});
+
+live("a failure that nobody awaited aborts, even if it is long past", async (client) => {
+  const runWith = (start) =>
+    client.runTransaction(async (tx) => {
+      await tx.put("document", "things", "a", {});
+      start(tx);
+      await tx.query("RETURN 1");
+    });
+  await assert.rejects(
+    runWith((tx) => tx.query("RETURN FAIL('no')")),
+    QueryError,
+  );
+  await assert.rejects(
+    runWith((tx) => tx.query("RETURN 1", {}, { consistency: "eventual" })),
+    /option consistency/,
+  );
+  await assert.rejects(
+    runWith((tx) => tx.insert("document", "things", { _key: "a" })),
+    { name: "DuplicateKeyError" },
+  );
+  assert.equal(await client.get("document", "things", "a"), null);
+
+  await runWith((tx) => tx.query("RETURN FAIL('no')").catch(() => {}));
+  assert.deepEqual(await client.get("document", "things", "a"), {});
+});
+
+live("a function that was not awaited does not commit half of its statements", async (client) => {
+  const twice = async (tx) => {
+    for (const key of ["a", "b"]) await tx.query("INSERT {_key: @key} INTO things", { key });
+  };
+  await assert.rejects(
+    client.runTransaction((tx) => void twice(tx).catch(() => {})),
+    /still in use/,
+  );
+  assert.equal(await client.get("document", "things", "a"), null);
 });
 
 live("misuse is refused", async (client) => {

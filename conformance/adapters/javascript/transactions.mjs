@@ -8,6 +8,11 @@ function step(client, tx, given, results) {
   if (op === "raise") throw new Raised();
   if (op === "query_outside")
     return client.query(given.query).then(({ results: rows }) => rows);
+  if (op === "query")
+    return tx.query(given.query, given.params).then(
+      ({ results: rows }) => rows,
+      (error) => (given.catch ? "caught" : Promise.reject(error)),
+    );
   const handle = tx.collection(given.collection, { model: given.model });
   const data = "data_of" in given ? results[given.data_of] : given.data;
   return {
@@ -23,7 +28,7 @@ function step(client, tx, given, results) {
 
 export async function transaction(
   client,
-  { steps, once, max_attempts: maxAttempts },
+  { steps, once, max_attempts: maxAttempts, read_only: readOnly },
   signal,
 ) {
   let attempts = 0;
@@ -40,12 +45,13 @@ export async function transaction(
   };
   try {
     if (!once) {
+      const options = { maxAttempts, readOnly, signal };
       return {
-        results: await client.runTransaction(run, { maxAttempts, signal }),
+        results: await client.runTransaction(run, options),
         attempts,
       };
     }
-    const tx = client.transaction({ signal });
+    const tx = client.transaction({ readOnly, signal });
     const results = await run(tx);
     await tx.commit();
     return { results, attempts };
