@@ -203,7 +203,16 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    * @return the transaction; nothing is written unless it is committed
    */
   public AsyncTransaction transaction() {
-    return new AsyncTransaction(this, new TransactionAttempt(core), true);
+    return new AsyncTransaction(this, new TransactionAttempt(core, false), true);
+  }
+
+  /**
+   * Begins a transaction that reads one snapshot, taken at its first read.
+   *
+   * @return the transaction; closing it releases the snapshot
+   */
+  public AsyncTransaction readOnlyTransaction() {
+    return new AsyncTransaction(this, new TransactionAttempt(core, true), true);
   }
 
   /**

@@ -1,19 +1,25 @@
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.Step;
 import dev.themisdb.client.core.TransactionAttempt;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.Model;
+import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * A serializable transaction. Its writes are buffered, and take effect together at the commit or
- * not at all. Its calls may run concurrently, but all must have completed before the commit.
+ * not at all. Its calls may run concurrently, but all must have completed before the commit. A
+ * query that has failed without anybody waiting for it fails the commit.
  */
 public final class AsyncTransaction extends AsyncTransactionCalls implements AutoCloseable {
 
   private final AsyncThemisClient client;
   private final TransactionAttempt attempt;
   private final boolean isExplicit;
+  private final Queue<WatchedFuture<?>> statements = new ConcurrentLinkedQueue<>();
 
   AsyncTransaction(AsyncThemisClient client, TransactionAttempt attempt, boolean isExplicit) {
     this.client = client;
@@ -65,12 +71,28 @@ public final class AsyncTransaction extends AsyncTransactionCalls implements Aut
     if (!isExplicit) {
       throw new ConfigurationException("runTransaction commits when its function returns");
     }
-    return client.run(() -> attempt.commit().withoutValue());
+    return client.run(() -> commitFlow().withoutValue());
   }
 
   /** Ends the transaction. Writes that were not committed are discarded. */
   @Override
   public void close() {
     attempt.end();
+    var unused = client.run(attempt::release);
+  }
+
+  @Override
+  <T> CompletableFuture<QueryResult<T>> statement(
+      String text, Class<T> rowType, Map<String, ?> params, QueryOptions options) {
+    WatchedFuture<QueryResult<T>> statement = new WatchedFuture<>();
+    statements.add(statement);
+    statement.follow(
+        client.run(() -> attempt.query(text, rowType, params, options, statement::recordEnd)));
+    return statement;
+  }
+
+  /** Commits, unless a statement has failed unnoticed. */
+  Step<Boolean> commitFlow() {
+    return attempt.commit(() -> statements.forEach(WatchedFuture::throwIfUnobserved));
   }
 }

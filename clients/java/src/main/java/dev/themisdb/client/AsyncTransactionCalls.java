@@ -2,10 +2,12 @@
 
 package dev.themisdb.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.generated.Model;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,6 +17,87 @@ abstract class AsyncTransactionCalls {
   AsyncTransactionCalls() {}
 
   abstract AsyncTransactionCollectionCalls collection(String model, String name);
+
+  abstract <T> CompletableFuture<QueryResult<T>> statement(
+      String text, Class<T> rowType, Map<String, ?> params, QueryOptions options);
+
+  /**
+   * Runs a statement in this transaction, and fetches all of its rows.
+   *
+   * @param text the statement in AQL
+   * @return the rows
+   */
+  public CompletableFuture<QueryResult<JsonNode>> query(String text) {
+    return query(text, JsonNode.class, Map.of(), QueryOptions.DEFAULT);
+  }
+
+  /**
+   * Runs a statement in this transaction, and fetches all of its rows.
+   *
+   * @param text the statement in AQL
+   * @param params the values of its parameters
+   * @return the rows
+   */
+  public CompletableFuture<QueryResult<JsonNode>> query(String text, Map<String, ?> params) {
+    return query(text, JsonNode.class, params, QueryOptions.DEFAULT);
+  }
+
+  /**
+   * Runs a statement in this transaction, and fetches all of its rows.
+   *
+   * @param text the statement in AQL
+   * @param params the values of its parameters
+   * @param options its options, without a consistency or an idempotency key
+   * @return the rows
+   */
+  public CompletableFuture<QueryResult<JsonNode>> query(
+      String text, Map<String, ?> params, QueryOptions options) {
+    return query(text, JsonNode.class, params, options);
+  }
+
+  /**
+   * Runs a statement in this transaction, and fetches all of its rows as objects.
+   *
+   * @param <T> what rows are read as
+   * @param text the statement in AQL
+   * @param rowType what rows are read as
+   * @return the rows
+   */
+  public <T> CompletableFuture<QueryResult<T>> query(String text, Class<T> rowType) {
+    return query(text, rowType, Map.of(), QueryOptions.DEFAULT);
+  }
+
+  /**
+   * Runs a statement in this transaction, and fetches all of its rows as objects.
+   *
+   * @param <T> what rows are read as
+   * @param text the statement in AQL
+   * @param rowType what rows are read as
+   * @param params the values of its parameters
+   * @return the rows
+   */
+  public <T> CompletableFuture<QueryResult<T>> query(
+      String text, Class<T> rowType, Map<String, ?> params) {
+    return query(text, rowType, params, QueryOptions.DEFAULT);
+  }
+
+  /**
+   * Runs a statement in this transaction, and fetches all of its rows as objects.
+   *
+   * <p>It sees the transaction's writes, and adds its own. One that fails adds none. The commit
+   * validates all that it has read, phantoms included. Statements run in the order made.
+   *
+   * @param <T> what rows are read as
+   * @param text the statement in AQL
+   * @param rowType what rows are read as
+   * @param params the values of its parameters
+   * @param options its options, without a consistency or an idempotency key
+   * @return the rows
+   */
+  public <T> CompletableFuture<QueryResult<T>> query(
+      String text, Class<T> rowType, Map<String, ?> params, QueryOptions options) {
+    return statement(text, rowType, params, options);
+  }
 
   /**
    * Reads a document, with this transaction's writes applied.

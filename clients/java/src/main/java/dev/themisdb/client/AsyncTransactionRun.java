@@ -33,7 +33,7 @@ final class AsyncTransactionRun<T> {
   /** Begins an attempt, and returns the result of the whole run. */
   CompletableFuture<T> begin() {
     try {
-      attempt(new TransactionAttempt(client.core()));
+      attempt(policy.nextAttempt());
     } catch (RuntimeException | Error error) {
       result.completeExceptionally(error);
     }
@@ -42,7 +42,7 @@ final class AsyncTransactionRun<T> {
 
   private void attempt(TransactionAttempt attempt) {
     AsyncTransaction transaction = new AsyncTransaction(client, attempt, false);
-    var unusedEnd = result.whenComplete((value, error) -> attempt.end());
+    var unusedEnd = result.whenComplete((value, error) -> transaction.close());
     Consumer<Throwable> failed = error -> rerunOrFail(attempt, error);
     try {
       var unused =
@@ -51,7 +51,7 @@ final class AsyncTransactionRun<T> {
               .whenComplete(
                   (value, error) -> {
                     if (error == null) {
-                      run(attempt::commit, done -> result.complete(value), failed);
+                      run(transaction::commitFlow, done -> result.complete(value), failed);
                     } else {
                       failed.accept(error);
                     }

@@ -195,7 +195,16 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    * @return the transaction; nothing is written unless it is committed
    */
   public Transaction transaction() {
-    return new Transaction(this, new TransactionAttempt(core), true);
+    return new Transaction(this, new TransactionAttempt(core, false), true);
+  }
+
+  /**
+   * Begins a transaction that reads one snapshot, taken at its first read.
+   *
+   * @return the transaction; closing it releases the snapshot
+   */
+  public Transaction readOnlyTransaction() {
+    return new Transaction(this, new TransactionAttempt(core, true), true);
   }
 
   /**

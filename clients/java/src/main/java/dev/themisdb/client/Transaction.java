@@ -4,6 +4,7 @@ import dev.themisdb.client.core.RerunPolicy;
 import dev.themisdb.client.core.TransactionAttempt;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.Model;
+import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -22,12 +23,18 @@ public final class Transaction extends TransactionCalls implements AutoCloseable
     this.isExplicit = isExplicit;
   }
 
+  @Override
+  <T> QueryResult<T> statement(
+      String text, Class<T> rowType, Map<String, ?> params, QueryOptions options) {
+    return client.run(() -> attempt.query(text, rowType, params, options, error -> {}));
+  }
+
   /** Runs a function until an attempt commits, its error stands, or a limit is reached. */
   static <T> T run(
       ThemisClient client, Function<Transaction, T> function, TransactionOptions options) {
     RerunPolicy policy = new RerunPolicy(client.core(), options);
     while (true) {
-      TransactionAttempt attempt = new TransactionAttempt(client.core());
+      TransactionAttempt attempt = policy.nextAttempt();
       try {
         T value = attempt.enclosing(() -> function.apply(new Transaction(client, attempt, false)));
         client.run(attempt::commit);
@@ -92,5 +99,8 @@ public final class Transaction extends TransactionCalls implements AutoCloseable
   @Override
   public void close() {
     attempt.end();
+    if (attempt.holdsToken()) {
+      client.run(attempt::release);
+    }
   }
 }

@@ -6,21 +6,28 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long {@code runTransaction} keeps running its function after conflicts.
+ * How {@code runTransaction} runs its function, and for how long it reruns it after conflicts.
  *
  * @param maxAttempts the maximum number of runs
  * @param maxElapsed the time after which no new run begins; null for the client's timeout
+ * @param readOnly whether it reads one snapshot, taken at the first read; then it cannot write, and
+ *     never conflicts
  */
-public record TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed) {
+public record TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed, boolean readOnly) {
 
   /** Only the client's timeout limits the runs. */
   public static final TransactionOptions DEFAULT = new TransactionOptions(Integer.MAX_VALUE, null);
+
+  /** A read-only transaction. */
+  public static final TransactionOptions READ_ONLY = DEFAULT.withReadOnly(true);
 
   /**
    * Checks the limits.
    *
    * @param maxAttempts the maximum number of runs
    * @param maxElapsed the time after which no new run begins; null for the client's timeout
+   * @param readOnly whether it reads one snapshot, taken at the first read; then it cannot write,
+   *     and never conflicts
    * @throws ConfigurationException when they cannot work
    */
   public TransactionOptions {
@@ -33,13 +40,33 @@ public record TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed)
   }
 
   /**
+   * The limits of a transaction that may write.
+   *
+   * @param maxAttempts the maximum number of runs
+   * @param maxElapsed the time after which no new run begins; null for the client's timeout
+   */
+  public TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed) {
+    this(maxAttempts, maxElapsed, false);
+  }
+
+  /**
+   * The same, read-only or not.
+   *
+   * @param isReadOnly whether it reads one snapshot
+   * @return new options
+   */
+  public TransactionOptions withReadOnly(boolean isReadOnly) {
+    return new TransactionOptions(maxAttempts, maxElapsed, isReadOnly);
+  }
+
+  /**
    * The same with another number of runs.
    *
    * @param attempts the maximum number of runs
    * @return new options
    */
   public TransactionOptions withMaxAttempts(int attempts) {
-    return new TransactionOptions(attempts, maxElapsed);
+    return new TransactionOptions(attempts, maxElapsed, readOnly);
   }
 
   /**
@@ -49,6 +76,6 @@ public record TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed)
    * @return new options
    */
   public TransactionOptions withMaxElapsed(Duration elapsed) {
-    return new TransactionOptions(maxAttempts, elapsed);
+    return new TransactionOptions(maxAttempts, elapsed, readOnly);
   }
 }

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.errors.QueryException;
 import dev.themisdb.client.errors.TransactionEndedException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +73,46 @@ class TransactionLiveTest {
         .thenCompose(none -> tx.put("document", "accounts", "a", new Account(a.join().n - 1)))
         .thenCompose(none -> tx.put("document", "accounts", "b", new Account(b.join().n + 1)))
         .thenApply(none -> b.join().n);
+  }
+
+  @Test
+  void concurrentStatementsRunInOrderWithTheirParametersAsTheyWere() {
+    client.put("document", "things", "a", Map.of("list", List.of()));
+    String append = "FOR t IN things UPDATE t WITH {list: PUSH(t.list, @n)} IN things";
+    async
+        .runTransaction(
+            tx -> {
+              Map<String, Integer> params = new HashMap<>();
+              for (int n = 0; n < 4; n++) {
+                params.put("n", n);
+                var unused = tx.query(append, params);
+              }
+              return tx.patch("document", "things", "a", Map.of("done", true));
+            })
+        .join();
+    assertEquals(
+        "[[0,1,2,3],true]",
+        client.query("FOR t IN things RETURN [t.list, t.done]").get(0).toString());
+  }
+
+  @Test
+  void aFailedStatementAbortsUnlessItWasHandled() {
+    var ignored =
+        async.runTransaction(
+            tx -> {
+              var unused = tx.query("RETURN FAIL('no')");
+              return tx.query("INSERT {_key: 'a'} INTO things");
+            });
+    assertEquals(
+        QueryException.class,
+        assertThrows(CompletionException.class, ignored::join).getCause().getClass());
+    async
+        .runTransaction(
+            tx ->
+                tx.query("RETURN FAIL('no')")
+                    .exceptionallyCompose(error -> tx.query("INSERT {_key: 'b'} INTO things")))
+        .join();
+    assertEquals(List.of("b"), client.query("FOR t IN things RETURN t._key", String.class));
   }
 
   @Test

@@ -83,6 +83,9 @@ public final class AsyncDriver implements Refresher.Refreshable, AutoCloseable {
       timer.completeOnTimeout(true, sleep.nanos(), TimeUnit.NANOSECONDS);
       return (CompletableFuture<E>) timer;
     }
+    if (effect instanceof Effect.Wait wait) {
+      return (CompletableFuture<E>) wait.turn();
+    }
     if (effect instanceof Effect.LoadTopology load) {
       return (CompletableFuture<E>) loadTopology(load.timeoutNanos(), load.isRefresh());
     }

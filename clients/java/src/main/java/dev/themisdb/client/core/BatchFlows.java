@@ -48,10 +48,21 @@ public final class BatchFlows {
    */
   public static Step<BatchGetResult> get(
       Core core, BatchAddressing places, List<? extends CharSequence> names, ReadOptions options) {
+    return get(core, places, names, options, null);
+  }
+
+  /** Reads many; {@code snapshot} is the token of a read-only transaction. */
+  static Step<BatchGetResult> get(
+      Core core,
+      BatchAddressing places,
+      List<? extends CharSequence> names,
+      ReadOptions options,
+      @Nullable String snapshot) {
     EntityLocator.Asked asked =
         new EntityLocator.Asked(options.namespace(), options.timeout(), core.clock.getAsLong());
     Freshness freshness = core.freshness(options.consistency(), options.maxLag());
-    return places.then(core, asked, names, find -> get(core, find, names, asked, freshness));
+    return places.then(
+        core, asked, names, find -> get(core, find, names, asked, freshness, snapshot));
   }
 
   private static Step<BatchGetResult> get(
@@ -59,13 +70,17 @@ public final class BatchFlows {
       Function<CharSequence, Address> find,
       List<? extends CharSequence> names,
       EntityLocator.Asked asked,
-      Freshness freshness) {
+      Freshness freshness,
+      @Nullable String snapshot) {
     BatchItems board = new BatchItems(names.size());
     @Nullable Address[] addresses = new Address[names.size()];
     Operation operation = Operation.BATCH_GET;
     List<Item> items = collect(operation, names, find, index -> "", addresses, board);
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put(Headers.CONTENT_TYPE, Headers.JSON);
+    if (snapshot != null) {
+      headers.put("Themis-Transaction", snapshot);
+    }
     BatchRun run =
         new BatchRun(
             core,

@@ -4,6 +4,7 @@ import dev.themisdb.client.transport.Request;
 import dev.themisdb.client.transport.Response;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,13 @@ public sealed interface Effect<E> {
    * @param nanos how long
    */
   record Sleep(long nanos) implements Effect<Boolean> {}
+
+  /**
+   * Wait for other flows. Results in true.
+   *
+   * @param turn completes when this flow may go on; the driver may cancel it
+   */
+  record Wait(CompletableFuture<Boolean> turn) implements Effect<Boolean> {}
 
   /**
    * See to it that a load of the topology has been tried; concurrent ones are one.

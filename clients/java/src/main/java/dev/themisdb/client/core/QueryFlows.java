@@ -28,7 +28,7 @@ public final class QueryFlows {
       Pattern.compile(
           "(?<![a-z_])(?:insert|update|replace|remove|upsert)(?![a-z0-9_])",
           Pattern.CASE_INSENSITIVE);
-  private static final int PAGE_SIZE_MAX = 100_000;
+  static final int PAGE_SIZE_MAX = 100_000;
   private static final Duration CLOSING = Duration.ofSeconds(5);
 
   private QueryFlows() {}
@@ -54,7 +54,11 @@ public final class QueryFlows {
     // Nobody waits for the first ones: the fewer answers, the sooner. The server limits their
     // bytes.
     Rows<T> rows = new Rows<>(core, text, rowType, params, options, PAGE_SIZE_MAX);
-    long began = core.clock.getAsLong();
+    return all(rows, core.clock.getAsLong());
+  }
+
+  /** Fetches the remaining rows; {@code began} is since when the time counts. */
+  static <T> Step<QueryResult<T>> all(Rows<T> rows, long began) {
     return Step.recovering(
         () -> all(rows, new ArrayList<>(), began),
         error -> {
@@ -102,7 +106,10 @@ public final class QueryFlows {
       Map<String, ?> params,
       QueryOptions options,
       @Nullable Integer size) {
-    Freshness freshness = core.freshness(options.consistency(), options.maxLag());
+    Freshness freshness =
+        operation == Operation.QUERY_IN_TRANSACTION
+            ? Freshness.UNSAID
+            : core.freshness(options.consistency(), options.maxLag());
     ObjectNode values = params.isEmpty() ? null : core.options.json().document(params);
     Call call = new Call(operation, operation.path(), timeoutNanos(core, options));
     call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);

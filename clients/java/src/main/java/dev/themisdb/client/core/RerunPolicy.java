@@ -2,20 +2,32 @@ package dev.themisdb.client.core;
 
 import dev.themisdb.client.RetryPolicy;
 import dev.themisdb.client.TransactionOptions;
+import dev.themisdb.client.errors.ApiException;
+import dev.themisdb.client.errors.TransactionConflictException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** Decides whether and when {@code runTransaction} runs its function again. */
+/**
+ * Decides whether and when {@code runTransaction} runs its function again: after a backoff at
+ * first, then with a reservation of its data.
+ */
 public final class RerunPolicy {
 
   // The cap is low because a client that sleeps long keeps losing to those that have just begun.
   private static final RetryPolicy BACKOFF =
       RetryPolicy.DEFAULT.withBackoff(Duration.ofMillis(10), Duration.ofMillis(500));
+  private static final int CONFLICTS_BEFORE_RESERVING = 2;
 
   private final Core core;
   private final int attemptsMax;
   private final long deadline;
+  private final boolean isReadOnly;
   private int attempts;
+  private int conflicts;
+  private long durationNanos;
+  private @Nullable String reservation;
 
   /**
    * Starts the clock.
@@ -27,11 +39,21 @@ public final class RerunPolicy {
     this.core = core;
     this.attemptsMax = options.maxAttempts();
     this.deadline = core.clock.getAsLong() + core.timeoutNanos(options.maxElapsed());
+    this.isReadOnly = options.readOnly();
   }
 
   /**
-   * Ends a failed attempt, and backs off if another is to follow. At the limits it fails with the
-   * conflict.
+   * Begins the next attempt.
+   *
+   * @return the attempt
+   */
+  public TransactionAttempt nextAttempt() {
+    return new TransactionAttempt(core, isReadOnly, true, reservation);
+  }
+
+  /**
+   * Ends a failed attempt, and waits for its turn if another is to follow. At the limits it fails
+   * with the conflict.
    *
    * @param attempt the attempt
    * @param error what its function or its commit failed with
@@ -42,16 +64,41 @@ public final class RerunPolicy {
     attempts++;
     return attempt
         .causeForRerun(Objects.requireNonNullElse(AsyncDriver.unwrapped(error), error))
+        .then(cause -> attempt.release().map(released -> cause))
+        .then(cause -> cause.isEmpty() ? Step.done(false) : awaitTurn(attempt, cause.get()));
+  }
+
+  private Step<Boolean> awaitTurn(TransactionAttempt attempt, ApiException cause) {
+    // With a reservation the function may have waited for that itself.
+    if (reservation == null) {
+      durationNanos = Math.max(durationNanos, attempt.durationNanos);
+    }
+    conflicts += cause instanceof TransactionConflictException ? 1 : 0;
+    long wait = RetryLoop.backoffNanos(core, BACKOFF, attempts);
+    checkLimits(cause, wait);
+    return reserve(attempt)
         .then(
-            cause -> {
-              if (cause.isEmpty()) {
-                return Step.done(false);
+            token -> {
+              reservation = token.orElse(null);
+              if (token.isPresent()) {
+                return Step.done(true);
               }
-              long wait = RetryLoop.backoffNanos(core, BACKOFF, attempts);
-              if (attempts >= attemptsMax || wait >= deadline - core.clock.getAsLong()) {
-                throw cause.get();
-              }
+              checkLimits(cause, wait);
               return Step.after(new Effect.Sleep(wait), slept -> Step.done(true));
             });
+  }
+
+  private Step<Optional<String>> reserve(TransactionAttempt attempt) {
+    if (conflicts < CONFLICTS_BEFORE_RESERVING) {
+      return Step.done(Optional.empty());
+    }
+    var retry = attempt.buffer.footprint(conflicts, Duration.ofNanos(durationNanos).toMillis());
+    return TransactionRequests.reserve(core, retry, deadline - core.clock.getAsLong());
+  }
+
+  private void checkLimits(ApiException cause, long wait) {
+    if (attempts >= attemptsMax || wait >= deadline - core.clock.getAsLong()) {
+      throw cause;
+    }
   }
 }

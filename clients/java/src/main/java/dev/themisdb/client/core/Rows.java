@@ -30,7 +30,7 @@ public final class Rows<T> {
   private final Class<T> rowType;
   private final Map<String, ?> params;
   private final QueryOptions options;
-  private final int pageSize;
+  final int pageSize;
   private final ArrayDeque<JsonNode> buffer = new ArrayDeque<>();
   private boolean begun;
   private boolean closed;
@@ -81,6 +81,11 @@ public final class Rows<T> {
    */
   public void keep(Object reader, CursorKeepAlive keeper) {
     renewal = new CursorRenewal(idleTtl(), reader, keeper);
+  }
+
+  /** Takes the first page from a request that was sent elsewhere. */
+  void begin(CallResult answer) {
+    var unused = take(answer);
   }
 
   private Duration idleTtl() {

@@ -127,6 +127,9 @@ public final class SyncDriver implements Refresher.Refreshable, AutoCloseable {
       TimeUnit.NANOSECONDS.sleep(sleep.nanos());
       return (E) (Boolean) true;
     }
+    if (effect instanceof Effect.Wait wait) {
+      return (E) wait.turn().get();
+    }
     if (effect instanceof Effect.LoadTopology load) {
       return (E) loadTopology(load.timeoutNanos(), load.isRefresh());
     }

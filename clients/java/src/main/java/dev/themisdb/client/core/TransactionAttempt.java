@@ -1,6 +1,8 @@
 package dev.themisdb.client.core;
 
 import dev.themisdb.client.CallOptions;
+import dev.themisdb.client.QueryOptions;
+import dev.themisdb.client.QueryResult;
 import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.CallException;
 import dev.themisdb.client.errors.ConfigurationException;
@@ -22,8 +24,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Reads are strong and recorded with their versions; writes are buffered. The commit is one
  * request with both (optimistic concurrency control), under one idempotency key across its retries.
- * The server holds nothing until then, so an abandoned attempt needs no rollback.
+ * A statement is evaluated over the buffered writes, and adds its reads and writes. Until the
+ * commit the server holds only what a token names: the snapshot of a read-only transaction, or the
+ * reservation of one that keeps conflicting. Both expire.
  */
 public final class TransactionAttempt {
 
@@ -50,19 +55,118 @@ public final class TransactionAttempt {
   private final AtomicBoolean isOpen = new AtomicBoolean(true);
   private final AtomicInteger callsRunning = new AtomicInteger();
   private volatile @Nullable Throwable commitError;
+  private volatile @Nullable TransactionConflictException conflict;
+  private final CallScheduler scheduler = new CallScheduler();
+  private final AtomicReference<@Nullable String> token = new AtomicReference<>();
+  final boolean isReadOnly;
+  private final boolean isManaged;
+  private final long began;
+
+  /** For how long it was open. */
+  volatile long durationNanos;
 
   /**
    * Begins; throws ConfigurationException within the function of another transaction of the client.
    *
    * @param core the client's state
+   * @param isReadOnly whether it reads one snapshot
    */
-  public TransactionAttempt(Core core) {
+  public TransactionAttempt(Core core, boolean isReadOnly) {
+    this(core, isReadOnly, false, null);
+  }
+
+  /** A managed attempt belongs to {@code runTransaction}. */
+  TransactionAttempt(
+      Core core, boolean isReadOnly, boolean isManaged, @Nullable String reservation) {
     if (ENCLOSING.get().stream().anyMatch(outer -> outer.core.equals(core))) {
       throw new ConfigurationException(
           "transactions cannot be nested: pass the open transaction on instead");
     }
     this.core = core;
     this.buffer = new TransactionBuffer(core.options.json());
+    this.isReadOnly = isReadOnly;
+    this.isManaged = isManaged;
+    this.began = core.clock.getAsLong();
+    token.set(reservation);
+  }
+
+  /**
+   * Runs a statement after all earlier calls, and before all later ones.
+   *
+   * @param <T> what rows are read as
+   * @param text the statement
+   * @param rowType what rows are read as
+   * @param params the values of its parameters
+   * @param options its options
+   * @param end gets its error or null, before any later call begins
+   * @return all rows
+   */
+  public <T> Step<QueryResult<T>> query(
+      String text,
+      Class<T> rowType,
+      Map<String, ?> params,
+      QueryOptions options,
+      Consumer<@Nullable Throwable> end) {
+    var statement = new TransactionRequests.Statement<>(core, text, rowType, params, options);
+    Supplier<Step<QueryResult<T>>> flow =
+        () ->
+            isReadOnly
+                ? snapshot().then(snapshot -> statement.run(null, snapshot))
+                : statement.run(buffer, token.get());
+    return schedule(
+        true,
+        flow,
+        error -> {
+          recordConflict(error);
+          end.accept(error);
+        });
+  }
+
+  /** A conflict fails the attempt even if the caller catches it. */
+  private void recordConflict(@Nullable Throwable error) {
+    if (error instanceof TransactionConflictException found) {
+      conflict = found;
+    }
+  }
+
+  /** The token of a read-only transaction, which its first read asks for. */
+  Step<String> snapshot() {
+    String known = token.get();
+    return known != null
+        ? Step.done(known)
+        : TransactionRequests.openSnapshot(core)
+            .map(
+                opened -> {
+                  token.set(opened);
+                  return opened;
+                });
+  }
+
+  void checkWritable() {
+    if (isReadOnly) {
+      throw new ConfigurationException(
+          "a read-only transaction cannot write: run it without readOnly");
+    }
+  }
+
+  /**
+   * Whether there is a snapshot or a reservation to release.
+   *
+   * @return true or false
+   */
+  public boolean holdsToken() {
+    return token.get() != null;
+  }
+
+  /**
+   * Ends the attempt, and releases its snapshot or reservation.
+   *
+   * @return whether it holds nothing any more; otherwise that expires
+   */
+  public Step<Boolean> release() {
+    end();
+    String held = token.getAndSet(null);
+    return held == null ? Step.done(true) : TransactionRequests.release(core, held);
   }
 
   /**
@@ -94,7 +198,9 @@ public final class TransactionAttempt {
 
   /** Refuses all further reads and writes. */
   public void end() {
-    isOpen.set(false);
+    if (isOpen.getAndSet(false)) {
+      durationNanos = core.clock.getAsLong() - began;
+    }
   }
 
   /**
@@ -103,12 +209,33 @@ public final class TransactionAttempt {
    * @return true
    */
   public Step<Boolean> commit() {
+    return commit(() -> {});
+  }
+
+  /**
+   * The same, unless a check throws.
+   *
+   * @param check runs when no call is running any more
+   * @return true
+   */
+  public Step<Boolean> commit(Runnable check) {
     if (!isOpen.getAndSet(false)) {
       throw new TransactionEndedException();
     }
+    durationNanos = core.clock.getAsLong() - began;
     if (callsRunning.get() > 0) {
       throw new ConfigurationException(
           "a call of the transaction is still running, so nothing was written: wait for it");
+    }
+    check.run();
+    TransactionConflictException lost = conflict;
+    if (lost != null) {
+      throw lost;
+    }
+    // A lone read is serializable at its own instant. Only a single attempt promises to report
+    // that it is stale.
+    if (isReadOnly || (isManaged && !buffer.hasWrites() && !buffer.mayBeInconsistent())) {
+      return release();
     }
     return Step.observed(
         this::sendWrites,
@@ -120,8 +247,15 @@ public final class TransactionAttempt {
 
   /** A read or write of the transaction. */
   <T> Step<T> call(Supplier<Step<T>> flow) {
+    // The read that opens the snapshot runs alone.
+    return schedule(isReadOnly && !holdsToken(), flow, error -> {});
+  }
+
+  private <T> Step<T> schedule(
+      boolean isAlone, Supplier<Step<T>> flow, Consumer<@Nullable Throwable> end) {
     callsRunning.incrementAndGet();
-    return Step.observed(
+    return scheduler.run(
+        isAlone,
         () -> {
           if (!isOpen.get()) {
             throw new TransactionEndedException();
@@ -129,16 +263,23 @@ public final class TransactionAttempt {
           return flow.get();
         },
         error -> {
+          end.accept(error);
           callsRunning.decrementAndGet();
           forgetModels(error);
         });
   }
 
-  /** The conflict or lock timeout that explains the attempt's error; empty if that stands. */
+  /** The transient failure that explains the attempt's error; empty if that stands. */
   @SuppressWarnings("ReferenceEquality") // the very error that the commit failed with
   Step<Optional<ApiException>> causeForRerun(Throwable error) {
     if (error instanceof CallException call && call.outcomeUnknown()) {
       return Step.done(Optional.empty());
+    }
+    if (conflict != null) {
+      return Step.done(Optional.of(conflict));
+    }
+    if (isReadOnly && error instanceof ApiException api && api.code().equals("snapshot_lost")) {
+      return Step.done(Optional.of(api));
     }
     boolean isOfCommit = error == commitError;
     if (error instanceof ApiException api && (isLockTimeout(api) || (isOfCommit && isLost(api)))) {
@@ -146,8 +287,7 @@ public final class TransactionAttempt {
     }
     boolean isOfData = error instanceof ApiException api && DATA_STATUSES.contains(api.status());
     List<TransactionBuffer.Entry> checks = buffer.checks();
-    // A single read is consistent by itself. Several may have straddled another commit.
-    if ((isOfCommit && !isOfData) || checks.size() < 2) {
+    if ((isOfCommit && !isOfData) || !buffer.mayBeInconsistent()) {
       return Step.done(Optional.empty());
     }
     return Step.recovering(
@@ -163,10 +303,12 @@ public final class TransactionAttempt {
 
   private Step<Boolean> validate(List<TransactionBuffer.Entry> checks) {
     int end = Math.min(checks.size(), TransactionBuffer.CHECKS_MAX);
-    return checks.isEmpty()
-        ? Step.done(true)
-        : send(checks.subList(0, end), newKey(), null)
-            .then(sent -> validate(checks.subList(end, checks.size())));
+    return send(checks.subList(0, end), newKey(), null)
+        .then(
+            sent ->
+                end == checks.size()
+                    ? Step.done(true)
+                    : validate(checks.subList(end, checks.size())));
   }
 
   private Map<String, String> newKey() {
@@ -214,7 +356,8 @@ public final class TransactionAttempt {
 
   private Step<Boolean> send(
       List<TransactionBuffer.Entry> entries, Map<String, String> key, @Nullable String mode) {
-    if (entries.isEmpty()) {
+    List<String> reads = PREVIEW.equals(mode) ? List.of() : buffer.statementReads();
+    if (entries.isEmpty() && reads.isEmpty()) {
       return Step.done(true);
     }
     Operation operation = Operation.COMMIT_TRANSACTION;
@@ -223,14 +366,22 @@ public final class TransactionAttempt {
     call.headers.putAll(key);
     call.repeatable = call.headers.containsKey(Headers.IDEMPOTENCY_KEY);
     String head = mode == null ? "{" : "{\"mode\":\"" + mode + "\",";
-    call.body =
-        entries.stream()
-            .map(TransactionBuffer.Entry::encoded)
-            .collect(Collectors.joining(",", head + "\"operations\":[", "]}"))
-            .getBytes(StandardCharsets.UTF_8);
-    // The shard of the first operation holds the commit record, so its leader saves a hop.
-    call.namespace = entries.get(0).urn().namespace();
-    call.keyHash = TokenTable.keyHash(entries.get(0).urn().uuid());
+    if (!reads.isEmpty()) {
+      head += "\"reads\":" + Json.tree(reads) + ",";
+    }
+    // The request releases it.
+    String reservation = PREVIEW.equals(mode) ? null : token.getAndSet(null);
+    if (reservation != null) {
+      head += "\"token\":" + Json.text(reservation) + ",";
+    }
+    String body = head + "\"operations\":" + TransactionBuffer.toJson(entries) + "}";
+    call.body = body.getBytes(StandardCharsets.UTF_8);
+    call.namespace = core.options.namespace();
+    if (!entries.isEmpty()) {
+      // The shard of the first operation holds the commit record, so its leader saves a hop.
+      call.namespace = entries.get(0).urn().namespace();
+      call.keyHash = TokenTable.keyHash(entries.get(0).urn().uuid());
+    }
     return Step.recovering(
             () -> RetryLoop.perform(core, call),
             error -> {

@@ -4,13 +4,18 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.Urn;
 import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.generated.TransactionResult;
+import dev.themisdb.client.generated.TransactionRetry;
+import dev.themisdb.client.generated.TransactionWrite;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +43,11 @@ final class TransactionBuffer {
     DELETE
   }
 
-  private record Write(Op op, Json.Encoded body, @Nullable String name) {}
+  private record Write(Op op, Json.Encoded body, @Nullable String name, boolean isUpdate) {
+    Write(Op op, Json.Encoded body, @Nullable String name) {
+      this(op, body, name, false);
+    }
+  }
 
   private final Json json;
   private final Map<Urn, Read> reads = new LinkedHashMap<>();
@@ -55,6 +64,11 @@ final class TransactionBuffer {
 
   /** Whether cascades or defaults could give the steps another effect than the net writes. */
   private boolean dependsOnOrder;
+
+  /** What statements have read, in the server's opaque form. */
+  private final Set<String> statementReads = new LinkedHashSet<>();
+
+  private long readCount;
 
   TransactionBuffer(Json json) {
     this.json = json;
@@ -122,7 +136,67 @@ final class TransactionBuffer {
   /** Replaces any earlier write of the entity with a delete. */
   synchronized void delete(Address address) {
     store(address, new Write(Op.DELETE, NO_BODY, null), null);
-    mayHideCascades = true;
+  }
+
+  synchronized void recordStatementReads(@Nullable String read, long count) {
+    if (read != null) {
+      statementReads.add(read);
+    }
+    readCount = count;
+  }
+
+  /** Adds all writes of a statement, or throws TooLargeException. */
+  synchronized void recordStatementWrites(List<TransactionWrite> given) {
+    List<Map.Entry<Urn, Write>> made = new ArrayList<>();
+    Map<Urn, Write> net = new HashMap<>();
+    for (TransactionWrite one : given) {
+      ObjectNode document = one.doc();
+      boolean isUpdate = Boolean.TRUE.equals(one.isUpdate());
+      Write write =
+          document == null
+              ? new Write(Op.DELETE, NO_BODY, null)
+              : new Write(Op.PUT, encoded(document), one.name(), isUpdate);
+      Urn urn = Urn.parse(one.urn());
+      made.add(Map.entry(urn, write));
+      net.put(urn, write);
+    }
+    checkRoomToWrite(net);
+    made.forEach(
+        step -> append(new Address(step.getKey(), step.getValue().name), step.getValue(), null));
+  }
+
+  synchronized List<String> statementReads() {
+    return List.copyOf(statementReads);
+  }
+
+  synchronized long readCount() {
+    return readCount;
+  }
+
+  synchronized boolean hasWrites() {
+    return !writes.isEmpty();
+  }
+
+  /** Whether the reads may have straddled another commit, which one read by key cannot. */
+  synchronized boolean mayBeInconsistent() {
+    return reads.size() > 1 || !statementReads.isEmpty();
+  }
+
+  /** The writes that a statement must see. */
+  synchronized List<Entry> writes() {
+    var made = SEQUENTIAL.equals(mode()) ? steps : writes.entrySet();
+    return made.stream().map(step -> entry(step.getKey(), step.getValue())).toList();
+  }
+
+  /** The request to reserve all that was read and written. */
+  synchronized TransactionRetry footprint(int conflicts, long durationMs) {
+    List<String> read = reads.keySet().stream().map(Urn::toString).toList();
+    List<String> written = writes.keySet().stream().map(Urn::toString).toList();
+    return new TransactionRetry(conflicts, durationMs, read, written, statementReads());
+  }
+
+  static String toJson(List<Entry> entries) {
+    return entries.stream().map(Entry::encoded).collect(Collectors.joining(",", "[", "]"));
   }
 
   /** Whether there was a delete since cascades were last recorded, and the steps can be sent. */
@@ -224,24 +298,39 @@ final class TransactionBuffer {
 
   /** Sets the net write of an entity; {@code merged} is a patch that was merged into it. */
   private void store(Address address, Write write, Json.@Nullable Encoded merged) {
-    Urn urn = address.urn();
-    Write earlier = writes.get(urn);
-    if (earlier == null && writes.size() >= WRITES_MAX) {
-      throw tooLarge(writes.size() + 1L, "writes", WRITES_MAX);
+    checkRoomToWrite(Map.of(address.urn(), write));
+    append(address, write, merged);
+  }
+
+  private void checkRoomToWrite(Map<Urn, Write> net) {
+    long count = writes.size();
+    long total = bytes;
+    for (Map.Entry<Urn, Write> each : net.entrySet()) {
+      count += writes.containsKey(each.getKey()) ? 0 : 1;
+      total += sizeOf(each.getValue()) - sizeOf(writes.get(each.getKey()));
     }
-    long total =
-        bytes + write.body.json().length - (earlier == null ? 0 : earlier.body.json().length);
+    if (count > WRITES_MAX) {
+      throw tooLarge(count, "writes", WRITES_MAX);
+    }
     if (total > BYTES_MAX) {
       throw tooLarge(total, "bytes of documents", BYTES_MAX);
     }
-    writes.put(urn, write);
-    bytes = total;
+  }
+
+  private static long sizeOf(@Nullable Write write) {
+    return write == null ? 0 : write.body.json().length;
+  }
+
+  private void append(Address address, Write write, Json.@Nullable Encoded merged) {
+    Urn urn = address.urn();
+    bytes += sizeOf(write) - sizeOf(writes.put(urn, write));
     remember(address);
     Write step = merged == null ? write : new Write(Op.PATCH, merged, null);
     if (steps.size() <= OPERATIONS_MAX && stepBytes <= BYTES_MAX) {
       steps.add(Map.entry(urn, step));
     }
     stepBytes += step.body.json().length;
+    mayHideCascades |= step.op == Op.DELETE;
     hasDelete |= step.op == Op.DELETE;
     dependsOnOrder |= merged != null || (hasDelete && stepBytes > 0);
   }
@@ -255,6 +344,9 @@ final class TransactionBuffer {
       text.append(write.op.name().toLowerCase(Locale.ROOT)).append('"');
       if (write.op != Op.DELETE) {
         text.append(",\"doc\":").append(new String(write.body.json(), StandardCharsets.UTF_8));
+      }
+      if (write.isUpdate) {
+        text.append(",\"is_update\":true");
       }
       if (write.name != null) {
         text.append(",\"name\":").append(Json.text(write.name));

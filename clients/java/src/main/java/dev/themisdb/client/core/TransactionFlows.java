@@ -65,6 +65,9 @@ public final class TransactionFlows {
    * @return a new copy of the document; empty if there is none
    */
   public Step<Optional<ObjectNode>> get(String key) {
+    if (attempt.isReadOnly) {
+      return batchGet(List.of(key)).map(found -> found.get(0));
+    }
     return call(any -> document(Address.of(any, key)));
   }
 
@@ -91,24 +94,32 @@ public final class TransactionFlows {
     return call(
         any -> {
           List<Address> wanted = given.stream().map(key -> Address.of(any, key)).toList();
-          List<Urn> unread =
-              wanted.stream()
-                  .map(Address::urn)
-                  .filter(urn -> !buffer.knows(urn))
-                  .distinct()
-                  .toList();
-          buffer.checkRoomToRead(unread.size());
-          return BatchFlows.get(core, BatchAddressing.ANYWHERE, unread, STRONG)
-              .map(
-                  result -> {
-                    if (!result.failed().isEmpty()) {
-                      throw result.failed().get(0).error();
-                    }
-                    result.ok().forEach(e -> buffer.recordRead(e.urn(), e.version(), e.doc()));
-                    result.missing().forEach(urn -> buffer.recordRead(urn, 0, null));
-                    return wanted.stream().map(this::known).toList();
-                  });
+          // A snapshot repeats its reads by itself, so they are neither kept nor limited.
+          return attempt.isReadOnly
+              ? attempt
+                  .snapshot()
+                  .then(token -> readAll(wanted, new TransactionBuffer(json), token))
+              : readAll(wanted, buffer, null);
         });
+  }
+
+  private Step<List<Optional<ObjectNode>>> readAll(
+      List<Address> wanted, TransactionBuffer into, @Nullable String snapshot) {
+    List<Urn> unread =
+        wanted.stream().map(Address::urn).filter(urn -> !into.knows(urn)).distinct().toList();
+    if (snapshot == null) {
+      into.checkRoomToRead(unread.size());
+    }
+    return BatchFlows.get(core, BatchAddressing.ANYWHERE, unread, STRONG, snapshot)
+        .map(
+            result -> {
+              if (!result.failed().isEmpty()) {
+                throw result.failed().get(0).error();
+              }
+              result.ok().forEach(e -> into.recordRead(e.urn(), e.version(), e.doc()));
+              result.missing().forEach(urn -> into.recordRead(urn, 0, null));
+              return wanted.stream().map(one -> Optional.ofNullable(into.document(one))).toList();
+            });
   }
 
   /**
@@ -142,6 +153,7 @@ public final class TransactionFlows {
    * @return its key
    */
   public Step<String> insert(Object document) {
+    attempt.checkWritable();
     Json.Encoded encoded = new Json.Encoded(json.encodeDocument(document));
     return call(
         any -> {
@@ -213,6 +225,7 @@ public final class TransactionFlows {
 
   private Step<Boolean> write(
       String key, WriteOptions options, BiFunction<Urn, Address, Step<Boolean>> next) {
+    attempt.checkWritable();
     if (options.timeout() != null || options.idempotencyKey() != null || options.withoutKey()) {
       throw new ConfigurationException(
           "a write in a transaction cannot honor a timeout or an idempotency key of its own");

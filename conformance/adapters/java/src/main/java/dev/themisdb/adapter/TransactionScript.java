@@ -9,8 +9,11 @@ import dev.themisdb.client.ThemisClient;
 import dev.themisdb.client.Transaction;
 import dev.themisdb.client.TransactionOptions;
 import dev.themisdb.client.WriteOptions;
+import dev.themisdb.client.errors.ApiException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -30,10 +33,8 @@ final class TransactionScript {
   TransactionScript(Arguments args) {
     steps = args.node("steps");
     once = args.flag("once");
-    options =
-        args.has("max_attempts")
-            ? TransactionOptions.DEFAULT.withMaxAttempts(args.number("max_attempts"))
-            : TransactionOptions.DEFAULT;
+    int attemptsMax = args.has("max_attempts") ? args.number("max_attempts") : Integer.MAX_VALUE;
+    options = new TransactionOptions(attemptsMax, null, args.flag("read_only"));
     args.done();
   }
 
@@ -42,7 +43,8 @@ final class TransactionScript {
       if (!once) {
         return outcome(client.runTransaction(tx -> attempt(client, tx), options));
       }
-      try (Transaction tx = client.transaction()) {
+      try (Transaction tx =
+          options.readOnly() ? client.readOnlyTransaction() : client.transaction()) {
         ArrayNode results = attempt(client, tx);
         tx.commit();
         return outcome(results);
@@ -55,7 +57,8 @@ final class TransactionScript {
   CompletableFuture<JsonNode> run(AsyncThemisClient client) {
     CompletableFuture<ArrayNode> done;
     if (once) {
-      AsyncTransaction tx = client.transaction();
+      AsyncTransaction tx =
+          options.readOnly() ? client.readOnlyTransaction() : client.transaction();
       done = attempt(client, tx).thenCompose(results -> tx.commit().thenApply(none -> results));
     } else {
       done = client.runTransaction(tx -> attempt(client, tx), options);
@@ -103,6 +106,16 @@ final class TransactionScript {
   private static Object step(
       ThemisClient client, Transaction tx, JsonNode step, ArrayNode results) {
     String op = opOf(step);
+    if (op.equals("query")) {
+      try {
+        return tx.query(step.get("query").textValue(), params(step));
+      } catch (ApiException error) {
+        if (!step.has("catch")) {
+          throw error;
+        }
+        return "caught";
+      }
+    }
     if (op.equals("query_outside")) {
       return client.query(step.get("query").textValue());
     }
@@ -130,6 +143,10 @@ final class TransactionScript {
   private static CompletableFuture<?> step(
       AsyncThemisClient client, AsyncTransaction tx, JsonNode step, ArrayNode results) {
     String op = opOf(step);
+    if (op.equals("query")) {
+      var rows = tx.query(step.get("query").textValue(), params(step));
+      return step.has("catch") ? rows.handle((all, error) -> all == null ? "caught" : all) : rows;
+    }
     if (op.equals("query_outside")) {
       return client.query(step.get("query").textValue());
     }
@@ -163,6 +180,12 @@ final class TransactionScript {
 
   private static JsonNode data(JsonNode step, ArrayNode results) {
     return step.has("data_of") ? results.get(step.get("data_of").intValue()) : step.get("data");
+  }
+
+  private static Map<String, JsonNode> params(JsonNode step) {
+    Map<String, JsonNode> params = new HashMap<>();
+    step.path("params").properties().forEach(each -> params.put(each.getKey(), each.getValue()));
+    return params;
   }
 
   private static List<String> keys(JsonNode step) {

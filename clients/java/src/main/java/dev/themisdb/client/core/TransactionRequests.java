@@ -1,0 +1,170 @@
+package dev.themisdb.client.core;
+
+import dev.themisdb.client.QueryOptions;
+import dev.themisdb.client.QueryResult;
+import dev.themisdb.client.errors.ApiException;
+import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.errors.ThemisException;
+import dev.themisdb.client.generated.Operation;
+import dev.themisdb.client.generated.TransactionBegin;
+import dev.themisdb.client.generated.TransactionEffects;
+import dev.themisdb.client.generated.TransactionHandle;
+import dev.themisdb.client.generated.TransactionRetry;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of a transaction other than its key reads and its commit: statements, begin and
+ * rollback.
+ */
+final class TransactionRequests {
+
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
+
+  private TransactionRequests() {}
+
+  /** Encoded at once, because its caller may change the parameters while it waits for its turn. */
+  static final class Statement<T> {
+
+    private final Core core;
+    private final Call call;
+    private final Rows<T> rows;
+
+    Statement(
+        Core core, String text, Class<T> rowType, Map<String, ?> params, QueryOptions options) {
+      if (options.consistency() != null
+          || options.maxLag() != null
+          || options.idempotencyKey() != null) {
+        throw new ConfigurationException(
+            "a query in a transaction cannot honor a consistency or an idempotency key of its own");
+      }
+      this.core = core;
+      this.rows = new Rows<>(core, text, rowType, params, options, QueryFlows.PAGE_SIZE_MAX);
+      this.call =
+          QueryFlows.calling(
+              core, Operation.QUERY_IN_TRANSACTION, text, params, options, rows.pageSize);
+    }
+
+    /**
+     * Runs it and adds its effects to the buffer, which a read-only transaction lacks. If it fails
+     * it adds its reads, because the caller may act on the error, but none of its writes.
+     */
+    Step<QueryResult<T>> run(@Nullable TransactionBuffer buffer, @Nullable String token) {
+      long began = core.clock.getAsLong();
+      return send(buffer, token)
+          .then(
+              answer -> {
+                rows.begin(answer);
+                if (buffer == null) {
+                  return QueryFlows.all(rows, began);
+                }
+                TransactionEffects effects =
+                    answer.decoded(dev.themisdb.client.generated.QueryResult.class).transaction();
+                if (effects == null) {
+                  throw answer.malformed("it lacks the member transaction");
+                }
+                buffer.recordStatementReads(effects.reads(), effects.readCount());
+                return QueryFlows.all(rows, began)
+                    .map(
+                        result -> {
+                          buffer.recordStatementWrites(effects.writes());
+                          return result;
+                        });
+              });
+    }
+
+    private Step<CallResult> send(@Nullable TransactionBuffer buffer, @Nullable String token) {
+      StringBuilder body = new StringBuilder("{\"statement\":");
+      body.append(new String(call.body, StandardCharsets.UTF_8));
+      if (token != null) {
+        body.append(",\"token\":").append(Json.text(token));
+      }
+      if (buffer != null) {
+        body.append(",\"operations\":").append(TransactionBuffer.toJson(buffer.writes()));
+        body.append(",\"read_count\":").append(buffer.readCount());
+      }
+      call.body = body.append('}').toString().getBytes(StandardCharsets.UTF_8);
+      return Step.recovering(
+          () -> RetryLoop.perform(core, call),
+          error -> {
+            if (buffer != null && error instanceof ApiException api) {
+              buffer.recordStatementReads(
+                  api.problem().path("reads").textValue(), buffer.readCount());
+            }
+            throw explained(error, "a query in a transaction");
+          });
+    }
+  }
+
+  /** Begins a read-only transaction, and results in its token. */
+  static Step<String> openSnapshot(Core core) {
+    Call call =
+        call(
+            core,
+            Operation.BEGIN_TRANSACTION,
+            new TransactionBegin(true, null),
+            core.timeoutNanos(null));
+    return Step.recovering(
+        () ->
+            RetryLoop.perform(core, call)
+                .map(
+                    answer -> token(answer).orElseThrow(() -> answer.malformed("it has no token"))),
+        error -> {
+          throw explained(error, "a read-only transaction");
+        });
+  }
+
+  /** Reserves what the last attempt used. Empty if that fails: a rerun is correct without it. */
+  static Step<Optional<String>> reserve(Core core, TransactionRetry retry, long timeoutNanos) {
+    Call call =
+        call(core, Operation.BEGIN_TRANSACTION, new TransactionBegin(null, retry), timeoutNanos);
+    call.retriesMax = 0;
+    call.isPatient = true;
+    return Step.recovering(
+        () -> RetryLoop.perform(core, call).map(TransactionRequests::token),
+        error -> {
+          HookList.LOGGER.log(
+              System.Logger.Level.DEBUG, "a transaction runs again without a reservation", error);
+          return Step.done(Optional.empty());
+        });
+  }
+
+  /** Releases a snapshot or a reservation. If that fails, it expires by itself. */
+  static Step<Boolean> release(Core core, String token) {
+    Call call =
+        call(
+            core,
+            Operation.ROLLBACK_TRANSACTION,
+            new TransactionHandle(token),
+            RELEASE_TIMEOUT.toNanos());
+    call.retriesMax = 0;
+    return Step.recovering(
+        () -> RetryLoop.perform(core, call).map(answer -> true),
+        error -> {
+          HookList.LOGGER.log(
+              System.Logger.Level.DEBUG, "the token of a transaction was not released", error);
+          return Step.done(false);
+        });
+  }
+
+  private static Optional<String> token(CallResult answer) {
+    return Optional.ofNullable(answer.decoded(TransactionHandle.class).token());
+  }
+
+  private static Call call(Core core, Operation operation, Object body, long timeoutNanos) {
+    Call call = new Call(operation, operation.path(), timeoutNanos);
+    call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);
+    call.body = Json.encodeModel(body);
+    call.namespace = core.options.namespace();
+    return call;
+  }
+
+  private static ThemisException explained(ThemisException error, String feature) {
+    return error instanceof ApiException api && api.code().equals("route_not_found")
+        ? new ConfigurationException(feature + " needs ThemisDB 0.5 or later: upgrade every node")
+        : error;
+  }
+}
