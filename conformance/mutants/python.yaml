@@ -421,6 +421,14 @@
   cases:
   - live/transactions/a-changed-read-runs-the-function-again[created]
 
+- name: statement-reads-not-validated
+  about: "A commit leaves out what the transaction's queries have read."
+  file: themis/transaction_attempt.py
+  find: "if self._buffer.statement_reads:"
+  replace: "if False:"
+  cases:
+  - live/transaction-queries/a-phantom-runs-the-function-again[writes]
+
 - name: transaction-in-doubt-run-again
   about: "A transaction whose commit may have happened is run again."
   file: themis/transaction_attempt.py

@@ -18,7 +18,13 @@ from robustness.workloads.keys import KeyRing
 from tools.cluster.state import ClusterError
 
 FAULTS = ("--minutes", "0.8", "--faults", "kill-leader,pause-leader,kill-follower,partition-bridge")
-SUITES = {"keys": (*FAULTS, "--no-porcupine"), "transactions": FAULTS, "moves": ("--moves", "6")}
+SUITES = {
+    "keys": (*FAULTS, "--no-porcupine"),
+    "transactions": FAULTS,
+    "moves": ("--moves", "6"),
+    "predicates": FAULTS,
+    "predicates-moves": ("--moves", "6"),
+}
 
 
 @pytest.mark.full
@@ -36,8 +42,8 @@ def test_five_nodes_agree_with_the_model(placement: Placement) -> None:
 @pytest.mark.parametrize("placement", PLACEMENTS)
 @pytest.mark.parametrize("suite", SUITES)
 def test_five_nodes_survive_faults(suite: str, placement: Placement, tmp_path: Path) -> None:
-    command = [sys.executable, "-m", "robustness.chaos", "--suite", suite, "--nodes", "5", "--placement", placement]
-    command += ["--seed", "1", "--out", str(tmp_path), *SUITES[suite]]
+    command = [sys.executable, "-m", "robustness.chaos", "--suite", suite.partition("-")[0], "--nodes", "5"]
+    command += ["--placement", placement, "--seed", "1", "--out", str(tmp_path), *SUITES[suite]]
     done = subprocess.run(command, cwd=Path(__file__).parents[2], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     report = json.loads((tmp_path / "report.json").read_text())

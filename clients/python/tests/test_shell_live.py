@@ -234,6 +234,19 @@ def test_ctrl_c_stops_the_query_at_the_server_and_not_the_shell(prompt: Terminal
     prompt.wait_for("^42$")
 
 
+def test_ctrl_c_fails_the_open_transaction(prompt: Terminal, shop: str) -> None:
+    prompt.type("BEGIN" + ENTER)
+    prompt.wait_for(r"shop \(transaction\)> ?$")
+    prompt.type(ENDLESS + ENTER)
+    wait_until(lambda: bool(running(shop)))
+    prompt.type(CTRL_C)
+    prompt.wait_for(r"shop \(failed\)> ?$")
+
+    assert not running(shop)
+    prompt.type("ROLLBACK" + ENTER)
+    prompt.wait_for("^Rolled back.$")
+
+
 def test_large_results_come_a_screenful_at_a_time(prompt: Terminal, shop: str) -> None:
     prompt.type("FOR i IN 1..100000000 RETURN i" + ENTER)
     first = prompt.wait_for(r"^20 rows so far, .* Press Enter for more.$")

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 from arguments import Unsupported
 
-from themis import AsyncThemisClient, AsyncTransaction, ThemisClient, Transaction
+from themis import ApiError, AsyncThemisClient, AsyncTransaction, ThemisClient, Transaction
 
 JSON = dict[str, Any]
 _POSITIONAL = {
@@ -24,14 +26,25 @@ class _Raised(Exception):
     """What the step `raise` raises."""
 
 
+@contextmanager
+def _catching(step: JSON, results: list[Any]) -> Iterator[None]:
+    try:
+        yield
+    except ApiError:
+        if not step.get("catch"):
+            raise
+        results.append("caught")
+
+
 class Script:
     """The steps of one call, and what its latest attempt made of them."""
 
     def __init__(self, args: JSON) -> None:
-        if strange := set(args) - {"steps", "once", "max_attempts"}:
+        if strange := set(args) - {"steps", "once", "max_attempts", "read_only"}:
             raise Unsupported(f"transaction with {sorted(strange)}")
         self._args = args
         self._attempts = 0
+        self._mode = {"read_only": True} if args.get("read_only") else {}
 
     def run(self, client: ThemisClient) -> JSON:
         """Run it with the blocking client."""
@@ -40,15 +53,16 @@ class Script:
             self._attempts += 1
             results: list[Any] = []
             for step in self._args["steps"]:
-                results.append(self._step(client, tx, step, results))
+                with _catching(step, results):
+                    results.append(self._step(client, tx, step, results))
             return results
 
         try:
             if self._args.get("once"):
-                with client.transaction() as tx:
+                with client.transaction(**self._mode) as tx:
                     results = function(tx)
             else:
-                results = client.run_transaction(function, max_attempts=self._args.get("max_attempts"))
+                results = client.run_transaction(function, max_attempts=self._args.get("max_attempts"), **self._mode)
         except _Raised:
             return {"raised": True, "attempts": self._attempts}
         return {"results": results, "attempts": self._attempts}
@@ -61,15 +75,18 @@ class Script:
             results: list[Any] = []
             for step in self._args["steps"]:
                 pending = self._step(client, tx, step, results)
-                results.append(pending and await pending)
+                with _catching(step, results):
+                    results.append(pending and await pending)
             return results
 
         try:
             if self._args.get("once"):
-                async with client.transaction() as tx:
+                async with client.transaction(**self._mode) as tx:
                     results = await function(tx)
             else:
-                results = await client.run_transaction(function, max_attempts=self._args.get("max_attempts"))
+                results = await client.run_transaction(
+                    function, max_attempts=self._args.get("max_attempts"), **self._mode
+                )
         except _Raised:
             return {"raised": True, "attempts": self._attempts}
         return {"results": results, "attempts": self._attempts}
@@ -82,6 +99,8 @@ class Script:
             raise _Raised
         if op == "query_outside":
             return client.query(step["query"])
+        if op == "query":
+            return tx.query(step["query"], step.get("params"))
         if op not in _POSITIONAL:
             raise Unsupported(f"the step {op}")
         given = {**step, "data": results[step["data_of"]]} if "data_of" in step else step

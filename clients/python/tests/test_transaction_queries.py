@@ -1,0 +1,149 @@
+"""Queries in transactions against a real node: contention, concurrent and forgotten statements, and the shell."""
+
+from __future__ import annotations
+
+import asyncio
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+import pytest
+
+from themis import AsyncThemisClient, ConfigurationError, QueryError, ThemisClient, TooLarge, Transaction
+from themis.shell import batch
+from themis.shell.interactive import run_repl
+from themis.shell.session import Session
+
+INSERT = "INSERT {_key: 'a'} INTO things"
+KEYS = "FOR t IN things SORT t._key RETURN t._key"
+FAIL = "RETURN FAIL('no')"
+
+
+@pytest.fixture
+def db(endpoint: str, namespace: str) -> Any:
+    with ThemisClient(endpoint, namespace) as client:
+        client.create_collection("things", "document")
+        yield client
+
+
+def run_async(db: ThemisClient, function: Any) -> Any:
+    async def main() -> Any:
+        async with AsyncThemisClient(db.endpoints, db.namespace) as client:
+            return await client.run_transaction(function)
+
+    return asyncio.run(main())
+
+
+def test_six_clients_book_each_court_once(db: ThemisClient) -> None:
+    def book(tx: Transaction, court: int) -> None:
+        if not tx.query("FOR t IN things FILTER t.court == @c RETURN 1", c=court):
+            tx.query("INSERT {court: @c} INTO things", c=court)
+
+    with ThreadPoolExecutor(6) as threads:
+        list(threads.map(lambda number: db.run_transaction(lambda tx: book(tx, number // 6)), range(24)))
+    assert db.query("FOR t IN things SORT t.court RETURN t.court") == [0, 1, 2, 3]
+
+
+def test_rows_of_several_pages_come_with_one_set_of_writes(db: ThemisClient) -> None:
+    with db.with_options(batch_size=2).transaction() as tx:
+        assert tx.query("FOR n IN 1..5 INSERT {n} INTO things RETURN n") == [1, 2, 3, 4, 5]
+    assert len(db.query(KEYS)) == 5
+
+
+def test_a_statement_that_passes_a_limit_adds_none_of_its_writes(db: ThemisClient, monkeypatch: Any) -> None:
+    monkeypatch.setattr("themis.transaction_buffer.WRITES_MAX", 3)
+    with db.transaction() as tx:
+        tx.query(INSERT)
+        with pytest.raises(TooLarge, match="4 writes"):
+            tx.query("FOR n IN 1..3 INSERT {} INTO things")
+    assert db.query(KEYS) == ["a"]
+
+
+def test_concurrent_statements_run_in_order(db: ThemisClient) -> None:
+    async def append(tx: Any) -> None:
+        await asyncio.gather(
+            tx.insert("document", "things", {"_key": "a", "list": []}),
+            *[tx.query("FOR t IN things UPDATE t WITH {list: PUSH(t.list, @n)} IN things", n=n) for n in range(4)],
+            tx.patch("document", "things", "a", {"done": True}),
+        )
+
+    run_async(db, append)
+    assert db.get("document", "things", "a") == {"list": [0, 1, 2, 3], "done": True}
+
+
+@pytest.mark.parametrize(("start", "message"), [(id, "never awaited"), (asyncio.create_task, "still running")])
+def test_a_statement_that_is_not_awaited_aborts(db: ThemisClient, start: Any, message: str) -> None:
+    async def forget(tx: Any) -> None:
+        await tx.query(INSERT)
+        start(tx.query("INSERT {} INTO things"))
+
+    with pytest.raises(ConfigurationError, match=message):
+        run_async(db, forget)
+    assert db.query(KEYS) == []
+
+
+def test_a_failed_task_aborts_unless_its_error_was_seen(db: ThemisClient) -> None:
+    async def ignore(tx: Any) -> None:
+        await asyncio.wait([asyncio.create_task(tx.query(text)) for text in (FAIL, INSERT)])
+
+    async def handle(tx: Any) -> None:
+        await asyncio.gather(tx.query(FAIL), tx.query(INSERT), return_exceptions=True)
+
+    with pytest.raises(QueryError):
+        run_async(db, ignore)
+    assert db.query(KEYS) == []
+    run_async(db, handle)
+    assert db.query(KEYS) == ["a"]
+
+
+@pytest.mark.parametrize(
+    ("script", "status", "said", "keys"),
+    [
+        (f"BEGIN; {INSERT}; {KEYS}; COMMIT", 0, '"a"', ["a"]),
+        (f"begin transaction\n{INSERT};\n{KEYS};\nrollback\n", 0, '"a"', []),
+        (f"BEGIN; {INSERT}", 1, "ended without COMMIT", []),
+        (f"BEGIN; {INSERT}; {FAIL}; COMMIT", 1, "rolled back", []),
+        (f"BEGIN READ ONLY; {INSERT}; COMMIT", 1, "read-only", []),
+        (f"BEGIN; {INSERT}; BEGIN; COMMIT", 1, "already open", []),
+        ("BEGIN; .namespace other", 1, "stays in its namespace", []),
+        ("COMMIT", 1, "No transaction is open", []),
+    ],
+)
+def test_a_script_writes_only_what_it_commits(
+    db: Any, capsys: Any, script: str, status: int, said: str, keys: Any
+) -> None:
+    assert batch.run(Session(db, "jsonl", {}), script) == status
+    assert said in "".join(capsys.readouterr())
+    assert db.query(KEYS) == keys
+
+
+class Typist:
+    """Types lines and calls functions between them; `states` has what each prompt showed."""
+
+    def __init__(self, db: ThemisClient, *inputs: Any) -> None:
+        self.states: list[str] = []
+        self._session, self._inputs = Session(db, "table", {}), iter(inputs)
+        run_repl(self._session, self)
+
+    def read(self) -> str:
+        self.states.append(self._session.prompt.removeprefix(self._session.client.namespace).strip("()> "))
+        for item in self._inputs:
+            if isinstance(item, str):
+                return item
+            item()
+        raise EOFError
+
+
+def test_after_an_error_the_prompt_can_only_roll_back(db: ThemisClient, capsys: Any) -> None:
+    typist = Typist(db, "BEGIN", INSERT, FAIL, KEYS, "COMMIT", "BEGIN READ ONLY")
+
+    assert typist.states == ["", "transaction", "transaction", "failed", "failed", "", "read only"]
+    assert capsys.readouterr().out.endswith("The open transaction was rolled back.\n")
+    assert db.query(KEYS) == []
+
+
+def test_a_conflict_at_the_prompt_ends_the_transaction(db: ThemisClient, capsys: Any) -> None:
+    typist = Typist(db, "BEGIN", KEYS, lambda: db.put("document", "things", "b", {}), INSERT, "COMMIT")
+
+    assert typist.states[-1] == ""
+    assert "Run it again from BEGIN" in capsys.readouterr().out
+    assert db.query(KEYS) == ["b"]
