@@ -102,6 +102,7 @@ nav:
       - develop/aql-writes.md
       - develop/sql.md
       - develop/secondary-indexes.md
+      - develop/expression-indexes.md
       - develop/geospatial-indexes.md
       - develop/schemas.md
       - develop/full-text-search.md

@@ -111,6 +111,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("foreign keys of a schema", "api.foreign_keys:FOREIGN_KEYS_MAX"),
         Limit("fields of a foreign key", "api.foreign_keys:FOREIGN_KEY_FIELDS_MAX"),
         Limit("levels of a cascading delete", "gateway.transactions.foreign_keys.violations:CASCADE_DEPTH_MAX"),
+        Limit("operations of an index expression", "query.indexing.expressions:OPERATIONS_MAX"),
         Limit("checks of a schema", "api.handlers.schemas:_CHECKS_MAX"),
         Limit("one check", "query.check_constraints:TEXT_MAX", "characters"),
         Limit(

@@ -11,6 +11,7 @@ from robustness.model_based.client import COLLECTIONS, Request
 from robustness.model_based.data import NAMESPACE, Collection
 from robustness.model_based.model.constraints import ForeignKey, UniqueIndex
 from robustness.model_based.model.draft import Draft
+from robustness.model_based.model.expressions import index_text
 from robustness.model_based.oracle import Rows, is_reported_as
 from robustness.model_based.related import GRAPH, GRAPH_ENDS, KNOWS
 from robustness.model_based.session import PATIENCE_S, Mismatch, Session, judge
@@ -37,6 +38,11 @@ class Catalog:
         """Build a unique index; return the keys of documents that must change for it to succeed."""
         path = f"{COLLECTIONS}/{index.collection}/indexes"
         body = {"name": index.name, "fields": index.fields, "sparse": index.sparse, "unique": True}
+        if (index.expression or index.where) and self._session.release < (0, 5):
+            meanwhile()
+            return []
+        body |= {"fields": [index_text(index.expression)]} if index.expression else {}
+        body |= {"where": index_text(index.where)} if index.where else {}
         created_at = self._session.demand(Request("POST", path, body), HTTPStatus.ACCEPTED).body["created_at"]
         meanwhile()
         # After a fault another node may answer, whose catalog still has an earlier build or none.

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from random import Random
 from typing import Any, Final
 
+from robustness.model_based.model.expressions import Expression, call, either, field, literal
 from robustness.model_based.model.values import Document
 
 NAMESPACE: Final = "default"
@@ -109,6 +110,15 @@ class Index:
     stored: tuple[str, ...] = ()
     type: str = "persistent"
     is_global: bool = False
+    expression: Expression | None = None
+    """On the document `d`. It takes the place of the first field, whose values it mostly has."""
+    where: tuple[str, str, Any] | None = None
+    """For a partial index: a path, a comparison and a value."""
+
+    @property
+    def is_computed(self) -> bool:
+        """Whether it has an expression or a predicate."""
+        return bool(self.expression or self.where)
 
 
 @dataclass(frozen=True)
@@ -229,6 +239,15 @@ ITEMS: Final = Collection(
         Index("nested", ("nested.x", "nested.y"), sparse=True, stored=("small",)),
         Index("tags", ("tags[*]",)),
         Index("parts", ("kind", "parts[*].x")),
+        Index("either", ("mixed", "n"), expression=call("NOT_NULL", field("d", "mixed"), field("d", "small"))),
+        Index("flagged", ("big",), where=("flag", "!=", True), stored=("kind",)),
+        Index(
+            "some",
+            ("text",),
+            is_global=True,
+            expression=either(field("d", "text"), literal("a")),
+            where=("small", ">", 0),
+        ),
         Index("place", ("place",), type="geo"),
     ),
 )

@@ -27,6 +27,7 @@ SMALL_FAMILIES: Final[Mapping[str, Family]] = {
     "batch_get": Family(queries.batch_get, _SMALL),
     "by_value": Family(queries.by_value, (ITEMS,), 2),
     "by_index": Family(queries.by_index, (ITEMS,), 5),
+    "by_computed_index": Family(queries.by_computed_index, (ITEMS,), 3),
     "by_either_index": Family(queries.by_either_index, (ITEMS,), 2),
     "count_by_index": Family(queries.count_by_index, (ITEMS,), 2),
     "covered": Family(queries.covered, (ITEMS,)),

@@ -102,6 +102,26 @@ def by_index(build: Builder) -> Query:
     return _finished(build, [*body, *build.filters("d", build.collection, 1)])
 
 
+def by_computed_index(build: Builder) -> Query:
+    """A range, order or count of an expression or partial index, whose predicate the filters imply for some values."""
+    collection, body = build.collection, [build.scan()]
+    index = build.shape.choice([index for index in collection.indexes if index.is_computed])
+    first = index.expression or field("d", index.fields[0])
+    if index.where:
+        path, comparison, value = index.where
+        bound = build.constant(lambda random: random.choice((value, collection.value(random, path))))
+        body.append(where(compare(field("d", path), build.shape.choice((comparison, comparison, "==", ">=")), bound)))
+    if build.chance(0.3):
+        return build.select(
+            body, build.projection("d", collection), [SortKey(first, build.chance(0.5))], build.window()
+        )
+    operator = build.shape.choice(("==", "==", "<", ">="))
+    body.append(where(compare(first, operator, build.comparand(collection, index.fields[0]))))
+    if build.chance(0.3):
+        return build.select([*body, clauses.collect({}, {}, count_into="c")], variable("c"))
+    return _finished(build, body)
+
+
 def by_either_index(build: Builder) -> Query:
     """A disjunction in which each operand fits an index or names a key."""
     paths = [_any_index(build).fields[0] for _ in range(2)]
@@ -121,7 +141,7 @@ def count_by_index(build: Builder) -> Query:
 
 def covered(build: Builder) -> Query:
     """Only what the entries of an index hold."""
-    index = build.shape.choice([index for index in build.collection.indexes if index.stored])
+    index = build.shape.choice([index for index in _ordered(build.collection) if index.stored])
     body = [build.scan(), *_index_filters(build, index, build.shape.randint(0, 1), ("==", "IN"))]
     return build.select(body, array_of([field("d", path) for path in (*index.fields, *index.stored)]))
 
@@ -268,7 +288,7 @@ def unnesting(build: Builder) -> Query:
 
 
 def _ordered(collection: Collection) -> list[Index]:
-    return [index for index in collection.indexes if index.type == "persistent"]
+    return [index for index in collection.indexes if index.type == "persistent" and not index.is_computed]
 
 
 def _any_index(build: Builder) -> Index:

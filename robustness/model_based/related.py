@@ -12,6 +12,7 @@ from typing import Any, Final
 
 from robustness.model_based.data import Collection
 from robustness.model_based.model.constraints import ForeignKey, UniqueIndex
+from robustness.model_based.model.expressions import call, field
 from robustness.model_based.model.values import Document
 
 _LONG: Final = "long " * 260
@@ -120,6 +121,13 @@ UNIQUE_INDEXES: Final = (
     UniqueIndex("orders", "review_flag", ("review.code", "flag"), sparse=True),
     UniqueIndex("teams", "team_email", ("email",)),
     UniqueIndex("knows", "edge_email", ("email",), sparse=True),
+    UniqueIndex(
+        "users",
+        "flagged_code",
+        ("code",),
+        expression=call("NOT_NULL", field("d", "code"), field("d", "email")),
+        where=field("d", "flag"),
+    ),
 )
 FOREIGN_KEYS: Final = (
     ForeignKey("users", "boss", ("boss",), ("users",)),

@@ -17,6 +17,7 @@ from robustness.model_based.coverage import Coverage
 from robustness.model_based.data import Collection, Index, vertex_ids
 from robustness.model_based.model.database import Database
 from robustness.model_based.model.draft import Draft, Edits
+from robustness.model_based.model.expressions import index_text, literal
 from robustness.model_based.model.values import Document, identity
 from robustness.model_based.nodes import Nodes
 from robustness.model_based.oracle import Expectation, Rows, names_violation, shown
@@ -290,6 +291,11 @@ class Session:
         """Begin to build an index."""
         body: dict[str, Any] = {"name": index.name, "fields": index.fields, "type": index.type, "sparse": index.sparse}
         body |= {"scope": "global"} if index.is_global and self.release >= (0, 5) else {}
+        if index.expression and self.release >= (0, 5):
+            body["fields"] = [index_text(index.expression), *index.fields[1:]]
+        if index.where and self.release >= (0, 5):
+            path, comparison, value = index.where
+            body["where"] = f"{path} {comparison} {literal(value).text}"
         request = Request("POST", _indexes(collection), body | ({"stored": index.stored} if index.stored else {}))
         self.demand(request, HTTPStatus.ACCEPTED, HTTPStatus.CONFLICT)
         self.counts["index builds"] += 1

@@ -98,3 +98,37 @@ cases:
   - {call: create_collection, args: {name: people, model: document, exist_ok: true}, value: {$$subset: {name: people}}}
   - {call: create_collection, args: {name: people, model: graph, exist_ok: true}, error: {type: ModelMismatch}}
   - {call: create_index, args: {collection: people, fields: [age], wait: true}, value: {$$subset: {state: ready}}}
+
+- name: a-unique-expression-index-constrains-the-documents-of-its-condition
+  about: The field is an expression, and `where` makes the index partial.
+  judges: sdk
+  steps:
+  - call: create_index
+    args: {collection: people, fields: ["lower( name )"], where: "age>=18", unique: true, name: adults}
+    value: {$$subset: {fields: ["LOWER(name)"], where: "age >= 18", expressions: true, state: ready}}
+  - {query: 'INSERT {name: "BOB", age: 7} INTO people', rows: []}
+  - query: 'INSERT {name: "BOB", age: 70} INTO people'
+    error: {type: UniqueViolation, code: unique_violation, status: 409, message: {$$regex: people/bob}}
+  - {query: 'FOR p IN people FILTER LOWER(p.name) == "bob" SORT p.age RETURN p.age', rows: [7, 25]}
+  - {query: 'FOR p IN people FILTER LOWER(p.name) == "bob" && p.age > 20 RETURN p.age', rows: [25]}
+
+- name: an-expression-is-announced
+  about: A server before release 0.5 rejects the member, and would otherwise index an attribute of that name.
+  judges: sdk
+  steps:
+  - {call: create_index, args: {collection: people, fields: [age, "LOWER(name)"]}, value: {$$subset: {expressions: true}}}
+  wire: {last: {body: {fields: [age, "LOWER(name)"], expressions: true}}}
+
+- name: an-attribute-may-be-named-like-an-expression
+  about: With `expressions` false it is indexed as it is.
+  steps:
+  - call: create_index
+    args: {collection: people, fields: ["length(cm)"], expressions: false}
+    value: {$$subset: {name: length_cm, fields: ["length(cm)"]}}
+
+- name: an-index-has-only-deterministic-expressions
+  about: The message names the function.
+  steps:
+  - call: create_index
+    args: {collection: people, fields: [age], where: "seen > DATE_NOW()"}
+    error: {kind: api, code: invalid_body, status: 400, message: {$$regex: DATE_NOW}}

@@ -9,7 +9,8 @@ from dataclasses import dataclass
 from itertools import product
 from typing import Any, Final, NamedTuple
 
-from robustness.model_based.model.values import Document, Key, is_number, merged, order_key
+from robustness.model_based.model.expressions import Expression
+from robustness.model_based.model.values import Document, Key, is_number, is_true, merged, order_key
 
 UNIQUE: Final = "unique_violation"
 FOREIGN_KEY: Final = "foreign_key_violation"
@@ -47,9 +48,16 @@ class UniqueIndex:
     name: str
     fields: tuple[str, ...]
     sparse: bool = False
+    expression: Expression | None = None
+    """On the document `d`. It takes the place of the only field, and a fresh value there makes it unique."""
+    where: Expression | None = None
 
     def values(self, document: Document) -> set[Key]:
         """Return the values that a document holds: one, or one for each element of an array."""
+        if self.where and not is_true(self.where.evaluate({"d": document})):
+            return set()
+        if self.expression:
+            return {(order_key(self.expression.evaluate({"d": document})),)}
         found = product(*[_field_values(document, path) for path in self.fields])
         return {tuple(map(order_key, value)) for value in found if not (self.sparse and None in value)}
 

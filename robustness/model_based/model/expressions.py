@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import operator
+import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
@@ -83,6 +84,11 @@ def _follower(start: Callable[[Any], Any], path: str) -> Callable[[Any], Any]:
 def field(name: str, path: str) -> Expression:
     """An attribute of a variable."""
     return attribute(variable(name), path)
+
+
+def index_text(expression: Expression) -> str:
+    """An expression on the document `d` as an index has it."""
+    return re.sub(r"\bd\.", "", expression.text)
 
 
 def each_row(rows: str, value: Expression) -> Expression:

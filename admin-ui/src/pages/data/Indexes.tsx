@@ -13,7 +13,8 @@ import { Health } from "@/ui/Health";
 import { Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { Progress } from "@/ui/Progress";
-import { abbreviate, count, counted, duration, listed } from "@/values/format";
+import { abbreviate, count, counted, duration } from "@/values/format";
+import { indexFields } from "@/values/indexFields";
 
 const INDEXES = "/namespaces/{namespace}/collections/{collection}/indexes";
 const TYPES = [
@@ -30,7 +31,7 @@ const SCOPES = [
 ] as const;
 
 const FIELDS: Record<Api["IndexType"], string> = {
-    persistent: "With commas between: origin, address.city, tags[*]",
+    persistent: "With commas between: origin, address.city, tags[*], LOWER(email)",
     geo: "One with GeoJSON or [longitude, latitude], or two: lat, lon",
     ttl: "The one that holds the timestamp",
     vector: "The top-level field that holds the vectors: embedding",
@@ -48,12 +49,15 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
     const [seconds, setSeconds] = useState("");
     const [dimensions, setDimensions] = useState("");
     const [analyzer, setAnalyzer] = useState("text_en");
+    const [where, setWhere] = useState("");
     const expires = type === "ttl";
+    const mayBePartial = expires || type === "persistent";
     const isComplete = (!expires || isWhole(seconds)) && (type !== "vector" || isWhole(dimensions));
     async function create() {
         const body = {
-            fields: listed(fields),
+            fields: indexFields(fields),
             type,
+            where: mayBePartial && where.trim() ? where : undefined,
             scope: type === "persistent" ? scope : undefined,
             sparse: type === "persistent" ? sparse : undefined,
             unique: type === "persistent" ? unique : undefined,
@@ -69,7 +73,7 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
             title="New index"
             verb="Create"
             danger={expires}
-            ready={listed(fields).length > 0 && isComplete}
+            ready={indexFields(fields).length > 0 && isComplete}
             act={create}
             onClose={onClose}
         >
@@ -87,6 +91,14 @@ function NewIndex({ place, onClose }: Closable & { place: Place }) {
                     <Check label="Unique: no two documents may share a value" value={unique} onChange={setUnique} />
                     <Check label="Sparse: skip documents that lack a field" value={sparse} onChange={setSparse} />
                 </>
+            )}
+            {mayBePartial && (
+                <Input
+                    label="Condition"
+                    helperText="Optional. Only documents that satisfy it are indexed: deleted != true"
+                    value={where}
+                    onChange={setWhere}
+                />
             )}
             {expires && (
                 <Input
@@ -268,7 +280,7 @@ export function Indexes({ place }: { place: Place }) {
     });
     const columns: Column<Api["Index"]>[] = [
         { name: "Name", value: ({ name }) => name },
-        { name: "Fields", value: ({ fields }) => fields.join(", ") },
+        { name: "Fields", value: ({ fields, where }) => fields.join(", ") + (where ? ` where ${where}` : "") },
         { name: "Stored values", value: ({ stored }) => stored?.join(", ") },
         { name: "Type", value: described },
         { name: "Scope", value: ({ scope }) => scope },

@@ -12,6 +12,7 @@ from themis_server.query.functions.arguments import to_integer, warn_invalid, wa
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_string
+from themis_server.query.values.letter_case import lower_case, upper_case
 from themis_server.query.values.strings import any_of, check_length, join_checked, replace_checked, replace_many
 
 _WHITESPACE: Final = "\r\n \t"
@@ -30,13 +31,13 @@ def char_length(run: Run, value: Any) -> Any:
 @function("LOWER", examples={'LOWER("AVOcado")': '"avocado"'})
 def lower(run: Run, value: Any) -> Any:
     """Return a string in lower case."""
-    return (value if value.__class__ is str else to_string(value)).lower()
+    return lower_case(value if value.__class__ is str else to_string(value))
 
 
 @function("UPPER", examples={'UPPER("Straße")': '"STRASSE"'})
 def upper(run: Run, value: Any) -> Any:
     """Return a string in upper case."""
-    return (value if value.__class__ is str else to_string(value)).upper()
+    return upper_case(value if value.__class__ is str else to_string(value))
 
 
 @function("REVERSE", examples={'REVERSE("abc")': '"cba"', "REVERSE([1, 2, 3])": "[3, 2, 1]"})
