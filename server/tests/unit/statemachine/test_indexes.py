@@ -9,6 +9,7 @@ import orjson
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from msgspec.structs import replace
 
 from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, delete, patch, put
 from themis_server.indexes.secondary import layouts
@@ -187,3 +188,18 @@ def test_it_is_exact_after_every_step_of_a_build(seed: int) -> None:
         is_exact(fed)
         if random.random() < 0.2:
             fed.machine = DataMachine(SHARD, fed.engine)  # as after a start, or a snapshot
+
+
+def test_entries_follow_expressions_predicates_and_names() -> None:
+    fed = MachineHarness()
+    fed.mutate(put(1, b'{"a":"C"}'), put(2, b'{"a":"b"}'), put(3, b'{"gone":1}'))
+    partial = Index(1, (".LOWER(a)",), where="!gone", inputs=("a", "gone"))
+    fed.entry(SetIndexes(1, 5, "app", (partial, Index(2, ("_key",)))))
+    for number in (1, 2):
+        fed.entry(BackfillIndex(1, number, 10))
+    assert [[entry[-1] for entry in entries(fed, number)] for number in (1, 2)] == [[2, 1], [1, 2, 3]]
+
+    fed.mutate(replace(put(1, b'{"a":"C"}'), name="z"), patch(2, b'{"gone":true}'), patch(3, b'{"gone":null}'))
+
+    assert [[entry[-1] for entry in entries(fed, number)] for number in (1, 2)] == [[3, 1], [2, 3, 1]]
+    assert layout(fed).built[0].index == partial

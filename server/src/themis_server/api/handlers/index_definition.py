@@ -25,11 +25,11 @@ from themis_server.indexes.secondary.entries import (
 )
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.indexing.evaluation import evaluator_of
-from themis_server.query.indexing.expressions import field_text, inputs_of, parse_expression, parse_syntax
+from themis_server.query.indexing.expressions import field_text, inputs_of, parse_expression, parse_syntax, paths_in
 from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.printer import to_aql
-from themis_server.query.tree import Attribute, Binary, Call, Literal, Name, Node
-from themis_server.query.walk import children, nodes
+from themis_server.query.tree import Binary, Call, Literal, Name, Node
+from themis_server.query.walk import nodes
 from themis_server.shard.ttl import TTL
 
 PERSISTENT: Final = "persistent"
@@ -77,7 +77,7 @@ def _looks_like_expression(text: str) -> bool:
         tree = parse_syntax(text)
     except InvalidField:
         return any([name.isupper() and text.startswith(name) for name in called])
-    return not _is_path(tree) and any([isinstance(node, Name | Call) for node in nodes(tree)])
+    return paths_in(tree) != [tree] and any([isinstance(node, Name | Call) for node in nodes(tree)])
 
 
 def definition_of(body: models.IndexCreate, kind: str, expressions: Collection[str]) -> IndexDefinition:
@@ -132,18 +132,10 @@ def _presence_tests(fields: Sequence[str]) -> Iterator[Node]:
     """Yield what makes an index sparse although an expression is not null without its attributes, as LOWER is not."""
     for field in map(parse_field, fields):
         if field.expression and evaluator_of(field.expression)({}) is not None:
-            paths = _paths(parse_expression(field.expression))
+            paths = paths_in(parse_expression(field.expression))
             yield _joined("||", [Binary(operator="!=", left=path, right=Literal(value=None)) for path in paths])
 
 
 def _joined(operator: OneOf["&&", "||"], conditions: Sequence[Node]) -> Node:
     distinct = {to_aql(one): one for one in conditions}.values()
     return reduce(lambda left, right: Binary(operator=operator, left=left, right=right), distinct)
-
-
-def _paths(node: Node) -> list[Node]:
-    return [node] if _is_path(node) else [path for child in children(node) for path in _paths(child)]
-
-
-def _is_path(node: Node) -> bool:
-    return all([isinstance(one, Name | Attribute) for one in nodes(node)])

@@ -17,7 +17,6 @@ from themis_server.indexes.secondary.entries import (
     Index,
     Span,
     parse_field,
-    value_at,
 )
 from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup
 from themis_server.query.execution.documents import FieldReader
@@ -27,6 +26,7 @@ from themis_server.query.execution.routed_scan import routed, routed_union
 from themis_server.query.execution.scan import Read, scan_pages
 from themis_server.query.execution.size_checks import NeedsWorker, check_value_size
 from themis_server.query.execution.tracking_store import TrackingStore
+from themis_server.query.indexing.extractor import field_value
 from themis_server.query.run import Run
 from themis_server.query.scatter.probes import Selection
 from themis_server.query.store import Collection
@@ -229,10 +229,12 @@ class IndexScanner:
         if pages is None:
             return False
         self._checked.add(field)
-        names = parse_field(index.fields[len(equal)]).names
-        read = attributes.reader(names[:1])
+        bounded, names = parse_field(index.fields[len(equal)]), index.attributes
+        read = attributes.reader(names)
         for _, stored in islice(chain.from_iterable(pages), _TYPE_SAMPLE_MAX):
-            check_ordering(self.run, value_at(read.row(stored)[0], names[1:]), mismatch.bound)
+            check_ordering(
+                self.run, field_value(bounded, dict(zip(names, read.row(stored), strict=True))), mismatch.bound
+            )
         return True
 
     def is_over_budget(self) -> bool:
@@ -246,11 +248,11 @@ class IndexScanner:
 
 
 def spans_by_index(union: Sequence[Lookup]) -> dict[int, list[Span]] | None:
-    """Return the spans of some lookups by index number; None if one cannot be served, or has no bounds."""
+    """Return the spans of some lookups by index number; None if one cannot be served, or excludes nothing."""
     ranges: dict[int, list[Span]] = {}
     for lookup in union:
         found = spans_of(*lookup)
-        if found is None or not any(lookup[1:]):
+        if found is None or not (any(lookup[1:]) or lookup[0].where):
             return None
         ranges.setdefault(lookup[0].number, []).extend(found)
     return ranges

@@ -17,6 +17,7 @@ from itertools import islice
 from typing import Any, NamedTuple
 
 from themis_server._generated.urn import uuid_from_bytes
+from themis_server.indexes.secondary.key_encoding import is_exact_scalar
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.access import attribute
 from themis_server.query.execution.index_scan import IndexScanner
@@ -25,11 +26,14 @@ from themis_server.query.execution.scan import as_stored, scan_collection, uuid_
 from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.execution.write_log import BATCH_MAX
 from themis_server.query.execution.writer import Conflict, Document, PendingWrite, Writer
+from themis_server.query.indexing.evaluation import evaluator_of
+from themis_server.query.indexing.extractor import field_value
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.planner.upsert_index import UpsertIndex, upsert_index
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Refusal
 from themis_server.query.values.arrays import key_of
+from themis_server.query.values.casts import to_bool
 from themis_server.storage.pages import Pair
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 
@@ -66,7 +70,7 @@ class Upserter(Writer):
         self._replaces = replaces
         self._key_at = paths.index(("_key",)) if ("_key",) in paths else None
         chosen = upsert_index(self.collection, paths)
-        self._index = None if chosen is None else _IndexLookup(run, self.collection, chosen)
+        self._index = None if chosen is None else _IndexLookup(run, self.collection, paths, chosen)
         self._hash_index: dict[Any, dict[str, None]] | None = None
         self._values: dict[str, Any] = {}
         self._batch: dict[str, tuple[PendingWrite, _Upsert]] = {}
@@ -109,7 +113,7 @@ class Upserter(Writer):
         if self._key_at is not None:
             run.store.fetch(self.collection, uuids_of([values[self._key_at] for values in examples]))
         elif self._index is not None and (chosen := upsert_index(self.collection, self._paths)) is not None:
-            index = _IndexLookup(run, self.collection, chosen)
+            index = _IndexLookup(run, self.collection, self._paths, chosen)
             for values in examples:
                 index.candidates(values)
 
@@ -307,27 +311,49 @@ class Upserter(Writer):
 class _IndexLookup:
     """Finds the candidates for an example through a secondary index."""
 
-    def __init__(self, run: Run, collection: Collection, chosen: UpsertIndex) -> None:
-        self._index, positions, route = chosen
+    def __init__(self, run: Run, collection: Collection, paths: Sequence[Path], chosen: UpsertIndex) -> None:
+        self._index, self._fields, route = chosen
         self._scanner = IndexScanner(
             run, collection, as_stored, self._index, route, is_joined=not run.store.has_all_data
         )
-        self._positions = [
-            (at, field in EDGE_ENDPOINTS) for at, field in zip(positions, self._index.fields, strict=False)
-        ]
+        self._paths = paths
         self._untracked = run.store.untracked if isinstance(run.store, TrackingStore) else nullcontext
         self._store = run.store
+        self._is_computed = bool(self._index.where) or any([field.expression for field in self._fields])
+        plain = upsert_index(collection, paths, may_be_computed=False) if self._is_computed else None
+        self._fallback = None if plain is None else _IndexLookup(run, collection, paths, plain)
 
     def candidates(self, values: Sequence[Any]) -> list[Pair] | None:
         """Return the candidates for an example; None if the index is unusable or not selective."""
-        equal = [[self._endpoint(values[at]) if is_endpoint else values[at]] for at, is_endpoint in self._positions]
+        example = self._inputs(values) if self._is_computed else {}
+        if example is None:
+            return None if self._fallback is None else self._fallback.candidates(values)
+        equal = [
+            [field_value(one, example) if one.expression else self._value(one.names, values)] for one in self._fields
+        ]
         with self._untracked():
             pairs = self._scanner.scan([[(self._index, equal, None, None)]])
             return None if pairs is None else list(pairs)
 
-    def _endpoint(self, value: Any) -> Any:
-        """Return `_from` or `_to` as indexes have it."""
-        return (value.__class__ is str and canonical_reference(value, self._store.namespace)) or value
+    def _inputs(self, values: Sequence[Any]) -> Document | None:
+        """Return what the expressions see of every match; None if that varies, or fails the index's predicate."""
+        document: Document = {}
+        for path, value in zip(self._paths, values, strict=True):
+            if path[0] in self._index.inputs:
+                parent = document
+                for name in path[:-1]:
+                    if (parent := parent.setdefault(name, {})).__class__ is not dict:
+                        return None
+                if not is_exact_scalar(value):  # [1] equals [1, null], but has another length
+                    return None
+                parent[path[-1]] = value
+        return document if not self._index.where or to_bool(evaluator_of(self._index.where)(document)) else None
+
+    def _value(self, path: Path, values: Sequence[Any]) -> Any:
+        """Return a value of the example, with `_from` or `_to` as indexes have it."""
+        value = values[self._paths.index(path)]
+        is_endpoint = value.__class__ is str and len(path) == 1 and path[0] in EDGE_ENDPOINTS
+        return (is_endpoint and canonical_reference(value, self._store.namespace)) or value
 
 
 def _key_of(values: list[Any]) -> Any:

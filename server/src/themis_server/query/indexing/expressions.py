@@ -95,6 +95,13 @@ def attributes_of(tree: Node) -> tuple[str, ...]:
     return tuple(dict.fromkeys([node.name for node in nodes(tree) if isinstance(node, Name)]))
 
 
+def paths_in(node: Node) -> list[Node]:
+    """Return the attribute paths that an expression reads."""
+    if all(isinstance(one, Name | Attribute) for one in nodes(node)):
+        return [node]
+    return [path for child in children(node) for path in paths_in(child)]
+
+
 def inputs_of(fields: Sequence[str], where: str) -> tuple[str, ...]:
     """Return `Index.inputs`; raises `InvalidField`."""
     texts = filter(None, [*[parse_field(field).expression for field in fields], where])

@@ -55,5 +55,5 @@ def select_index_count(steps: Steps, is_nested: bool) -> Steps:
 def exact_range(scan: Scan, filters: Sequence[Node]) -> IndexRange | None:
     """Return a range with one entry for each document that passes some filters, if there is one."""
     conditions = [part for one in filters if scan.variable.id in used_variables(one) for part in conjuncts(one)]
-    found = [one for one in candidate_ranges(scan, conditions) if is_exact(one, conditions, scan.variable)]
+    found = [one for one in candidate_ranges(scan, conditions) if is_exact(one, conditions, scan)]
     return max(found, key=lambda one: (route_rank(route_of(scan, one)), not one.index.sparse), default=None)

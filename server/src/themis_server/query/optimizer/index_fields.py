@@ -2,18 +2,39 @@
 
 from __future__ import annotations
 
-from themis_server.indexes.secondary.entries import Field, Index
+from typing import Final
+
+from themis_server.indexes.secondary.entries import Field, Index, InvalidField, expression_field, parse_field
+from themis_server.query import tree
+from themis_server.query.indexing.expressions import OPERATIONS_MAX, field_text, parse_expression
+from themis_server.query.indexing.extractor import field_value
 from themis_server.query.planner.steps import (
     Scan,
     Variable,
 )
-from themis_server.query.tree import Attribute, Call, Element, Expansion, Node
+from themis_server.query.tree import (
+    Array,
+    Attribute,
+    Binary,
+    Call,
+    Element,
+    Expansion,
+    Literal,
+    Name,
+    Node,
+    Ternary,
+    Unary,
+)
+from themis_server.query.walk import map_children
 from themis_server.storage.references import EDGE_ENDPOINTS
+
+_INDEXABLE: Final = (Literal, Attribute, tree.Index, Array, Call, Unary, Binary, Ternary)
 
 
 def usable_indexes(scan: Scan) -> list[Index]:
     """Return the indexes that are ordered by value, and have all the documents that a scan needs."""
-    return [index for index in scan.collection.indexes if not (index.is_geo or index.where)]
+    implied = [one.definition for one in scan.partial_indexes if one.excluded is None]
+    return [index for index in scan.collection.indexes if not index.is_geo and (not index.where or index in implied)]
 
 
 def field_of(node: Node, document: Variable) -> Field | None:
@@ -21,8 +42,34 @@ def field_of(node: Node, document: Variable) -> Field | None:
     if isinstance(node, Call) and node.name == "REFERENCE":
         names = attribute_path(node.arguments[0], document)
         return Field(names) if names is not None and names[0] in EDGE_ENDPOINTS and len(names) == 1 else None
-    names = attribute_path(node, document)
-    return None if names is None or (names[0] in EDGE_ENDPOINTS and len(names) == 1) else Field(names)
+    if (names := attribute_path(node, document)) is not None:
+        return None if names[0] in EDGE_ENDPOINTS and len(names) == 1 else Field(names)
+    text = expression_text(node, document)
+    return None if text is None else parse_field(expression_field(text))
+
+
+def expression_text(node: Node, document: Variable) -> str | None:
+    """Return an expression on a document as an index would list it; None if no index can have it."""
+    try:
+        text = field_text(_unbound(node, document, OPERATIONS_MAX))
+        parse_expression(text)
+    except InvalidField:
+        return None
+    return text
+
+
+def _unbound(node: Node, document: Variable, depth: int) -> Node:
+    if isinstance(node, Attribute) and node.of == document:
+        return Name(node.name)
+    if depth < 0 or not isinstance(node, _INDEXABLE):
+        raise InvalidField(type(node).__name__)
+    return map_children(node, lambda child: _unbound(child, document, depth - 1))
+
+
+def absent_value(field: Field) -> Literal | None:
+    """Return the value of a field in an empty document, if that is a scalar."""
+    value = field_value(field, {})
+    return None if isinstance(value, list | dict) else Literal(value)
 
 
 def array_field_of(node: Node, document: Variable) -> Field | None:

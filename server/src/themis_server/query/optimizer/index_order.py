@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import msgspec
 
-from themis_server.indexes.secondary.entries import Field, parse_field
-from themis_server.query.optimizer.index_fields import attribute_path
+from themis_server.indexes.secondary.entries import parse_field
+from themis_server.query.optimizer.index_fields import field_of, usable_indexes
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.planner.analysis import is_pure
 from themis_server.query.planner.steps import Collect, IndexOrder, Limit, Modify, Scan, Sort, Step, Window
 from themis_server.query.walk import nodes
-from themis_server.storage.references import EDGE_ENDPOINTS
 
 
 def select_index_order(steps: Steps, is_nested: bool) -> Steps:
@@ -36,14 +35,12 @@ def select_index_order(steps: Steps, is_nested: bool) -> Steps:
     """  # noqa: E501
     match steps:
         case (Scan() as scan, Sort(keys, None) as sort, *rest) if not is_nested and is_pure(scan):
-            paths = [attribute_path(key.value, scan.variable) for key in keys]
             if len({key.descending for key in keys}) > 1 or any(map(_needs_all_rows, rest)):
                 return steps
-            # Edge endpoints are indexed in a normalized form, which has another order.
-            fields = [None if path is None or path[0] in EDGE_ENDPOINTS else Field(path) for path in paths]
-            for index in scan.collection.indexes:
+            fields = [field_of(key.value, scan.variable) for key in keys]
+            for index in usable_indexes(scan):
                 indexed = list(map(parse_field, index.fields))
-                has_all = not (index.is_geo or index.sparse or any(field.each for field in indexed))
+                has_all = not (index.sparse or any(field.each for field in indexed))
                 if has_all and indexed[: len(fields)] == fields:
                     order = IndexOrder(index=index, fields=len(fields), descending=keys[0].descending)
                     return (msgspec.structs.replace(scan, order=order), sort, *rest)

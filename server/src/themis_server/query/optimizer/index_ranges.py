@@ -22,9 +22,11 @@ from themis_server.query.optimizer.constraints import (
     PredicateAnalyzer,
     Term,
 )
+from themis_server.query.optimizer.index_fields import usable_indexes
 from themis_server.query.optimizer.key_lookup import key_term
-from themis_server.query.optimizer.predicates import joined
-from themis_server.query.planner.steps import GeoRange, IndexRange, Restriction, Scan, Variable
+from themis_server.query.optimizer.predicates import binary, joined
+from themis_server.query.planner.analysis import used_variables
+from themis_server.query.planner.steps import GeoRange, IndexRange, PartialIndex, Restriction, Scan
 from themis_server.query.tree import Node
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -32,14 +34,9 @@ _ELEMENTS_MAX: Final = 4
 """Of the elements that an array must have, this many are candidates."""
 
 
-def ordered_indexes(scan: Scan) -> list[Index]:
-    """Return the indexes that are ordered by value, which excludes geo indexes."""
-    return [index for index in scan.collection.indexes if not index.is_geo]
-
-
 def candidate_ranges(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]:
     """Return the ranges, and unions of ranges, that each contain all matches of a conjunction."""
-    indexes, found = ordered_indexes(scan), list[IndexRange | None]()
+    indexes, found = usable_indexes(scan), list[IndexRange | None]()
     for index in indexes:
         implied = _implied(scan, conditions, [index])
         found += [_range_in(index, one) for one in (implied, *_other_elements(implied))]
@@ -48,7 +45,23 @@ def candidate_ranges(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]
         shared = tuple([term for part in parts if len(part) == 1 for term in part[0]])
         unions = [best_union(indexes, part, shared) for part in parts if len(part) > 1]
         found += [union for union in unions if union and any(one.index != union.index for one in union.union)]
-    return list(dict.fromkeys(filter(None, found)))
+    narrowed = {one.index for one in found if one is not None}
+    unused = [one for one in scan.partial_indexes if one.definition in set(scan.collection.indexes) - narrowed]
+    return list(dict.fromkeys(filter(None, [*found, *[_partial_range(one, scan, conditions) for one in unused]])))
+
+
+def _partial_range(partial: PartialIndex, scan: Scan, conditions: Sequence[Node]) -> IndexRange | None:
+    """Return a lookup that avoids the excluded value; else the whole index, unless a join would read it repeatedly."""
+    index = partial.definition
+    if partial.excluded is not None:
+        found = range_of(index, scan, conditions)
+        if found is None or found.union or found.unless or not found.equal or found.is_list[0]:
+            return None
+        return replace(found, unless=binary(found.equal[0], "==", partial.excluded))
+    is_joined = any([len(used_variables(one)) > 1 for one in conditions if one not in partial.guaranteed])
+    if is_joined or index.sparse or any([field.each for field in _fields(index)]):
+        return None
+    return IndexRange(index=index, equal=(), is_list=())
 
 
 def range_of(index: Index, scan: Scan, conditions: Sequence[Node]) -> IndexRange | None:
@@ -181,7 +194,7 @@ def _equality(terms: Sequence[Term]) -> Term | None:
 def range_rank(within: IndexRange) -> tuple[int, ...]:
     """Return a key by which the range that is probably narrower is greater."""
     bounds = (within.low is not None) + (within.high is not None)
-    return len(within.equal), bounds, bool(within.restrictions), len(within.index.stored)
+    return len(within.equal), bounds, bool(within.restrictions), bool(within.index.where), len(within.index.stored)
 
 
 def is_unselective(within: IndexRange | GeoRange | None) -> bool:
@@ -205,14 +218,17 @@ def admits_search(scan: Scan) -> bool:
     return scan.key is None and not isinstance(scan.index_range, GeoRange)
 
 
-def is_exact(within: IndexRange, conditions: Sequence[Node], document: Variable) -> bool:
+def is_exact(within: IndexRange, conditions: Sequence[Node], scan: Scan) -> bool:
     """Whether a range has one entry for each match of the conditions, and no others."""
     fields, prefix = _fields(within.index), len(within.equal)
     repeated = [field for at, field in enumerate(fields) if at >= prefix or within.is_list[at]]
     if any(field.each for field in repeated) or any(field.names[0] in EDGE_ENDPOINTS for field in fields):
         return False
-    analyzer = PredicateAnalyzer(document, fields)
-    implied = analyzer.implied_by(conditions)
+    analyzer = PredicateAnalyzer(scan.variable, fields)
+    guaranteed = next((one.guaranteed for one in scan.partial_indexes if one.definition == within.index), ())
+    # One on a field of the range is still needed, since the range is derived from it.
+    used = PredicateAnalyzer(scan.variable, fields[: prefix + 1])
+    implied = analyzer.implied_by([one for one in conditions if one not in guaranteed or any(used.implied_by([one]))])
     if within.union or not analyzer.is_exact or len(implied) != 1:
         return False
     enforced = {(fields[at], "IN" if within.is_list[at] else "==", value) for at, value in enumerate(within.equal)}

@@ -76,6 +76,7 @@ def _distinct(candidates: list[IndexRange]) -> Iterator[IndexRange]:
             yield index_range
             continue
         used = set(index_range.index.fields[: len(index_range.equal) + bool(index_range.restrictions)])
+        used |= {f"where {index_range.index.where}"} if index_range.index.where else set()
         if not any(used <= fields for fields in earlier):
             yield index_range
             if not index_range.index.sparse:  # a sparse index cannot serve every value

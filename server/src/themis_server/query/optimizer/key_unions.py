@@ -5,7 +5,8 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from themis_server.query.optimizer.constraints import ID, KEY, REFERENCE, PredicateAnalyzer, scan_conditions
-from themis_server.query.optimizer.index_ranges import best_union, indexed_fields, is_unselective, ordered_indexes
+from themis_server.query.optimizer.index_fields import usable_indexes
+from themis_server.query.optimizer.index_ranges import best_union, indexed_fields, is_unselective
 from themis_server.query.optimizer.key_lookup import key_equality, keys_of
 from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.planner.steps import Scan
@@ -41,7 +42,7 @@ def select_key_union(steps: Steps, is_nested: bool) -> Steps:
             for terms in analyzer.implied_by(scan_conditions(steps, at))
         }
         keys, others = list(filter(None, implied.values())), [terms for terms, key in implied.items() if key is None]
-        if not keys or (within := best_union(ordered_indexes(scan), others)) is None:
+        if not keys or (within := best_union(usable_indexes(scan), others)) is None:
             return scan
         return replace(scan, index_range=within, union_key=keys_of(keys), semi_joins=(), order=None)
 

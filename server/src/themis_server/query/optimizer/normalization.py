@@ -11,6 +11,7 @@ from msgspec.structs import replace
 
 from themis_server.query.optimizer.alias_inlining import inline_aliases
 from themis_server.query.optimizer.bound_hoisting import hoist_bounds
+from themis_server.query.optimizer.computed_indexes import match_expressions, match_partial_indexes
 from themis_server.query.optimizer.implied_filters import add_implied_filters
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.optimizer.simplification import Constants, Simplifier
@@ -61,17 +62,18 @@ class _Normalizer:
         self._writes = any(isinstance(one, Modify) for one in parts)
         self._writes_between_rows = self._writes and any(map(has_writing_subquery, plan.steps))
         definitions = [one for one in parts if isinstance(one, Compute)]
-        self._simplifier = Simplifier(_ConstantVariables(constants, definitions), self._documents)
+        self._constants = _ConstantVariables(constants, definitions)
+        self._simplifier = Simplifier(self._constants, self._documents)
 
     def block(self, block: Block, *, is_nested: bool) -> Block:
         steps: Steps = tuple([map_children(step, self._subqueries) for step in block.steps])
         steps = flatten_subqueries(steps, self._uses, is_nested=is_nested, writes=self._writes)
         if any(isinstance(step, Scan) for step in steps):
-            steps = inline_aliases(steps, self._uses, self._documents)
-            steps = tuple(filter(None, map(self._simplified, steps)))
+            steps = inline_aliases(match_expressions(steps, self._constants), self._uses, self._documents)
+            steps = match_expressions(tuple(filter(None, map(self._simplified, steps))), self._constants)
             if not self._writes_between_rows:
                 steps = hoist_bounds(steps, self._ids, is_nested=is_nested)
-            steps = add_implied_filters(steps)
+            steps = match_partial_indexes(add_implied_filters(steps), self._constants)
         return replace(block, steps=tuple(map(self._with_simple_source, steps)))
 
     def _subqueries(self, node: Node) -> Node:

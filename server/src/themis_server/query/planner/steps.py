@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import Literal as OneOf
 
+import msgspec
+
 from themis_server.indexes.secondary.entries import Index, Ties
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.store import Collection
@@ -175,6 +177,16 @@ class FullTextMatch(Node, frozen=True):
     limit: int = 0
 
 
+class PartialIndex(msgspec.Struct, frozen=True):
+    """A partial index that has all the documents which the filters after a scan let through."""
+
+    definition: Index
+    guaranteed: tuple[Node, ...]
+    """The conditions that all its documents satisfy."""
+    excluded: Node | None = None
+    """If set, it has them only where the first field is not this value, which a join knows at run time."""
+
+
 class Scan(Step, frozen=True):
     """Reads the documents of a collection. The optimizer sets the optional fields to choose an access method."""
 
@@ -199,6 +211,7 @@ class Scan(Step, frozen=True):
     order: IndexOrder | None = None
     is_volatile: bool = False
     """Whether the query writes the collection between rows, so that reads of it must not be cached."""
+    partial_indexes: tuple[PartialIndex, ...] = ()
 
 
 class Unnest(Step, frozen=True):

@@ -89,15 +89,15 @@ def _pushdown(scan: Scan, following: Sequence[Step]) -> Pushdown | None:
             limit = stops_after = step.offset + step.count
             clauses.append(f"LIMIT {limit}")
         break
-    if limit is None and _is_exact(within, conditions, scan.variable):
+    if limit is None and _is_exact(within, conditions, scan):
         return None
     name = f"v{scan.variable.id}"
     return Pushdown(f"FOR {name} IN @@c {' '.join(clauses)} RETURN {name}._key", translator.values, stops_after)
 
 
-def _is_exact(within: IndexRange, conditions: Sequence[Node], document: Variable) -> bool:
+def _is_exact(within: IndexRange, conditions: Sequence[Node], scan: Scan) -> bool:
     """Whether the conditions drop next to nothing of an index range."""
-    return not conditions or is_exact(within, conditions, document)
+    return not conditions or is_exact(within, conditions, scan)
 
 
 def _is_portable(step: Step) -> bool:
