@@ -1699,6 +1699,7 @@ paths:
         - $ref: '#/components/parameters/ChangeTypes'
         - $ref: '#/components/parameters/KeyPrefix'
         - $ref: '#/components/parameters/ChangeFilter'
+        - $ref: '#/components/parameters/ChangesWith'
         - $ref: '#/components/parameters/ChangesLimit'
         - $ref: '#/components/parameters/ChangesWait'
       responses:
@@ -1737,6 +1738,7 @@ paths:
         - $ref: '#/components/parameters/ChangeTypes'
         - $ref: '#/components/parameters/KeyPrefix'
         - $ref: '#/components/parameters/ChangeFilter'
+        - $ref: '#/components/parameters/ChangesWith'
         - $ref: '#/components/parameters/ChangesLimit'
         - $ref: '#/components/parameters/ChangesWait'
       requestBody:
@@ -1779,6 +1781,7 @@ paths:
         - $ref: '#/components/parameters/ChangeTypes'
         - $ref: '#/components/parameters/KeyPrefix'
         - $ref: '#/components/parameters/ChangeFilter'
+        - $ref: '#/components/parameters/ChangesWith'
         - name: heartbeat_ms
           in: query
           description: After how many milliseconds without a change a heartbeat is sent.
@@ -5631,6 +5634,15 @@ components:
       required: false
       schema: {type: string, minLength: 1, default: now}
       example: start
+    ChangesWith:
+      name: with
+      in: query
+      description: |
+        Further collections of the namespace, separated by commas. Their changes are delivered in one order. All need the
+        option `change_images`, and a feed has at most 64.
+      required: false
+      schema: {type: string, pattern: '^[^,]+(,[^,]+)*$'}
+      example: airports
     ChangesLimit:
       name: limit
       in: query
@@ -5665,6 +5677,7 @@ components:
       description: |
         A condition on the document as JSON, like the `filter` of a vector search. An update whose document does not meet it
         is delivered as `leave`, whether or not the previous document did. Deletes are delivered regardless.
+        With `change_images`, a `leave` or `delete` is delivered only if the previous document met it.
       required: false
       schema: {type: string, minLength: 1}
       example: '{"alt":{"$lt":100}}'
@@ -6422,6 +6435,7 @@ components:
         cache_max_age_s: {type: integer, format: int32, minimum: 0, maximum: 86400, description: How many seconds a client may cache a document; 0 means always revalidate.}
         change_feed: {type: boolean, description: Whether its change feed can be read.}
         points_retention_days: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'The retention of time-series points in days. If missing, they never expire.'}
+        change_images: {type: boolean, description: 'Whether its change feed has every revision, with the document before and after. If missing, it does not.'}
     CollectionOptionsChange:
       type: object
       description: The options to set; omitted ones are unchanged, or have their defaults in a new collection.
@@ -6431,6 +6445,7 @@ components:
         cache_max_age_s: {type: integer, format: int32, minimum: 0, maximum: 86400, description: How many seconds a client may cache a document. Initially 0.}
         change_feed: {type: boolean, description: Whether its change feed can be read. Initially true.}
         points_retention_days: {type: integer, format: int32, minimum: 0, maximum: 100000, description: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.}
+        change_images: {type: boolean, description: 'Whether its change feed has every revision in commit order, with the document before and after. Initially false.'}
     CollectionCreate:
       type: object
       description: A collection to create.
@@ -6844,6 +6859,10 @@ components:
         version: {description: The version of the write., $ref: '#/components/schemas/Version'}
         document: {description: 'For a put, the whole document as this write left it.', $ref: '#/components/schemas/Document'}
         position: {type: string, description: Where to resume after this change. It is opaque.}
+        before: {description: 'With `change_images`, the document before this write, if there was one.', $ref: '#/components/schemas/Document'}
+        transaction: {type: string, description: 'With `change_images`, the id of the commit. In a namespace, ids sort in commit order. The initial listing has none.'}
+        transaction_size: {type: integer, format: int32, minimum: 1, maximum: 2147483647, description: 'How many changes that commit made in all collections of the namespace that have `change_images`, whatever the filters.'}
+        ends_transaction: {type: boolean, description: 'With `change_images`, whether this feed has no further change of the same commit. True in the initial listing.'}
     ChangesRequest:
       type: object
       description: Where to read a change feed.

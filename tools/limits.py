@@ -163,6 +163,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
     "Change feed": (
         Limit("age of a position", "storage.change_feed_retention_s", "s"),
         Limit("size at which a batch of changes ends", "gateway.feed.batch:BATCH_BYTES_MAX", "bytes"),
+        Limit("collections of one feed", "gateway.feed.reader:COLLECTIONS_MAX"),
         Limit("collections followed through a node", "gateway.feed.watcher:COLLECTIONS_MAX"),
         Limit("server-sent event streams of a node", "api.handlers.changes:STREAMS_MAX"),
     ),

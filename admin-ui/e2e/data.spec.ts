@@ -249,3 +249,15 @@ test("foreign keys show on both sides, and survive a change of the schema", asyn
   await expect(user.rows("Referenced by")).toContainText(["graph social", "graph social", "fk_owner"]);
   expect(await user.barriers()).toEqual([]);
 });
+
+test("change images are turned on and off", async ({ user, page, cluster, namespace }) => {
+  await cluster.ask("PUT", entity(namespace, "orders", "o1"), { state: "open" });
+  await user.visit(`data/${namespace}/orders`);
+  const mark = page.getByText("change images", { exact: true });
+  await user.press("Change images");
+  await user.confirm("Turn on");
+  await expect(mark).toBeVisible();
+  await user.press("Change images");
+  await user.confirm("Turn off");
+  await expect(mark).toBeHidden();
+});

@@ -62,12 +62,16 @@ export abstract class CatalogueMethods extends OperationMethods {
   /**
    * Iterate over the changes to a collection: at least once, and in order for each entity.
    *
-   * A put that was overwritten before it is read is skipped in favor of the later change. The first request is sent by
-   * `open` or the first iteration.
+   * A put that was overwritten before it is read is skipped in favor of the later change, unless the collection has
+   * the option `changeImages`. Then every revision arrives in commit order, also for an array of such collections.
+   * The first request is sent by `open` or the first iteration.
    *
    * @throws PositionExpiredError when the feed cannot continue without a gap; start over with `since: "start"`.
    */
-  changes<T = Document>(collection: string, options: ChangeFeedOptions & NamespaceOption = {}): ChangeFeed<T> {
+  changes<T = Document>(
+    collection: string | readonly string[],
+    options: ChangeFeedOptions & NamespaceOption = {},
+  ): ChangeFeed<T> {
     return new ChangeFeed<T>(this.#core, collection, options);
   }
 

@@ -48,6 +48,14 @@ export interface Change<T = Document> {
   readonly urn: Urn;
   /** Pass it as `since` to resume after this change. */
   readonly position: string;
+  /** The document before this write, or null. This and the rest are present only with the option `changeImages`. */
+  readonly before?: T | null;
+  /** The id of the commit; in a namespace, ids sort in commit order. Null in the initial listing. */
+  readonly transaction?: string | null;
+  /** How many changes the commit made in the namespace's collections that have the option. */
+  readonly transactionSize?: number | null;
+  /** Whether this feed has no further change of the same commit. */
+  readonly endsTransaction?: boolean;
 }
 
 /** The changes to a collection. After an error, calling `next` again resumes without a gap. */
@@ -68,7 +76,7 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
   #fetching: { readonly done: Promise<void>; readonly request: AbortController } | null = null;
 
   /** @internal */
-  constructor(core: Core, collection: string, options: ChangeFeedOptions & NamespaceOption) {
+  constructor(core: Core, collection: string | readonly string[], options: ChangeFeedOptions & NamespaceOption) {
     const { since = "now", types, keyPrefix, filter, follow = true } = options;
     if (!isText(since) || since === "") {
       throw new ConfigurationError('since must be "start", "now" or a position');
@@ -84,11 +92,16 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
     }
     this.#core = core;
     this.#namespace = namespaceOf(core, options.namespace);
-    this.#collection = checkName(collection, "collection");
+    const [first, ...others] = [collection].flat().map((name) => checkName(name, "collection"));
+    if (first === undefined) {
+      throw new ConfigurationError("a change feed needs at least one collection");
+    }
+    this.#collection = first;
     this.#filters = {
       types: types?.join(","),
       key_prefix: keyPrefix,
       filter: filter === undefined ? undefined : encodeDocument(filter, core.options.formats),
+      with: others.length > 0 ? others.join(",") : undefined,
     };
     this.#follow = follow;
     ({ timeoutMs: this.#timeoutMs, signal: this.#signal } = limitsOf(core, options));
@@ -125,7 +138,15 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
     this.#taken = this.#buffer.length > 0 ? position : this.#fetched;
     return {
       done: false,
-      value: { type, key, document: document as T | null, version, urn: Urn.parse(urn), position },
+      value: {
+        type,
+        key,
+        document: document as T | null,
+        version,
+        urn: Urn.parse(urn),
+        position,
+        ...imagesOf<T>(record),
+      },
     };
   }
 
@@ -228,6 +249,14 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
       await core.world.sleep(RECONNECT_MS, signal);
     }
   }
+}
+
+function imagesOf<T>(record: ChangeRecord): Partial<Change<T>> {
+  const { before = null, transaction = null, transaction_size: transactionSize = null } = record;
+  const endsTransaction = record.ends_transaction;
+  return endsTransaction === undefined
+    ? {}
+    : { before: before as T | null, transaction, transactionSize, endsTransaction };
 }
 
 function isText(value: unknown): value is string {

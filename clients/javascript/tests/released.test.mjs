@@ -24,7 +24,8 @@ const RECOVERY = /readonly checking_constraints\?: boolean; /g;
 const REPAIR = /; readonly repaired_at\?: string\b|; readonly notes\?: ReadonlyArray<string>/g;
 const PLACEMENT =
   /; readonly (placement\?: (string|"\w+" \| "\w+")|placement_key\?: string; readonly shard\?: string)/g;
-const LATER = [PLACEMENT, ADDED, HISTORY, REFERRERS, KEYLESS, RECOVERY, REPAIR];
+const IMAGES = /; readonly (changeImages|change_images)\?: boolean\b/g;
+const LATER = [IMAGES, PLACEMENT, ADDED, HISTORY, REFERRERS, KEYLESS, RECOVERY, REPAIR];
 
 test("released methods that are generated have exactly the types that they had", () => {
   const today = surface(program, index, "ThemisClient");

@@ -36,6 +36,7 @@ const FEATURES = [
   "indexes",
   "placement",
   "many_shards",
+  "change_images",
   "search",
   "points",
   "schemas",
@@ -295,7 +296,10 @@ async function changes({ client, iterator: name, args }) {
   const { collection, ...rest } = args;
   const options = optionsOf(rest, ["since", "types", "key_prefix", "filter", "follow"], "changes");
   const iterator = await clients.get(client).client.changes(collection, options).open();
-  iterators.set(name, { iterator, shape: (change) => ({ item: { ...change, urn: change.urn.toString() } }) });
+  const shape = ({ urn, transactionSize, endsTransaction, ...change }) => ({
+    item: { ...change, urn: urn.toString(), transaction_size: transactionSize, ends_transaction: endsTransaction },
+  });
+  iterators.set(name, { iterator, shape });
   return {};
 }
 

@@ -38,6 +38,7 @@ _FEATURES = (
     "changes",
     "placement",
     "many_shards",
+    "change_images",
 )
 
 

@@ -81,7 +81,10 @@ def item(found: Any) -> JSON:
     """What an iterator over entities or changes gave."""
     if not isinstance(found, Change):
         return {"item": entity(found)}
-    return {"item": {name: getattr(found, name) for name in found.__struct_fields__} | {"urn": str(found.urn)}}
+    names = found.__struct_fields__
+    if getattr(found, "ends_transaction", None) is None:  # without change images
+        names = names[: names.index("position") + 1]
+    return {"item": {name: getattr(found, name) for name in names} | {"urn": str(found.urn)}}
 
 
 def describe(error: BaseException) -> JSON:

@@ -49,6 +49,7 @@ FEATURES: Final = (
     "transactions",
     "placement",
     "many_shards",
+    "change_images",
 )
 MODES: Final = ("sync", "async")
 

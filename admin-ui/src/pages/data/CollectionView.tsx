@@ -9,7 +9,7 @@ import { ErrorBoundary } from "@/ui/ErrorBoundary";
 import { Hint, Row } from "@/ui/layout";
 import { go, href } from "@/ui/route";
 import { browse } from "@/workspace/runs";
-import { DropCollection } from "./catalogDialogs";
+import { ChangeImages, DropCollection } from "./catalogDialogs";
 import { Count } from "./Count";
 import { Documents } from "./documents/Documents";
 import { Fields } from "./Fields";
@@ -36,7 +36,8 @@ export function CollectionView({
     const { namespace, collection } = place;
     const may = useRights();
     const catalog = useQuery(collectionsQuery(namespace));
-    const model = catalog.data?.find(({ name }) => name === collection)?.model;
+    const { model, options } = catalog.data?.find(({ name }) => name === collection) ?? {};
+    const hasImages = options?.change_images === true;
     const sections = model === "timeseries" ? ([CHART, ...SECTIONS] as const) : SECTIONS;
     const named = sections.find(([title]) => title.toLowerCase() === section);
     const [chosen, Section] = named ?? sections[0];
@@ -47,6 +48,7 @@ export function CollectionView({
                     <Link href={href("data", namespace)}>{namespace}</Link> / {collection}
                 </Typography>
                 {model && <Chip label={model} />}
+                {hasImages && <Chip label="change images" />}
                 <Hint sx={{ mr: "auto" }}>
                     Documents: <Count place={place} />
                 </Hint>
@@ -61,6 +63,13 @@ export function CollectionView({
                     >
                         Export
                     </DialogButton>
+                    {may.manage(namespace) && options?.change_feed && model !== "timeseries" && (
+                        <DialogButton
+                            dialog={(close) => <ChangeImages place={place} isOn={hasImages} onClose={close} />}
+                        >
+                            Change images
+                        </DialogButton>
+                    )}
                     {may.manage(namespace) && (
                         <DialogButton
                             color="error"

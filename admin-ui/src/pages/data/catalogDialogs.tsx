@@ -81,6 +81,29 @@ export function NewCollection({ namespace, onClose }: Closable & { namespace: st
     );
 }
 
+export function ChangeImages({ place, isOn, onClose }: Closable & { place: Place; isOn: boolean }) {
+    const [turnsOn] = useState(!isOn);
+    const state = turnsOn ? "on" : "off";
+    async function alter() {
+        const body = { options: { change_images: turnsOn } };
+        await call("patch", "/namespaces/{namespace}/collections/{collection}", { path: place, body, once: true });
+        return `Change images of ${place.collection} are ${state}.`;
+    }
+    return (
+        <ActionDialog
+            danger={!turnsOn}
+            title={`Turn ${state} change images of ${place.collection}?`}
+            verb={`Turn ${state}`}
+            act={alter}
+            onClose={onClose}
+        >
+            {turnsOn
+                ? "Its change feed gets every revision, with the document before and after. Writes cost more, and the images count towards the quota."
+                : "The stored images are deleted, and the consumers of its change feed must start over."}
+        </ActionDialog>
+    );
+}
+
 export function DropCollection({ place, onClose }: Closable & { place: Place }) {
     const [typed, setTyped] = useState("");
     async function drop() {

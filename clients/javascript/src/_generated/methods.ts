@@ -313,6 +313,12 @@ export interface CreateCollectionOptions extends WriteOptions, NamespaceOption {
   readonly pointsRetentionDays?: number;
 
   /**
+   * Whether its change feed has every revision in commit order, with the
+   * document before and after. Initially false.
+   */
+  readonly changeImages?: boolean;
+
+  /**
    * Whether creating a collection that exists with this model returns it as it
    * is, instead of failing.
    */
@@ -335,6 +341,12 @@ export interface AlterCollectionOptions extends WriteOptions, NamespaceOption {
    * Initially 0.
    */
   readonly pointsRetentionDays?: number;
+
+  /**
+   * Whether its change feed has every revision in commit order, with the
+   * document before and after. Initially false.
+   */
+  readonly changeImages?: boolean;
 }
 
 /** Options of `createIndex`. */
@@ -1311,6 +1323,7 @@ export abstract class OperationMethods {
           cache_max_age_s: options.cacheMaxAgeS,
           change_feed: options.changeFeed,
           points_retention_days: options.pointsRetentionDays,
+          change_images: options.changeImages,
         },
       },
     }));
@@ -1351,6 +1364,7 @@ export abstract class OperationMethods {
           cache_max_age_s: options.cacheMaxAgeS,
           change_feed: options.changeFeed,
           points_retention_days: options.pointsRetentionDays,
+          change_images: options.changeImages,
         },
       },
     });

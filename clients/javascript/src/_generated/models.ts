@@ -1078,6 +1078,12 @@ export interface CollectionOptions {
    * The retention of time-series points in days. If missing, they never expire.
    */
   readonly points_retention_days?: number;
+
+  /**
+   * Whether its change feed has every revision, with the document before and
+   * after. If missing, it does not.
+   */
+  readonly change_images?: boolean;
 }
 
 /** A foreign key that refers to a collection. */
@@ -1141,6 +1147,12 @@ export interface CollectionOptionsChange {
    * Initially 0.
    */
   readonly points_retention_days?: number;
+
+  /**
+   * Whether its change feed has every revision in commit order, with the
+   * document before and after. Initially false.
+   */
+  readonly change_images?: boolean;
 }
 
 /** A collection to create. */
@@ -1608,6 +1620,27 @@ export interface ChangeRecord {
 
   /** Where to resume after this change. It is opaque. */
   readonly position: string;
+
+  /** With `change_images`, the document before this write, if there was one. */
+  readonly before?: Document;
+
+  /**
+   * With `change_images`, the id of the commit. In a namespace, ids sort in
+   * commit order. The initial listing has none.
+   */
+  readonly transaction?: string;
+
+  /**
+   * How many changes that commit made in all collections of the namespace that
+   * have `change_images`, whatever the filters.
+   */
+  readonly transaction_size?: number;
+
+  /**
+   * With `change_images`, whether this feed has no further change of the same
+   * commit. True in the initial listing.
+   */
+  readonly ends_transaction?: boolean;
 }
 
 /** Where to read a change feed. */

@@ -353,6 +353,7 @@ export const isCollectionOptions: Shape<CollectionOptions> = record<CollectionOp
   cache_max_age_s: integer,
   change_feed: flag,
   points_retention_days: optional(integer),
+  change_images: optional(flag),
 });
 
 export const isReferrer: Shape<Referrer> = record<Referrer>({
@@ -502,6 +503,10 @@ export const isChangeRecord: Shape<ChangeRecord> = record<ChangeRecord>({
   version: integer,
   document: optional(isObject),
   position: text,
+  before: optional(isObject),
+  transaction: optional(text),
+  transaction_size: optional(integer),
+  ends_transaction: optional(flag),
 });
 
 export const isChangeBatch: Shape<ChangeBatch> = record<ChangeBatch>({

@@ -41,6 +41,10 @@ class Change(msgspec.Struct, frozen=True):
         version: The version of the write.
         urn: The entity's URN.
         position: Pass it as `since` to resume after this change.
+        before: The document before this write, if there was one. This and the rest need the option `change_images`.
+        transaction: The id of the commit; in a namespace, ids sort in commit order. None in the initial listing.
+        transaction_size: How many changes the commit made in the namespace's collections that have the option.
+        ends_transaction: Whether this feed has no further change of the same commit. None without the option.
     """
 
     type: ChangeType
@@ -49,6 +53,10 @@ class Change(msgspec.Struct, frozen=True):
     version: int
     urn: Urn
     position: str
+    before: dict[str, Any] | None = None
+    transaction: str | None = None
+    transaction_size: int | None = None
+    ends_transaction: bool | None = None
 
 
 class ChangeReader:
@@ -57,7 +65,7 @@ class ChangeReader:
     def __init__(
         self,
         core: Core,
-        collection: str,
+        collection: str | Sequence[str],
         *,
         since: str,
         types: Sequence[ChangeType] | None,
@@ -72,12 +80,18 @@ class ChangeReader:
         if types is not None and (isinstance(types, str) or not types):
             raise ConfigurationError(f'types must be a non-empty list such as ["delete"], not {types!r}')
         condition = None if filter is None else encode_document(filter, "the filter", formats=core.options.formats)
+        given = [collection] if isinstance(collection, str) else collection
+        if not isinstance(cast("object", given), Sequence):
+            raise ConfigurationError(f"collection must be a name or a list of names, not {collection!r}")
+        if not (names := [check_name(name, "collection") for name in given]):
+            raise ConfigurationError("a change feed needs at least one collection")
         self._core = core
-        self._path = {"namespace": namespace_of(core, namespace), "collection": check_name(collection, "collection")}
+        self._path = {"namespace": namespace_of(core, namespace), "collection": names[0]}
         self._filters: dict[str, Value] = {
             "types": None if types is None else ",".join(types),
             "key_prefix": key_prefix,
             "filter": None if condition is None else condition.decode(),
+            "with": ",".join(names[1:]) or None,
         }
         self._follow = follow
         self._timeout_s = timeout_of(core, timeout)
@@ -96,7 +110,18 @@ class ChangeReader:
         position = self._taken + record.position if record.position.startswith(".") else record.position
         self._taken = position if self._buffer else self._fetched
         kind = cast("ChangeType", record.type)
-        return Change(kind, record.key, record.document, record.version, Urn.parse(record.urn), position)
+        return Change(
+            kind,
+            record.key,
+            record.document,
+            record.version,
+            Urn.parse(record.urn),
+            position,
+            record.before,
+            record.transaction,
+            record.transaction_size,
+            record.ends_transaction,
+        )
 
     def fetch(self) -> Flow[None]:
         """Fill the empty buffer. Once the feed is open, failures are retried until the timeout."""

@@ -22,11 +22,17 @@ Print the changes to a collection as they happen. When it ends, such as by Ctrl-
 printed to standard error."""
 
 _INTERRUPTED: Final = 130
+_IMAGE_MEMBERS: Final = ("before", "transaction", "transaction_size", "ends_transaction")
 
 
 def add_flags(parser: argparse.ArgumentParser) -> None:
     """Add the command's flags to the parser."""
-    parser.add_argument("collection", metavar="COLLECTION", help="the collection to follow")
+    parser.add_argument(
+        "collection",
+        metavar="COLLECTION",
+        nargs="+",
+        help="the collection to follow, or several that have change images",
+    )
     parser.add_argument(
         "--since",
         metavar="POSITION",
@@ -63,7 +69,7 @@ def run(options: argparse.Namespace) -> int:
                 follow=not options.no_follow,
             )
             if sys.stderr.isatty() and not options.no_follow:
-                print(f"Following {options.collection}. Press Ctrl-C to stop.", file=sys.stderr)
+                print(f"Following {', '.join(options.collection)}. Press Ctrl-C to stop.", file=sys.stderr)
             for change in feed:
                 sys.stdout.buffer.write((_as_text(change) if is_text else _as_json(change)) + b"\n")
                 sys.stdout.buffer.flush()
@@ -81,11 +87,17 @@ def run(options: argparse.Namespace) -> int:
 
 def _as_text(change: Change) -> bytes:
     document = "" if change.document is None else f"  {msgspec.json.encode(change.document).decode()}"
-    return escape_controls(f"{change.type:<6}  {change.key}{document}").encode()
+    if change.ends_transaction is None:
+        return escape_controls(f"{change.type:<6}  {change.key}{document}").encode()
+    before = "" if change.before is None else f"  was {msgspec.json.encode(change.before).decode()}"
+    entity = f"{change.urn.collection}/{change.key}"
+    return escape_controls(f"{change.type:<6}  {change.transaction or '-':<16}  {entity}{document}{before}").encode()
 
 
 def _as_json(change: Change) -> bytes:
-    return msgspec.json.encode({**msgspec.structs.asdict(change), "urn": str(change.urn)})
+    members = {**msgspec.structs.asdict(change), "urn": str(change.urn)}
+    omitted = _IMAGE_MEMBERS if change.ends_transaction is None else ()
+    return msgspec.json.encode({name: value for name, value in members.items() if name not in omitted})
 
 
 def _json_object(text: str) -> dict[str, Any]:

@@ -179,7 +179,7 @@ class ThemisClient(
 
     def changes(
         self,
-        collection: str,
+        collection: str | Sequence[str],
         *,
         since: str = "now",
         types: Sequence[ChangeType] | None = None,
@@ -191,11 +191,12 @@ class ThemisClient(
     ) -> ChangeFeed:
         """Iterate over the changes to a collection: at least once, and in order for each entity.
 
-        A put that was overwritten before it is read is skipped in favor of the later change.
+        A put that was overwritten before it is read is skipped in favor of the later change, unless the collection
+        has the option `change_images`. Then every revision arrives, in commit order.
         The sync client sends the first request at once; the async one on `open`, `async with` or the first iteration.
 
         Args:
-            collection: The collection's name.
+            collection: The collection's name, or a list of several that all have `change_images`.
             since: "start" (every existing document as a put, then the changes), "now", or a saved position.
             types: Only changes of these types.
             key_prefix: Only keys that begin with this.

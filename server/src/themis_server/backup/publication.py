@@ -123,7 +123,9 @@ async def publish(
 
 def _rename(catalog: Catalog, staged: Collection, definition: CollectionDefinition) -> _Change:
     key = collection_key(staged._replace(name=definition.name))
-    record = replace(definition.record, id=staged.id, created_ms=staged.record.created_ms, staged_for="")
+    record = replace(
+        definition.record, id=staged.id, created_ms=staged.record.created_ms, staged_for="", change_log=None
+    )
     # The schema goes first: a node that has seen part of the transaction must not have the name without it.
     operations: list[Put | Delete] = [] if definition.schema is None else [_put(schema_key(staged), definition.schema)]
     operations += [Delete(collection_key(staged)), _put(key, record)]
@@ -160,6 +162,7 @@ async def _enforce(gateway: Gateway, definitions: Definitions) -> None:
     catalog = gateway.catalog_sync.catalog
     for definition in definitions.collections:
         collection = catalog.collection(definition.namespace, definition.name)
+        await gateway.change_logs.activate(collection.id)
         if collection.schema is not None:
             if collection.schema.record.is_fenced:
                 await gateway.references.activate([collection], collection.schema.revision)

@@ -82,6 +82,8 @@ class Restorer:
             BackupError: the plan is invalid.
         """
         self._gateway.require(Feature.SNAPSHOTS)
+        if any([one.record.options.change_images for one in plan.definitions.collections]):
+            self._gateway.require(Feature.CHANGE_IMAGES)
         check_release(plan.release, self._gateway.routing.topology.current.release)
         check_definitions(plan)
         prefix, definitions = f"{_ROOT}{plan.id}/", plan.definitions

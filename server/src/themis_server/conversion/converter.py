@@ -16,10 +16,11 @@ from themis_server.derived.search_indexes import BuildStatus
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.maintenance.min_version import MinVersion
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import Collection, collection_key, indexes_key, schema_key, stored_ids
-from themis_server.metadata.catalog_records import Conversion, ConversionHistory, IndexRecord, Namespace
+from themis_server.metadata import change_logs, indexes
+from themis_server.metadata.catalog import NO_EXTRAS, Collection, collection_key, indexes_key, schema_key, stored_ids
+from themis_server.metadata.catalog_records import ChangeLog, Conversion, ConversionHistory, IndexRecord, Namespace
 from themis_server.metadata.store import Delete, Put
+from themis_server.statemachine.change_log import ORIGIN
 
 _QUERIES_S: Final = 10.0
 """How long the originals stay for running queries. Writes wait meanwhile."""
@@ -94,7 +95,9 @@ class Converter:
 
     async def _stage(self, namespace: Namespace, conversion: Conversion, original: Collection) -> None:
         taken, key = await self._catalog.ids.take(conversion.slot), collection_key(original)
-        record = replace(original.record, id=taken.first, staged_for=original.name, replaces=original.id)
+        record = replace(
+            original.record, id=taken.first, staged_for=original.name, replaces=original.id, change_log=None
+        )
         copy = original._replace(id=record.id, record=record)
         # Rewriting the original's record fails any change of it by a node that does not know of the conversion.
         puts = [*taken.puts, Put(key, _encode(original.record)), Put(collection_key(copy), _encode(record))]
@@ -135,7 +138,12 @@ class Converter:
             record = replace(original.record, id=copy.id, converted=self._converted(original, conversion))
             deletes = map(Delete, (collection_key(copy), indexes_key(original), schema_key(original)))
             key = collection_key(original)
-            await self._records.commit(namespace, {key: original.revision}, [Put(key, _encode(record)), *deletes])
+            taken = NO_EXTRAS
+            if record.options.change_images:  # active at once: nobody can write the copy without knowing its log
+                number, taken = await change_logs.allocate(self._catalog, copy.id)
+                record = replace(record, change_log=ChangeLog(number, ORIGIN))
+            operations: list[Put | Delete] = [*taken.puts, Put(key, _encode(record)), *deletes]
+            await self._records.commit(namespace, {**taken.compares, key: original.revision}, operations)
         if namespace.record.slot != conversion.slot:
             moved = namespace._replace(record=replace(namespace.record, slot=conversion.slot))
             await self._records.store(moved, conversion)

@@ -88,5 +88,6 @@ def _constraint_shards(target: Target, catalog: Catalog) -> int | None:
         return None
     if any("[*]" in field for index in collection.unique for field in index.fields):
         return None
-    hidden = len(collection.hidden_ids) * (1 if target.write in ("insert", "remove") else 2)
+    logs = len(collection.log_ids)
+    hidden = logs + (len(collection.hidden_ids) - logs) * (1 if target.write in ("insert", "remove") else 2)
     return hidden + len(catalog.foreign_keys.by_child.get(collection.id, ()))

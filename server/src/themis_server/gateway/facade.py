@@ -13,6 +13,7 @@ from themis_server.gateway.commands import CommandBuilder, WriteLimits
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.entities import Entities
 from themis_server.gateway.features import Feature
+from themis_server.gateway.feed.change_logs import ChangeLogs
 from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.namespace_placement import NamespacePlacement, PlacementMode
 from themis_server.gateway.quotas.requests import RequestQuotas
@@ -30,6 +31,7 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.snapshots.pinned import PinnedSnapshots
 from themis_server.gateway.statistics import StatisticsService
+from themis_server.gateway.transactions.change_images import ChangeImageConstraint
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
 from themis_server.gateway.transactions.dropped_indexes import DroppedIndexConstraint
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
@@ -93,13 +95,15 @@ class Gateway:
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)
         self.pinned_snapshots = PinnedSnapshots(self.snapshots, shards.routing, catalog_sync, clock)
-        self.feeds = FeedReader(resolver, router, shards, clock)
+        self.change_logs = ChangeLogs(catalog_sync, shards, service.fence)
+        self.feeds = FeedReader(resolver, router, shards, self.change_logs, self.scanner, clock)
         self._scatter = Scatter(shards, clock)
         self.statistics = StatisticsService(shards, clock)
         self.schemas = SchemaMonitor(shards)
         self.unique = UniqueConstraint(AliasFinder(catalog_sync.catalog, shards))
         service.constraints += [self.unique, GlobalIndexConstraint()]  # they must see the changes of cascades
         service.constraints.append(DroppedIndexConstraint(catalog_sync.catalog, shards))
+        service.constraints.append(ChangeImageConstraint(catalog_sync.catalog))
         self.routed = RoutedReader(catalog_sync.catalog, shards, self.unique)
 
     def context(self, consistency: Consistency = STRONG, principal: Principal = NOBODY) -> RequestContext:

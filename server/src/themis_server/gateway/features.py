@@ -26,6 +26,7 @@ class Feature(Enum):
     POINTS = "points of time series", "0.3"
     SCHEMAS = "schemas of collections", "0.3"
     CHANGE_FEED = "change feeds", "0.4"
+    CHANGE_IMAGES = "change images", "0.5"
     POSITION_SUFFIXES = "feed positions with suffixes", "0.5"
     SCHEMA_SYNTAX = "schemas with references by $id, or with lookarounds and other ECMA-262 syntax in patterns", "0.4"
     SNAPSHOTS = "snapshot reads and backups", "0.4"

@@ -14,7 +14,7 @@ import msgspec
 
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.metadata import indexes
+from themis_server.metadata import change_logs, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Collection
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.metadata.local_cache import LocalCache
@@ -85,8 +85,16 @@ class ConstraintRecovery:
                 if index.recovery != marker.plan_id:  # else another survivor was first
                     await indexes.rebuild(self._catalog, collection, index, marker.plan_id, lambda _: NO_EXTRAS)
                     await self._remove_dropped(index.hidden_ids)
+            await self._replace_change_logs(marker.plan_id)
             self._local.save(_MARKER, msgspec.json.encode(_Marker(marker.plan_id, is_scheduled=True)))
         self._gateway.unique.is_recovering = False
+
+    async def _replace_change_logs(self, plan_id: str) -> None:
+        """A log may disagree with its documents, so all positions in it must expire."""
+        for collection in list(self._catalog.by_id.values()):
+            if (log := collection.record.change_log) is not None and log.recovery != plan_id:
+                await change_logs.create(self._catalog, collection, plan_id)
+                await self._remove_dropped([log.id])
 
     async def _check(self) -> ConstraintReport:
         is_checking = any(index.recovery and not index.is_built for _, index in self._indexes())

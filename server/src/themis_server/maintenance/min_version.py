@@ -6,13 +6,9 @@ from collections.abc import Awaitable, Callable
 
 from msgspec.structs import replace
 
-from themis_server.errors import ThemisServerError
-from themis_server.gateway.commands import rules_too_old
-from themis_server.gateway.routing.replica_selection import Placement
+from themis_server.gateway import shard_versions
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.topology import Topology
-from themis_server.shard.read_guard import STRONG
-from themis_server.statemachine.command import AdvanceVersion, StepStatus
 
 
 class MinVersion:
@@ -24,22 +20,11 @@ class MinVersion:
 
     async def advance(self) -> int:
         """Raise every shard to a version above all writes so far, whatever the clocks say; return it."""
-        counts = self._shards.responses(await self._shards.count((), STRONG))
-        version = 1 + max([counted.version for _, counted in counts])
-        await self.advance_to(version)
-        return version
+        return await shard_versions.advance(self._shards)
 
     async def advance_to(self, version: int) -> None:
         """Raise every shard to a version. A shard that gets keys later takes it over with them."""
-
-        async def send(places: list[Placement]) -> None:
-            for result in await self._shards.transact([(place.group, AdvanceVersion(version)) for place in places]):
-                if isinstance(result, ThemisServerError):
-                    raise result
-                if result[0].status == StepStatus.RULES_TOO_OLD:
-                    raise rules_too_old()
-
-        await self._shards.on_every_shard(send)
+        await shard_versions.advance_to(self._shards, version)
 
     async def require(self, version: int) -> None:
         """Have all reads require a version that every shard has reached."""

@@ -452,7 +452,7 @@ class Catalog:
     async def alter_collection(
         self, namespace: str, name: str, options: CollectionOptions, now_ms: int, extras: TransactionExtras = NO_EXTRAS
     ) -> Collection:
-        """Replace a collection's options."""
+        """Replace a collection's options. Without change_images, its change log is dropped."""
         old = self.collection(namespace, name)
         key = f"{_COLLECTIONS}{namespace}/{name}"
         expired_ms = old.record.points_expired_ms
@@ -460,6 +460,9 @@ class Catalog:
             cutoff_ms = now_ms - days * _DAY_MS
             expired_ms = cutoff_ms if expired_ms is None else max(expired_ms, cutoff_ms)
         record = msgspec.structs.replace(old.record, options=options, points_expired_ms=expired_ms)
+        if not options.change_images:
+            record = msgspec.structs.replace(record, change_log=None)
+            extras = extras.joined(TransactionExtras(puts=tuple(map(begin_removal, old.log_ids))))
         await self.commit({key: old.revision}, [Put(key, msgspec.json.encode(record))], extras)
         return self.collection(namespace, name)
 

@@ -31,6 +31,7 @@ class CollectionOptions(msgspec.Struct, frozen=True):
     change_feed: bool = True
     points_retention_days: int = 0
     """Time-series points expire after this many days; 0 keeps them forever."""
+    change_images: bool = False
 
 
 class Quota(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -106,6 +107,18 @@ class ConversionHistory(msgspec.Struct, frozen=True):
     """Its recent ids, each with the Unix time in ms until which idempotency keys are looked up under it."""
 
 
+class ChangeLog(msgspec.Struct, frozen=True, omit_defaults=True):
+    """The hidden collection to which the writers of a collection append its change images."""
+
+    id: int
+    start: bytes | None = None
+    """The offset after which it has every write; None until it is active."""
+    events_until: int = 0
+    """The writes that do not follow `start` have change events up to this version."""
+    recovery: str = ""
+    """The id of the recovery plan after which it replaced an earlier log."""
+
+
 class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """A collection as stored."""
 
@@ -120,6 +133,7 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     replaces: int = 0
     """While a conversion fills it: the id of the original. No name resolves to it yet."""
     converted: ConversionHistory | None = None
+    change_log: ChangeLog | None = None
 
 
 class Uniqueness(StrEnum):

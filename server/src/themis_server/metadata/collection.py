@@ -36,8 +36,19 @@ class Collection(NamedTuple):
 
     @property
     def hidden_ids(self) -> list[int]:
-        """The collection ids of its claims and copies."""
-        return [index.claims for index in self.unique] + [index.copies for index in self.global_indexes]
+        """The collection ids of its claims, copies and change log."""
+        return [index.claims for index in self.unique] + [index.copies for index in self.global_indexes] + self.log_ids
+
+    @property
+    def log_ids(self) -> list[int]:
+        """The collection id of its change log, if it has one."""
+        return [] if self.record.change_log is None else [self.record.change_log.id]
+
+    @property
+    def awaits_log(self) -> bool:
+        """Whether it has the option change_images, but no active change log yet."""
+        log = self.record.change_log
+        return self.record.options.change_images and (log is None or log.start is None)
 
     @property
     def constraining_indexes(self) -> list[Index]:

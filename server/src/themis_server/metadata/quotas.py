@@ -22,14 +22,17 @@ _REMEDIES: Final[dict[QuotaName, str]] = {
 _decode: Final = msgspec.json.Decoder(CollectionRecord).decode
 
 
-def quota_error(namespace: str, quota: QuotaName, usage: int, limit: int, needed: int = 0) -> ThemisServerError:
+def quota_error(
+    namespace: str, quota: QuotaName, usage: int, limit: int, needed: int = 0, *, has_images: bool = False
+) -> ThemisServerError:
     """Return the refusal by a quota; `needed` is the size of the refused write."""
     is_transient = quota in ("requests_per_s", "concurrent_queries")
     where = " on this node" if is_transient else f", and this write needs {needed:,} more" if needed else ""
+    images = ", let change images expire or turn change_images off" if has_images else ""
     error = ThemisServerError(
         ErrorCode.RATE_LIMITED if is_transient else ErrorCode.QUOTA_EXCEEDED,
         f"namespace {namespace!r} has used {usage:,} of its quota of {limit:,} {quota}{where}; "
-        f"{_REMEDIES[quota]}, or ask an operator to raise the quota",
+        f"{_REMEDIES[quota]}{images}, or ask an operator to raise the quota",
         quota=quota,
         usage=usage,
         limit=limit,

@@ -12,6 +12,7 @@ from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.topology import TopologyView
 from themis_server.shard import changefeed, rules
 from themis_server.shard.catalog_sync import CatalogSync
+from themis_server.shard.log_retention import LogTrimmer
 from themis_server.shard.point_compaction import PointCompactor
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.schema_validation import SchemaScanner
@@ -50,6 +51,7 @@ class ShardMaintenance:
         self._arranging = CatalogSync(replicas, catalog)
         self._measuring = SizeBackfill(state.snapshot)
         self._expiring = TtlSweeper(replicas, catalog, delete_expired)
+        self._log_trimmer = LogTrimmer(replicas, catalog)
         self._packing = PointCompactor(replicas, catalog, state.snapshot)
         self._conforming = SchemaScanner(replicas, catalog)
 
@@ -59,6 +61,7 @@ class ShardMaintenance:
             "upkeep": self._sync_shards,
             "measuring": self._measure,
             "expiring": self._expire,
+            "change-log-retention": self._trim_logs,
             "packing": self._pack,
             "conforming": self._conform,
         }
@@ -85,6 +88,12 @@ class ShardMaintenance:
         """Delete the documents whose TTL has expired."""
         while True:
             has_more = await self._expiring.run_once(self._clock.unix_ms())
+            await asyncio.sleep(_PAUSE_S if has_more else _EXPIRE_EVERY_S)
+
+    async def _trim_logs(self) -> None:
+        """Delete the change images that have outlived the retention."""
+        while True:
+            has_more = await self._log_trimmer.run_once(self._clock.unix_ms() - self._event_retention_ms)
             await asyncio.sleep(_PAUSE_S if has_more else _EXPIRE_EVERY_S)
 
     async def _pack(self) -> None:

@@ -12,8 +12,9 @@ import orjson
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary import layouts
 from themis_server.shard import points
-from themis_server.statemachine import idempotency, move_rows
+from themis_server.statemachine import change_log, idempotency, move_rows
 from themis_server.statemachine.command import (
+    APPEND,
     AdvanceVersion,
     Commit,
     ExpireTransactions,
@@ -56,7 +57,7 @@ _RETENTION_MAX_MS: Final = 1 << 48
 _SAFE_DEPTH: Final = 200
 """orjson may be unable to encode documents that nest deeper."""
 _OPS: Final = {int(op) for op in WriteOp}
-_WITH_DOCUMENT: Final = (WriteOp.PUT, WriteOp.PATCH)
+_WITH_DOCUMENT: Final = (WriteOp.PUT, WriteOp.PATCH, APPEND)
 _KEY_BYTES: Final = {
     move_rows.ENTITY: 21,
     move_rows.POINTS: 33,
@@ -103,7 +104,7 @@ def checked_step(command: bytes, bytes_max: int) -> TransactionCommand:
         is_valid = len(step.transaction) == _ID_BYTES or (isinstance(step, Commit) and not step.transaction)
     if isinstance(step, Prepare | Commit):
         writes = step.write_set.writes
-        _check_writes(writes)
+        _check_writes(writes, may_append=True)
         is_valid &= len({write.entity_key for write in writes}) == len(writes)
         if isinstance(step, Prepare):
             is_valid &= 1 <= step.home <= _GROUP_MAX
@@ -186,9 +187,10 @@ def _is_valid_receipt(receipt: Receipt, writes: int) -> bool:
     )
 
 
-def _check_writes(writes: Iterable[Write]) -> None:
+def _check_writes(writes: Iterable[Write], *, may_append: bool = False) -> None:
     for write in writes:
-        if write.op not in _OPS or len(write.uuid) != _ID_BYTES or not 0 <= write.collection <= _COLLECTION_MAX:
+        is_known = write.op in _OPS or (may_append and write.op == APPEND and change_log.is_valid_append(write))
+        if not is_known or len(write.uuid) != _ID_BYTES or not 0 <= write.collection <= _COLLECTION_MAX:
             raise _invalid_request("an invalid write")
         if len(write.name.encode()) > NAME_BYTES_MAX:
             raise _invalid_request("a name that is too long")

@@ -32,6 +32,7 @@ class FeedPage(NamedTuple):
     end: FeedCursor
     more: bool = False
     gap: FeedGap = FeedGap.NONE
+    fence: int = 0
 
 
 def read(replica: Replica, part: FeedPart) -> FeedPage:
@@ -55,6 +56,8 @@ def read(replica: Replica, part: FeedPart) -> FeedPage:
         page = FeedPage([], head)  # no events are needed, so the position of an idle collection never expires
     else:
         page = _read_events(replica, part, cursor, head)
+    if fence := replica.engine.get(keys.write_fence(replica.group, part.collection)):
+        page = page._replace(fence=int.from_bytes(fence))
     # Checked last: a drop during the read looks like an empty collection.
     return FeedPage([], head, gap=FeedGap.DROPPED) if replica.is_dropped(part.collection) else page
 

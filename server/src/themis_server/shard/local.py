@@ -14,7 +14,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, outcome_unknown
 from themis_server.indexes.secondary.lookup import lookup_keys, uuids_by_span
 from themis_server.metadata.topology import TopologyView, group_name
-from themis_server.shard import feed_reads, points
+from themis_server.shard import feed_reads, log_reads, points
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.command_checks import check_change, check_move, checked_mutate, checked_step
 from themis_server.shard.errors import Reason, Rejected, damaged
@@ -265,6 +265,8 @@ class LocalHost:
         """Read the change feeds of collections."""
 
         def make_reader(replica: Replica, part: FeedPart) -> Callable[[], feed_reads.FeedPage]:
+            if part.log_range is not None:
+                return partial(log_reads.read, replica, part, part.log_range)
             return lambda: feed_reads.read(replica, part)
 
         return await self._each_read(
@@ -464,6 +466,8 @@ def _footprint(part: _ReadingPart) -> tuple[Sequence[int] | None, bytes]:
         return None, part.entity_keys
     if isinstance(part, ProbePart):
         return part.collections, b""
+    if isinstance(part, FeedPart) and part.log_range is not None:
+        return None, b""  # an append to any log holds back the watermark
     if isinstance(part, CountPart):
         return None if part.awaits_all_intents else part.collections, b""
     return (part.collection,) if isinstance(part, PagePart | PointsPart | LookupPart | FeedPart) else None, b""

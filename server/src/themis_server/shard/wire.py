@@ -165,6 +165,14 @@ class FeedCursor(msgspec.Struct, array_like=True, frozen=True, omit_defaults=Tru
         return self.version - self.since_witness
 
 
+class LogRange(msgspec.Struct, array_like=True, frozen=True):
+    """The entries of some change logs that follow an offset; without one, only the offset of the last."""
+
+    logs: Annotated[tuple[_Collection, ...], Meta(min_length=1, max_length=COLLECTIONS_MAX)]
+    prefix: Annotated[bytes, Meta(min_length=4, max_length=4)]
+    after: Annotated[bytes, Meta(min_length=12, max_length=12)] | None
+
+
 class FeedPart(msgspec.Struct, array_like=True, frozen=True):
     """At most `limit` changes to a collection in one shard; without a cursor, only where they end now."""
 
@@ -178,6 +186,8 @@ class FeedPart(msgspec.Struct, array_like=True, frozen=True):
     """List the entities after this uuid instead."""
     probes: Annotated[tuple[_Count, ...], Meta(max_length=PAGE_MAX)] = ()
     """Return the events with these versions instead, without their entities."""
+    log_range: LogRange | None = None
+    """Read change logs instead. The cursor of the result is their watermark."""
 
 
 class WatchPart(msgspec.Struct, array_like=True, frozen=True):
@@ -347,6 +357,8 @@ class FeedItem(msgspec.Struct, array_like=True, frozen=True):
     """The epoch of the shard's ranges at the event."""
     has_moved: bool = False
     """A put whose entity now belongs to another shard, which has its name and stored form."""
+    log: int = 0
+    """If it is an entry of this change log, `uuid` is its offset."""
 
 
 class FeedGap(IntEnum):
@@ -368,6 +380,8 @@ class FeedResult(msgspec.Struct, array_like=True, frozen=True, tag="e"):
     end: FeedCursor
     more: bool
     gap: FeedGap
+    fence: int = 0
+    """The collection's write fence, which tells a stale node that it may have a change log."""
 
 
 class WatchResult(msgspec.Struct, array_like=True, frozen=True, tag="a"):

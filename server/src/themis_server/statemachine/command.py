@@ -33,6 +33,10 @@ class WriteOp(IntEnum):
     """Only evaluate `expect`. For atomic commands that depend on entities they do not write."""
 
 
+APPEND: Final = 4
+"""A further `Write.op`, only in transactions: a put into a change log, which the shard completes (see `change_log`)."""
+
+
 class Write(msgspec.Struct, array_like=True, frozen=True, gc=False):
     """One write to one entity.
 

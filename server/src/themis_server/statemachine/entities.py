@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from themis_server.statemachine import patch
 from themis_server.statemachine.changes import ChangeListener, EntityChange
-from themis_server.statemachine.command import Outcome, Status, Write, WriteOp
+from themis_server.statemachine.command import APPEND, Outcome, Status, Write, WriteOp
 from themis_server.statemachine.machine import MachineState
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
@@ -56,7 +56,7 @@ class EntityWriter:
             return Evaluation(Outcome(Status.PRECONDITION_FAILED, current))
         if op == _CHECK:
             return Evaluation(Outcome(Status.CHECKED, current))
-        if stored is None and op != _PUT:
+        if stored is None and op not in (_PUT, APPEND):
             return Evaluation(Outcome(Status.NOT_FOUND, 0))
 
         document = write.document

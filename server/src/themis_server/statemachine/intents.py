@@ -14,7 +14,7 @@ from typing import NamedTuple
 import msgspec
 
 from themis_server.indexes.secondary.range_reads import IndexSpan
-from themis_server.statemachine.command import Commit, Mutate, Outcome, Prepare, Write, WriteOp
+from themis_server.statemachine.command import APPEND, Commit, Mutate, Outcome, Prepare, Write, WriteOp
 from themis_server.statemachine.read_checks import RangeLocks
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
@@ -80,6 +80,8 @@ class Intent(NamedTuple):
     """The entities that change if the transaction commits. Reads wait only for these."""
     collections: frozenset[int]
     """The collections of those entities."""
+    appends: bool = False
+    """Whether one of them is an entry of a change log."""
     ranges: RangeLocks = MappingProxyType({})
     is_reservation: bool = False
     """Whether it only keeps writers away while a starving transaction runs again. No correctness depends on that."""
@@ -138,6 +140,7 @@ class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
             collections,
             ranges=self.ranges,
             is_reservation=self.is_reservation,
+            appends=any([write.op == APPEND for write, _ in self.changes]),
         )
 
 

@@ -29,6 +29,7 @@ need them.
    - collections placed by prefix or by slot (see `storage.placement`); every write to one is checked for ownership
    - write fences also apply to points
    - transactions validate and lock the reads of their queries, and make reservations
+   - transactions append to change logs
    - claims and copies have a version vector (see `index_dependencies`)
    - indexes may have expressions, a predicate, and the field `_key`
 """

@@ -15,8 +15,10 @@ from collections.abc import Callable
 import msgspec
 
 from themis_server.statemachine import idempotency, intents, rules
+from themis_server.statemachine.change_log import Sequencer
 from themis_server.statemachine.changes import EntityChange
 from themis_server.statemachine.command import (
+    APPEND,
     SUCCEEDED,
     Commit,
     ExpireTransactions,
@@ -34,7 +36,6 @@ from themis_server.statemachine.command import (
     StepResult,
     StepStatus,
     WriteOp,
-    WriteSet,
     started_us,
 )
 from themis_server.statemachine.entities import EntityWriter
@@ -140,7 +141,7 @@ class Participant:
             return self._prepared(earlier.version, intents.load_intent(overlay, self._shard, earlier.version), digests)
         last_version = self._state.last_version
         version = self._entities.next_version(proposed)
-        evaluated = self._evaluate(command.write_set, proposed, last_version, overlay)
+        evaluated = self._evaluate(command, proposed, last_version, overlay)
         if isinstance(evaluated, StepResult):
             return evaluated
         outcomes, changes = evaluated
@@ -218,7 +219,7 @@ class Participant:
                 self._reads.validate(command.write_set.reads, overlay)
             except StaleReadError as stale:
                 return self._stale(stale)
-        evaluated = self._evaluate(command.write_set, proposed, state.last_version, overlay)
+        evaluated = self._evaluate(command, proposed, state.last_version, overlay)
         if isinstance(evaluated, StepResult):
             return evaluated
         outcomes, changes = evaluated
@@ -299,15 +300,21 @@ class Participant:
         return any(intent.transaction == transaction for intent in self.intents)
 
     def _evaluate(
-        self, write_set: WriteSet, proposed: int, last_version: int, overlay: Overlay
+        self, command: Prepare | Commit, proposed: int, last_version: int, overlay: Overlay
     ) -> tuple[tuple[Outcome, ...], list[EntityChange]] | StepResult:
         """Evaluate all writes without storing any. If one fails, the shard's version goes back to `last_version`."""
         outcomes: list[Outcome] = []
         changes: list[EntityChange] = []
         failures: dict[int, Outcome] = {}
+        write_set, sequencer = command.write_set, None
         bytes_left = write_set.patched_bytes_max
         for position, write in enumerate(write_set.writes):
-            outcome, change = self._entities.evaluate(write, proposed, write_set.document_bytes_max, overlay)
+            final = write
+            if write.op == APPEND:
+                first_version = max(proposed, last_version + 1)
+                sequencer = sequencer or Sequencer(command.transaction, first_version, self.intents, changes)
+                final = sequencer.complete(write)
+            outcome, change = self._entities.evaluate(final, proposed, write_set.document_bytes_max, overlay)
             outcomes.append(outcome)
             if change is not None:
                 changes.append(change)

@@ -293,11 +293,12 @@ _COVERED = {
     "NamespaceRecord": "options created_ms quota slot conversion",
     "Quota": "stored_bytes collections requests_per_s concurrent_queries",
     "NamespaceOptions": "auto_create_collections",
-    "CollectionRecord": "id model options created_ms points_expired_ms staged_for replaces converted",
-    # A backup leaves these two out; see unit/conversion.
+    "CollectionRecord": "id model options created_ms points_expired_ms staged_for replaces converted change_log",
+    # A backup leaves these three out; see unit/conversion.
     "Conversion": "state slot started_ms ended_ms entities error min_version obsolete",
     "ConversionHistory": "first_id min_version former",
-    "CollectionOptions": "description cache_max_age_s change_feed points_retention_days",
+    "ChangeLog": "id start events_until recovery",
+    "CollectionOptions": "description cache_max_age_s change_feed points_retention_days change_images",
     "IndexesRecord": "next_number indexes",
     "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure "
     "dimensions analyzer recovery violation is_global copies copy_state where inputs",

@@ -299,7 +299,7 @@ async def waiting(node, since):
 
 
 async def test_a_read_that_was_slow_before_its_wait_still_returns_the_write_that_wakes_it(monkeypatch):
-    monkeypatch.setattr(reader, "_WORK_S", 0)
+    monkeypatch.setattr(reader, "WORK_S", 0)
     async with InProcess() as node:
         await put(node, "a")
         poll = await waiting(node, await now(node))

@@ -45,6 +45,7 @@ class HandleOperations(HandleMethods):
         cache_max_age_s: int | None = None,
         change_feed: bool | None = None,
         points_retention_days: int | None = None,
+        change_images: bool | None = None,
         exist_ok: bool = False,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -61,6 +62,8 @@ class HandleOperations(HandleMethods):
             cache_max_age_s: How many seconds a client may cache a document. Initially 0.
             change_feed: Whether its change feed can be read. Initially true.
             points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
+            change_images: Whether its change feed has every revision in commit order, with the document before and
+                after. Initially false.
             exist_ok: Whether creating a collection that exists with this model returns it as it is, instead of failing.
 
         Raises:
@@ -75,6 +78,7 @@ class HandleOperations(HandleMethods):
             cache_max_age_s=cache_max_age_s,
             change_feed=change_feed,
             points_retention_days=points_retention_days,
+            change_images=change_images,
             exist_ok=exist_ok,
             name=self.name,
             namespace=self.namespace,
@@ -100,6 +104,7 @@ class HandleOperations(HandleMethods):
         cache_max_age_s: int | None = None,
         change_feed: bool | None = None,
         points_retention_days: int | None = None,
+        change_images: bool | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> Collection:
@@ -112,6 +117,8 @@ class HandleOperations(HandleMethods):
             cache_max_age_s: How many seconds a client may cache a document. Initially 0.
             change_feed: Whether its change feed can be read. Initially true.
             points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
+            change_images: Whether its change feed has every revision in commit order, with the document before and
+                after. Initially false.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -122,6 +129,7 @@ class HandleOperations(HandleMethods):
             cache_max_age_s=cache_max_age_s,
             change_feed=change_feed,
             points_retention_days=points_retention_days,
+            change_images=change_images,
             name=self.name,
             namespace=self.namespace,
             idempotency_key=idempotency_key,

@@ -364,6 +364,7 @@ class OperationMethods(Methods):
         cache_max_age_s: int | None = None,
         change_feed: bool | None = None,
         points_retention_days: int | None = None,
+        change_images: bool | None = None,
         exist_ok: bool = False,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
@@ -382,6 +383,8 @@ class OperationMethods(Methods):
             cache_max_age_s: How many seconds a client may cache a document. Initially 0.
             change_feed: Whether its change feed can be read. Initially true.
             points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
+            change_images: Whether its change feed has every revision in commit order, with the document before and
+                after. Initially false.
             exist_ok: Whether creating a collection that exists with this model returns it as it is, instead of failing.
 
         Raises:
@@ -407,6 +410,7 @@ class OperationMethods(Methods):
                             cache_max_age_s=cache_max_age_s,
                             change_feed=change_feed,
                             points_retention_days=points_retention_days,
+                            change_images=change_images,
                         ),
                     ),
                     key=idempotency_key,
@@ -448,6 +452,7 @@ class OperationMethods(Methods):
         cache_max_age_s: int | None = None,
         change_feed: bool | None = None,
         points_retention_days: int | None = None,
+        change_images: bool | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -462,6 +467,8 @@ class OperationMethods(Methods):
             cache_max_age_s: How many seconds a client may cache a document. Initially 0.
             change_feed: Whether its change feed can be read. Initially true.
             points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
+            change_images: Whether its change feed has every revision in commit order, with the document before and
+                after. Initially false.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -480,6 +487,7 @@ class OperationMethods(Methods):
                         cache_max_age_s=cache_max_age_s,
                         change_feed=change_feed,
                         points_retention_days=points_retention_days,
+                        change_images=change_images,
                     )
                 ),
                 key=idempotency_key,

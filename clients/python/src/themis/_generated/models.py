@@ -886,6 +886,9 @@ class CollectionOptions(msgspec.Struct, kw_only=True, frozen=True, omit_defaults
     points_retention_days: int | None = None
     """The retention of time-series points in days. If missing, they never expire."""
 
+    change_images: bool | None = None
+    """Whether its change feed has every revision, with the document before and after. If missing, it does not."""
+
 
 class Referrer(msgspec.Struct, kw_only=True, frozen=True):
     """A foreign key that refers to a collection."""
@@ -947,6 +950,11 @@ class CollectionOptionsChange(
 
     points_retention_days: int | None = None
     """The retention of time-series points in UTC days; 0 keeps them forever. Initially 0."""
+
+    change_images: bool | None = None
+    """Whether its change feed has every revision in commit order, with the document before and after. Initially
+    false.
+    """
 
 
 class CollectionCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -1382,6 +1390,22 @@ class ChangeRecord(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
 
     position: str
     """Where to resume after this change. It is opaque."""
+
+    before: Document | None = None
+    """With `change_images`, the document before this write, if there was one."""
+
+    transaction: str | None = None
+    """With `change_images`, the id of the commit. In a namespace, ids sort in commit order. The initial listing has
+    none.
+    """
+
+    transaction_size: int | None = None
+    """How many changes that commit made in all collections of the namespace that have `change_images`, whatever the
+    filters.
+    """
+
+    ends_transaction: bool | None = None
+    """With `change_images`, whether this feed has no further change of the same commit. True in the initial listing."""
 
 
 class ChangesRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):

@@ -3102,6 +3102,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             Param("types", "string", min_length=1, max_length=64),
             Param("key_prefix", "string", max_length=254),
             Param("filter", "string", min_length=1),
+            Param("with", "string", pattern=r"^[^,]+(,[^,]+)*\Z"),
             Param("limit", "integer", default=500, minimum=1, maximum=1000),
             Param("wait_ms", "integer", default=0, minimum=0, maximum=20000),
         ),
@@ -3173,6 +3174,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             Param("types", "string", min_length=1, max_length=64),
             Param("key_prefix", "string", max_length=254),
             Param("filter", "string", min_length=1),
+            Param("with", "string", pattern=r"^[^,]+(,[^,]+)*\Z"),
             Param("limit", "integer", default=500, minimum=1, maximum=1000),
             Param("wait_ms", "integer", default=0, minimum=0, maximum=20000),
         ),
@@ -3252,6 +3254,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             Param("types", "string", min_length=1, max_length=64),
             Param("key_prefix", "string", max_length=254),
             Param("filter", "string", min_length=1),
+            Param("with", "string", pattern=r"^[^,]+(,[^,]+)*\Z"),
             Param("heartbeat_ms", "integer", default=5000, minimum=100, maximum=20000),
         ),
         header_params=(

@@ -18,9 +18,10 @@ from themis_server.api.previews import preview
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.sampling import ANY_REPLICA, sample_fields_of
 from themis_server.gateway.scan import Page
@@ -180,13 +181,17 @@ class CatalogHandlers:
             await self._gateway.resolver.require_namespace(call.principal, namespace)
             if options != CollectionOptions() or not self._catalog.creates_on_write(namespace):
                 await self._gateway.access.require(call.principal, "admin", namespace)
+            self._check_images(body.model, options)
             prefix = UrnPrefix(body.model, namespace, body.name)
             collection = await self._catalog.create_collection(
                 prefix, options, self._clock.unix_ms(), lambda record: record_outcome(outcome_of(record))
             )
             return outcome_of(collection.record)
 
-        return await run_idempotent(self._changes, call, raw, create)
+        response = await run_idempotent(self._changes, call, raw, create)
+        if options.change_images:
+            await self._activate_images(namespace, body.name)
+        return response
 
     async def get_collection(self, call: Call) -> Response:
         """Describe a collection."""
@@ -205,14 +210,41 @@ class CatalogHandlers:
                 await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             ).collection
             options = _merge_options(old.record.options, body.options)
+            self._check_images(old.record.model, options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
             outcome = (200, _encode(self._describe(changed)))
             await self._catalog.alter_collection(
                 namespace, name, options, self._clock.unix_ms(), record_outcome(outcome)
             )
+            if not options.change_images:
+                await self._changes.remove_dropped(old.log_ids)
             return outcome
 
-        return await run_idempotent(self._changes, call, raw, alter)
+        response = await run_idempotent(self._changes, call, raw, alter)
+        if _merge_options(CollectionOptions(), body.options).change_images:
+            await self._activate_images(namespace, name)
+        return response
+
+    def _check_images(self, model: str, options: CollectionOptions) -> None:
+        if not options.change_images:
+            return
+        self._gateway.require(Feature.CHANGE_IMAGES)
+        if model == "timeseries":
+            raise ThemisServerError(ErrorCode.INVALID_BODY, "time series have no change feed; leave out change_images")
+        if not options.change_feed:
+            detail = "change_images needs the option change_feed; turn both on, or both off"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail)
+
+    async def _activate_images(self, namespace: str, name: str) -> None:
+        """Return once every write is recorded. A replayed request gets here too: the first may have failed here."""
+        try:
+            await self._freshness.confirm_all()
+            if (collection := self._catalog.collections.get(namespace, {}).get(name)) is not None:
+                await self._gateway.change_logs.activate(collection.id)
+        except ThemisServerError as error:
+            raise outcome_unknown(
+                f"change_images is set, but may not be in effect yet ({error.detail}); set it again"
+            ) from None
 
     async def drop_collection(self, call: Call) -> Response:
         """Drop a collection with its data."""
@@ -328,6 +360,7 @@ def _collection_model(namespace: str, name: str, record: CollectionRecord) -> mo
             cache_max_age_s=record.options.cache_max_age_s,
             change_feed=record.options.change_feed,
             points_retention_days=record.options.points_retention_days or None,
+            change_images=record.options.change_images or None,
         ),
         created_at=time_of(record.created_ms),
     )

@@ -91,9 +91,10 @@ class ChangeHandlers:
         *,
         suffixes: bool,
     ) -> Batch:
+        others = str(query["with"]).split(",") if "with" in (query := call.query()) else []
         await call.recheck()  # may identify a caller who arrived in the mode open
         return await call.while_permitted(
-            self._feeds.read(name, since, wanted, limit, wait_s, call.principal, suffixes=suffixes)
+            self._feeds.read(name, since, wanted, limit, wait_s, call.principal, suffixes=suffixes, others=others)
         )
 
     async def stream(self, call: Call) -> Response:
@@ -166,6 +167,10 @@ def _model(change: Change) -> models.ChangeRecord:
         version=change.version,
         document=msgspec.UNSET if change.document is None else msgspec.Raw(change.document),
         position=change.position,
+        before=msgspec.UNSET if change.before is None else msgspec.Raw(change.before),
+        transaction=change.transaction,
+        transaction_size=change.transaction_size,
+        ends_transaction=change.ends_transaction,
     )
 
 

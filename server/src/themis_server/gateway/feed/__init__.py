@@ -4,4 +4,11 @@ position   where a consumer is: a cursor for each shard, as an opaque text
 batch      collects changes, and moves the position past them
 reader     one batch of changes after a position, waiting for the first if asked to
 watcher    wakes waiting readers when a shard applies a write
+gaps       the errors for a feed that cannot be continued
+
+With change images, a feed reads change logs instead of events:
+
+change_logs   activates and reads them
+images        one batch of revisions, with the ends of their transactions
+listing       a collection as it was at an offset of its log
 """

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import Callable
 from typing import Final, Literal, NamedTuple
 
@@ -19,6 +20,8 @@ ChangeType = Literal["put", "delete", "leave"]
 TYPES: Final[tuple[ChangeType, ...]] = ("put", "delete", "leave")
 BATCH_BYTES_MAX: Final = 1 << 20
 """A batch ends with the change that takes it to this size."""
+WORK_S: Final = 0.25
+"""A read that finds little to return goes on for this long, and then reports how far it got."""
 
 
 class Change(NamedTuple):
@@ -31,6 +34,11 @@ class Change(NamedTuple):
     document: bytes | None
     position: str
     """If the reader asked for suffixes, it may be one, to the position of the previous change."""
+    before: bytes | None = None
+    """This and the following are set only with change images."""
+    transaction: str | None = None
+    transaction_size: int | None = None
+    ends_transaction: bool | None = None
 
 
 class ChangeFilter(NamedTuple):
@@ -42,6 +50,15 @@ class ChangeFilter(NamedTuple):
     """Tests a key and its document."""
     is_slow: bool = False
     """Whether the test may take too long for the event loop."""
+
+    async def matches(self, key: str, document: bytes, pacer: Pacer) -> bool:
+        """Whether a document meets the condition."""
+        condition = self.condition
+        if condition is None:
+            return True
+        if pacer.is_due(document):
+            await asyncio.sleep(0)
+        return await asyncio.to_thread(condition, key, document) if self.is_slow else condition(key, document)
 
 
 class Batch(NamedTuple):
@@ -66,6 +83,9 @@ class BatchBuilder:
         self.after = position.after
         self.changes: list[Change] = []
         self.room = limit
+        log = collection.record.change_log
+        self.version_max = math.inf if log is None else log.events_until
+        """Later writes are delivered from the collection's change log."""
         self._wanted = wanted
         self._size = 0
         self._pacer = Pacer()
@@ -108,25 +128,17 @@ class BatchBuilder:
         text, self._checksum = positions.encode_part(position, previous)
         return text
 
-    async def _matches(self, key: str, document: bytes) -> bool:
-        condition = self._wanted.condition
-        if condition is None:
-            return True
-        if self._pacer.is_due(document):
-            await asyncio.sleep(0)
-        return await asyncio.to_thread(condition, key, document) if self._wanted.is_slow else condition(key, document)
-
     async def add(self, item: FeedItem) -> None:
         """Add the change of an item, if it is wanted. The position must already be past it."""
         wanted, uuid = self._wanted, uuid_from_bytes(item.uuid)
         key = item.name or uuid
-        if not key.startswith(wanted.key_prefix):
+        if item.version > self.version_max or not key.startswith(wanted.key_prefix):
             return
         kind: ChangeType = "delete"
         document, version = None, item.version
         if item.stored is not None:
             kind, document, version = "put", values.document_of(item.stored), values.version_of(item.stored)
-            if not await self._matches(key, document):
+            if not await wanted.matches(key, document, self._pacer):
                 if item.is_new:
                     return
                 kind, document = "leave", None  # the previous document is gone, and it may have matched

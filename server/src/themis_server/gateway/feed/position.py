@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import base64
 import zlib
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import Annotated, Final
 
 import msgspec
@@ -21,6 +21,7 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.wire import FeedCursor
+from themis_server.statemachine.change_log import OFFSET_BYTES
 
 _FORMAT: Final = 1
 _CHECKSUM_BYTES: Final = 4
@@ -30,6 +31,20 @@ SHORT_SHARDS_MAX: Final = 200
 CHARACTERS_PER_SHARD_MAX: Final = 48
 """A cursor takes up to 36 characters, and suffixes add up to a quarter."""
 _SUFFIXES_MAX: Final = 1000
+
+
+class LogCursor(msgspec.Struct, array_like=True, frozen=True):
+    """How far a feed with change images has been read."""
+
+    logs: tuple[int, ...]
+    offset: Annotated[bytes, msgspec.Meta(min_length=OFFSET_BYTES, max_length=OFFSET_BYTES)]
+    """Of the last entry that was read. Logs that neither have it nor have trimmed it were rolled back."""
+    unlisted: tuple[int, ...] = ()
+    """The collections that are still to be listed as of that offset."""
+    listed_to: Annotated[bytes, msgspec.Meta(max_length=16)] = b""
+    """The last listed uuid of the first of them."""
+    events_until: int = 0
+    """If the feed began without images: revisions up to this version may have been skipped."""
 
 
 class Position(msgspec.Struct, array_like=True, frozen=True):
@@ -45,6 +60,15 @@ class Position(msgspec.Struct, array_like=True, frozen=True):
     """How many of `Topology.deleted_ranges_since` it is known not to need."""
     after: Annotated[bytes, msgspec.Meta(max_length=16)] | None = None
     """While the existing entities are listed: the last uuid so far, empty at first."""
+    log: LogCursor | None = None
+    """With change images, instead of the three above."""
+
+    @classmethod
+    def in_logs(cls, collections: Sequence[Collection], cursor: LogCursor) -> Position:
+        """Return a position in collections with change images, which are sorted by name."""
+        first = collections[0]
+        name = _name_checksum(first.namespace, ",".join([one.name for one in collections]))
+        return cls(name, first.id, first.record.created_ms, (), log=cursor)
 
     @classmethod
     def of(cls, collection: Collection, cursors: Iterable[FeedCursor], deletions: int, after: bytes | None) -> Position:
@@ -74,7 +98,7 @@ def encode_part(position: Position, previous: bytes) -> tuple[str, bytes]:
 
 
 def decode(text: str, namespace: str, collection: str) -> Position:
-    """Parse a position that was given for a collection; raises invalid_position."""
+    """Parse a position of a collection, or of several (sorted, joined by commas); raises invalid_position."""
     cursors: dict[int, FeedCursor] = {}
     checksum = b""
     for part in text.split(SUFFIX, _SUFFIXES_MAX):

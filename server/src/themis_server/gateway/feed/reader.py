@@ -9,6 +9,8 @@ Reads are strong, so a node that is cut off fails instead of reporting that noth
 When ranges move, their events stay behind, and their entities go on with greater versions in the next shard. So events
 are merged by version, from reads under one shard map. A cursor with an earlier epoch than its shard's ranges has a move
 ahead of it: nothing may overtake that shard's unread events.
+
+Collections with change images are read by `images`.
 """
 
 from __future__ import annotations
@@ -26,19 +28,23 @@ from themis_server.errors import ErrorCode, ThemisServerError, collection_not_fo
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.feed import position as positions
-from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, Batch, BatchBuilder, ChangeFilter
-from themis_server.gateway.feed.position import Position, invalid_position, position_expired
+from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, BatchBuilder, ChangeFilter
+from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
+from themis_server.gateway.feed.gaps import StaleCollection, check_gaps
+from themis_server.gateway.feed.images import ImageReader
+from themis_server.gateway.feed.position import LogCursor, Position, invalid_position, position_expired
 from themis_server.gateway.feed.watcher import WriteWatcher
-from themis_server.gateway.resolve import Action, QualifiedName, Resolver
+from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName, Resolver
 from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.router import Router
+from themis_server.gateway.scan import Scanner
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.topology import shard_id
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG
-from themis_server.shard.wire import FeedCursor, FeedGap, FeedItem, FeedPart, FeedResult
+from themis_server.shard.wire import FeedCursor, FeedItem, FeedPart, FeedResult
 from themis_server.storage import values
 from themis_server.storage.placement import placement_key
 
@@ -47,26 +53,26 @@ NOW: Final = "now"
 _SHARE_ITEMS_MIN: Final = 8
 _SHARE_BYTES_MIN: Final = 8 << 10
 """A listing gets only as far as the shortest share, so with one entity per shard each round would yield one."""
-_WORK_S: Final = 0.25
-"""A read that finds little to return goes on for this long, and then reports how far it got."""
+COLLECTIONS_MAX: Final = 64
+"""Of one feed."""
 
 _Places = Mapping[int, Placement]
 """Shards by group, all as of one shard map."""
 
 
-class _CollectionDropped(Exception):
-    """A shard has dropped the collection; this node's catalog may not know yet."""
-
-
 class FeedReader:
     """Reads the change feeds of collections. Event loop only."""
 
-    def __init__(self, resolver: Resolver, router: Router, shards: Shards, clock: Clock) -> None:
+    def __init__(
+        self, resolver: Resolver, router: Router, shards: Shards, logs: ChangeLogs, scanner: Scanner, clock: Clock
+    ) -> None:
         self._resolver = resolver
         self._router = router
         self._shards = shards
         self._now_s = clock.monotonic_s
         self._watcher = WriteWatcher(shards.routing)
+        self._logs = logs
+        self._images = ImageReader(logs, scanner, router, self._watcher, clock)
 
     def close(self) -> None:
         """Let the waiting reads return, and refuse new ones."""
@@ -82,12 +88,14 @@ class FeedReader:
         principal: Principal = NOBODY,
         *,
         suffixes: bool = False,
+        others: Sequence[str] = (),
     ) -> Batch:
         """Return up to `limit` changes after `since`, waiting up to `wait_s` for the first.
 
         "now" and "start" are answered at once, with a position only. A consumer that repeated "now" would miss changes,
         and one that repeated "start" after handling a listed entity would miss its delete. With `suffixes`, the
-        position of a change may be a suffix to that of the previous one (see `position`).
+        position of a change may be a suffix to that of the previous one (see `position`). `others` are further
+        collections of the namespace, which like the first must have change images.
 
         Raises:
             ThemisServerError: invalid_position, position_expired, change_feed_unavailable; the collection does not
@@ -97,29 +105,68 @@ class FeedReader:
             raise shutting_down()
         self._router.require(Feature.CHANGE_FEED)
         suffixes = suffixes and is_enabled(Feature.POSITION_SUFFIXES, self._shards.routing.topology.current)
-        position = None if since in (START, NOW) else positions.decode(since, *name)
-        context = RequestContext(principal=principal)
-        handle = await self._resolver.resolve(context, name, Action.READ)
-        if _why_unreadable(handle.collection, position) is not None:  # this node's catalog may be stale
-            handle = await self._resolver.resolve(context, name, Action.DESCRIBE)
+        names = sorted({name.collection, *others})
+        if len(names) > COLLECTIONS_MAX:
+            detail = f"the feed has {len(names)} collections (limit {COLLECTIONS_MAX}); split it into several"
+            raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="with")
+        position = None if since in (START, NOW) else positions.decode(since, name.namespace, ",".join(names))
+        qualified = [QualifiedName(name.namespace, one) for one in names]
+        resolve = partial(self._resolve, RequestContext(principal=principal), qualified, position)
+        handles, until_s = await resolve(), self._now_s() + wait_s
         while True:
-            collection = handle.collection
-            if (error := _why_unreadable(collection, position)) is not None:
-                raise error
+            collections = [handle.collection for handle in handles]
             try:
                 if position is None:
-                    first = await rerouting.repeat_after_moves(partial(self._first_position, collection, since))
-                    return Batch([], positions.encode(first), caught_up=since == NOW)
-                return await self._fill(BatchBuilder(collection, position, wanted, limit, suffixes=suffixes), wait_s)
-            except _CollectionDropped:
-                replacement = await self._resolver.replacement(handle)
-                if replacement is None:
+                    return Batch([], positions.encode(await self._begin(collections, since)), caught_up=since == NOW)
+                if position.log is not None:
+                    return await self._images.read(handles, position.log, wanted, limit, wait_s)
+                builder = BatchBuilder(collections[0], position, wanted, limit, suffixes=suffixes)
+                return await (self._finish_events(builder) if collections[0].log_ids else self._fill(builder, wait_s))
+            except StaleCollection:
+                await self._resolver.await_current()
+                handles, wait_s = await resolve(), until_s - self._now_s()
+                if [handle.collection for handle in handles] == collections:
                     raise collection_not_found(*name) from None
-                handle = replacement
+
+    async def _resolve(
+        self, context: RequestContext, names: Sequence[QualifiedName], position: Position | None
+    ) -> list[CollectionHandle]:
+        """Resolve the collections of a feed, and finish any activation of their logs that was interrupted."""
+        is_current = False
+        while True:
+            handles = [await self._resolver.resolve(context, name, Action.READ) for name in names]
+            error = _refusal([handle.collection for handle in handles], position)
+            inactive = [handle.collection for handle in handles if handle.collection.awaits_log]
+            if error is None and not inactive:
+                return handles
+            if not is_current:
+                await self._resolver.await_current()
+                is_current = True
+            elif error is not None:
+                raise error
+            else:
+                await self._logs.activate(inactive[0].id)
+
+    async def _begin(self, collections: Sequence[Collection], since: str) -> Position:
+        if collections[0].log_ids:
+            return await self._images.first_position(collections, self._resolver.foreign_keys, lists=since == START)
+        return await rerouting.repeat_after_moves(partial(self._first_position, collections[0], since))
+
+    async def _finish_events(self, builder: BatchBuilder) -> Batch:
+        """Continue a position from before the collection had change images; after those events it enters the log."""
+        batch, log = await self._fill(builder, 0), builder.collection.record.change_log
+        if not batch.caught_up:
+            return batch
+        assert log is not None
+        assert log.start is not None
+        cursor = LogCursor((log.id,), log.start, events_until=log.events_until)
+        return Batch(batch.changes, positions.encode(Position.in_logs([builder.collection], cursor)), caught_up=False)
 
     async def _first_position(self, collection: Collection, since: str) -> Position:
         deletions, places = len(self._shards.routing.topology.current.deleted_ranges_since), self._places()
-        results = await self._read([(place, FeedPart(g, 0, collection.id, None, 1, 1)) for g, place in places.items()])
+        results = await self._read(
+            collection, [(place, FeedPart(g, 0, collection.id, None, 1, 1)) for g, place in places.items()]
+        )
         return Position.of(collection, [result.end for result in results], deletions, b"" if since == START else None)
 
     def _places(self) -> dict[int, Placement]:
@@ -166,6 +213,7 @@ class FeedReader:
                 behind = set(places)
             else:
                 behind = await self._follow(builder, places, behind if read_under == table_epoch else set(places))
+                behind = {group for group in behind if cursors[group].version < builder.version_max}
             read_under = table_epoch
             # Only now: if this node's topology had been stale, a shard would have rejected the read.
             if unknown := cursors.keys() - {shard.group for shard in topology.shards}:
@@ -178,7 +226,7 @@ class FeedReader:
             if builder.is_full or (builder.changes and not was_listing):
                 break
             idle_since_s = self._now_s()
-            if behind and idle_since_s - began_s - waited_s >= _WORK_S:
+            if behind and idle_since_s - began_s - waited_s >= WORK_S:
                 break
             if not behind and idle_since_s < began_s + wait_s:
                 versions = {group: cursor.version for group, cursor in cursors.items()}
@@ -229,7 +277,8 @@ class FeedReader:
             for group in changed
             if (probes := tuple([version for version in versions if version > cursors[group].version]))
         ]
-        return later | {(item.uuid, item.version) for result in await self._read(wanted) for item in result.items}
+        probed = await self._read(builder.collection, wanted)
+        return later | {(item.uuid, item.version) for result in probed for item in result.items}
 
     async def _follow(self, builder: BatchBuilder, places: _Places, groups: set[int]) -> set[int]:
         """Add the next events of some shards, oldest first; return the groups that have more."""
@@ -269,7 +318,7 @@ class FeedReader:
             if read.error is not None and read.error.code != ErrorCode.BATCH_RESPONSE_LIMIT:
                 raise read.error
             if read.dropped:
-                raise _CollectionDropped
+                raise StaleCollection
             found.update(zip(by_owner[owner], read.values, strict=False))
         return found
 
@@ -281,11 +330,14 @@ class FeedReader:
         if count > positions.SHORT_SHARDS_MAX and builder.after is not None:
             share, share_bytes = min(room, _SHARE_ITEMS_MIN), _SHARE_BYTES_MIN
         part = FeedPart(1, 0, builder.collection.id, None, share, share_bytes, builder.after)
-        return await self._read([(p, replace(part, group=p.group, cursor=builder.cursors[p.group])) for p in places])
+        return await self._read(
+            builder.collection, [(p, replace(part, group=p.group, cursor=builder.cursors[p.group])) for p in places]
+        )
 
-    async def _read(self, wanted: Sequence[tuple[Placement, FeedPart]]) -> list[FeedResult]:
+    async def _read(self, collection: Collection, wanted: Sequence[tuple[Placement, FeedPart]]) -> list[FeedResult]:
         results = [result for result, _ in await self._shards.feed(wanted)]
-        _check_gaps(result.gap for result in results)
+        check_gaps(result.gap for result in results)
+        await self._logs.require_unchanged(collection, max([result.fence for result in results], default=0))
         return results
 
 
@@ -303,14 +355,19 @@ def _safe_version(results: Iterable[FeedResult], places: _Places) -> float:
     return min(before_a_move, default=math.inf)
 
 
-def _check_gaps(found: Iterable[FeedGap]) -> None:
-    gaps = set(found)
-    if FeedGap.DROPPED in gaps:
-        raise _CollectionDropped
-    if FeedGap.ROLLED_BACK in gaps:
-        raise position_expired("changes before the position were lost when the cluster was recovered or restored")
-    if FeedGap.TRIMMED in gaps:
-        raise position_expired("the position is older than the changes that are kept (storage.change_feed_retention_s)")
+def _refusal(collections: Sequence[Collection], position: Position | None) -> ThemisServerError | None:
+    for collection in collections:
+        if (error := _why_unreadable(collection, position if collection is collections[0] else None)) is not None:
+            return error
+    if position is not None and position.log is not None and position.log.logs != logs_of(collections):
+        return position_expired(
+            "the change images after the position are gone: change_images was turned off, a collection was replaced, "
+            "or the cluster was recovered"
+        )
+    if len(collections) > 1 and (plain := [one.name for one in collections if not one.record.options.change_images]):
+        detail = f"a feed of several collections needs the option change_images; set it for {', '.join(plain)}"
+        return ThemisServerError(ErrorCode.CHANGE_FEED_UNAVAILABLE, detail)
+    return None
 
 
 def _why_unreadable(collection: Collection, position: Position | None) -> ThemisServerError | None:

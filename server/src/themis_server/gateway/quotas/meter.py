@@ -124,7 +124,8 @@ class QuotaMeter:
 
     def _wanted(self, namespace: str) -> _Wanted:
         collections = self._catalog.collections.get(namespace, {}).values()
-        return _Wanted([one.id for one in collections], [one.id for one in collections if one.record.model == MODEL])
+        counted = [number for one in collections for number in (one.id, *one.log_ids)]
+        return _Wanted(counted, [one.id for one in collections if one.record.model == MODEL])
 
     async def _of_node(self, wanted: Mapping[str, _Wanted]) -> dict[str, NodeUsage]:
         hosted = self._routing.replicas.by_group

@@ -126,7 +126,8 @@ class StorageQuotas:
         usage = account.measured_bytes + account.written_bytes + account.in_flight_bytes
         if limit is None or usage + size <= limit:
             return None
-        return quota_error(namespace, "stored_bytes", usage, limit, size)
+        has_images = any(one.log_ids for one in self._catalog.collections.get(namespace, {}).values())
+        return quota_error(namespace, "stored_bytes", usage, limit, size, has_images=has_images)
 
     def _next_measurement(self, namespace: str, account: _Account) -> asyncio.Task[None]:
         if account.next is None:

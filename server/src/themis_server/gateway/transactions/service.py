@@ -30,6 +30,7 @@ from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, Attempts, ItemsFailedError, Problem
+from themis_server.gateway.transactions.change_images import image_sizes
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, read_conflict
@@ -313,8 +314,9 @@ class TransactionService:
 
         replayed, outcomes = False, reported(dict[bytes, Outcome]())
         if transaction.writes or transaction.reads or identity is not None or transaction.failures:
+            commit = partial(transaction.commit, receipt_of, has_receipt=identity is not None)
             committed = (
-                None if transaction.failures else await transaction.commit(receipt_of, has_receipt=identity is not None)
+                None if transaction.failures else await self.quotas.admit(image_sizes(transaction, items), commit)
             )
             if committed is None:
                 await self._record_failures(transaction, request, provenance)

@@ -33,6 +33,7 @@ from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine import patch
 from themis_server.statemachine.command import (
+    APPEND,
     Outcome,
     Receipt,
     Status,
@@ -361,7 +362,7 @@ class Transaction:
         size += sum([_size(one.write) for one in self.derived])
         count = len(self.writes) + len(self.derived)
         coordinator.lease_ms += int(count * _LEASE_MS_PER_ENTITY) + size // _LEASE_BYTES_PER_MS
-        derives_last = size > size_max or any([one.complete for one in self.derived])
+        derives_last = size > size_max or self._needs_versions()
         if derives_last and not has_receipt and not coordinator.has_participants:
             coordinator.home = self.group_of(self.derived[-1].write)  # saves a round
         outcomes: dict[bytes, Outcome] = {}
@@ -398,6 +399,14 @@ class Transaction:
         if result.status == StepStatus.COMMITTED:
             outcomes.update(zip(_keys(at_home), result.outcomes, strict=True))
         return None if self.failures else (result, outcomes)
+
+    def _needs_versions(self) -> bool:
+        """Whether drafts must wait for the other writes. A shard that has them all completes appends itself."""
+        if not (drafts := [one.write for one in self.derived if one.complete]):
+            return False
+        if self.placeholders is not None or any([draft.op != APPEND for draft in drafts]):
+            return True
+        return any(self.group_of(write) != self.coordinator.home for write in (*drafts, *self.writes.values()))
 
     async def _completed(self, outcomes: Mapping[bytes, Outcome]) -> Iterable[Write]:
         """Return the final derived writes; of two to one entity, the later."""

@@ -73,6 +73,7 @@ abstract class AsyncHandleCollectionCalls extends AsyncHandleIndexCalls {
     ask.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
     ask.option("change_feed", settings.changeFeed(), null);
     ask.option("points_retention_days", settings.pointsRetentionDays(), null);
+    ask.option("change_images", settings.changeImages(), null);
     return run(() -> Provisioning.orExisting(core(), ask, name(), settings.existOk()));
   }
 
@@ -176,6 +177,7 @@ abstract class AsyncHandleCollectionCalls extends AsyncHandleIndexCalls {
     ask.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
     ask.option("change_feed", settings.changeFeed(), null);
     ask.option("points_retention_days", settings.pointsRetentionDays(), null);
+    ask.option("change_images", settings.changeImages(), null);
     return run(() -> ask.answer(core(), Collection.class));
   }
 

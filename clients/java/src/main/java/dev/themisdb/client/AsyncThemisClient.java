@@ -11,6 +11,7 @@ import dev.themisdb.client.generated.Model;
 import dev.themisdb.client.transport.Endpoint;
 import dev.themisdb.client.transport.Transport;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -261,8 +262,9 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
 
   /**
    * The changes to a collection: at least once, and in order for each entity. A put that was
-   * overwritten before it is read is skipped in favor of the later change. The first request is
-   * sent by {@link AsyncChangeFeed#open}, or when a change is asked for.
+   * overwritten before it is read is skipped in favor of the later change, unless the collection
+   * has the option {@code changeImages}. The first request is sent by {@link AsyncChangeFeed#open},
+   * or when a change is asked for.
    *
    * @param collection the collection
    * @param options where to begin, and which changes to deliver
@@ -270,7 +272,18 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    *     if it cannot continue without a gap
    */
   public AsyncChangeFeed changes(String collection, ChangeFeedOptions options) {
-    return new AsyncChangeFeed(this, new ChangeReader(core, collection, options));
+    return changes(Collections.singletonList(collection), options);
+  }
+
+  /**
+   * Every revision in several collections of a namespace, in commit order.
+   *
+   * @param collections the collections, which all need the option {@code changeImages}
+   * @param options where to begin, and which changes to deliver
+   * @return the feed
+   */
+  public AsyncChangeFeed changes(List<String> collections, ChangeFeedOptions options) {
+    return new AsyncChangeFeed(this, new ChangeReader(core, collections, options));
   }
 
   @Override

@@ -14,6 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of the write
  * @param urn the entity's URN
  * @param position pass it to {@link ChangeFeedOptions.Builder#since} to resume after this change
+ * @param before the document before this write, if there was one. This and the rest need the option
+ *     {@code changeImages}
+ * @param transaction the id of the commit; in a namespace, ids sort in commit order. Null in the
+ *     initial listing
+ * @param transactionSize how many changes the commit made in the namespace's collections that have
+ *     the option
+ * @param endsTransaction whether this feed has no further change of the same commit; null without
+ *     the option
  */
 public record Change(
     ChangeType type,
@@ -21,7 +29,31 @@ public record Change(
     @Nullable ObjectNode document,
     long version,
     Urn urn,
-    String position) {
+    String position,
+    @Nullable ObjectNode before,
+    @Nullable String transaction,
+    @Nullable Integer transactionSize,
+    @Nullable Boolean endsTransaction) {
+
+  /**
+   * Makes a change of a collection without change images.
+   *
+   * @param type what happened
+   * @param key the entity's name, or its uuid
+   * @param document for a put, the document
+   * @param version the version of the write
+   * @param urn the entity's URN
+   * @param position where to resume after this change
+   */
+  public Change(
+      ChangeType type,
+      String key,
+      @Nullable ObjectNode document,
+      long version,
+      Urn urn,
+      String position) {
+    this(type, key, document, version, urn, position, null, null, null, null);
+  }
 
   @Override
   public String toString() {

@@ -393,6 +393,7 @@ abstract class CollectionCalls extends GraphCalls {
     ask.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
     ask.option("change_feed", settings.changeFeed(), null);
     ask.option("points_retention_days", settings.pointsRetentionDays(), null);
+    ask.option("change_images", settings.changeImages(), null);
     return run(() -> Provisioning.orExisting(core(), ask, name, settings.existOk()));
   }
 
@@ -505,6 +506,7 @@ abstract class CollectionCalls extends GraphCalls {
     ask.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
     ask.option("change_feed", settings.changeFeed(), null);
     ask.option("points_retention_days", settings.pointsRetentionDays(), null);
+    ask.option("change_images", settings.changeImages(), null);
     return run(() -> ask.answer(core(), Collection.class));
   }
 

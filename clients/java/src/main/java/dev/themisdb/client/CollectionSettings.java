@@ -20,6 +20,7 @@ public final class CollectionSettings {
   private final @Nullable Integer cacheMaxAgeSeconds;
   private final @Nullable Boolean changeFeed;
   private final @Nullable Integer pointsRetentionDays;
+  private final @Nullable Boolean changeImages;
   private final @Nullable Boolean existOk;
 
   private CollectionSettings(Builder builder) {
@@ -27,6 +28,7 @@ public final class CollectionSettings {
     cacheMaxAgeSeconds = builder.cacheMaxAgeSeconds;
     changeFeed = builder.changeFeed;
     pointsRetentionDays = builder.pointsRetentionDays;
+    changeImages = builder.changeImages;
     existOk = builder.existOk;
   }
 
@@ -76,6 +78,16 @@ public final class CollectionSettings {
   }
 
   /**
+   * Whether its change feed has every revision in commit order, with the document before and after.
+   * Initially false.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Boolean changeImages() {
+    return changeImages;
+  }
+
+  /**
    * Whether creating a collection that exists with this model returns it as it is, instead of
    * failing.
    *
@@ -92,6 +104,7 @@ public final class CollectionSettings {
     private @Nullable Integer cacheMaxAgeSeconds;
     private @Nullable Boolean changeFeed;
     private @Nullable Integer pointsRetentionDays;
+    private @Nullable Boolean changeImages;
     private @Nullable Boolean existOk;
 
     private Builder() {}
@@ -137,6 +150,18 @@ public final class CollectionSettings {
      */
     public Builder pointsRetentionDays(int pointsRetentionDays) {
       this.pointsRetentionDays = pointsRetentionDays;
+      return this;
+    }
+
+    /**
+     * Whether its change feed has every revision in commit order, with the document before and
+     * after. Initially false.
+     *
+     * @param changeImages what to take
+     * @return this
+     */
+    public Builder changeImages(boolean changeImages) {
+      this.changeImages = changeImages;
       return this;
     }
 

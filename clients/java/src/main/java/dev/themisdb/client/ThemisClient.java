@@ -11,6 +11,7 @@ import dev.themisdb.client.generated.Model;
 import dev.themisdb.client.transport.Endpoint;
 import dev.themisdb.client.transport.Transport;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -253,8 +254,8 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
 
   /**
    * The changes to a collection: at least once, and in order for each entity. A put that was
-   * overwritten before it is read is skipped in favor of the later change. The first request is
-   * sent at once.
+   * overwritten before it is read is skipped in favor of the later change, unless the collection
+   * has the option {@code changeImages}. The first request is sent at once.
    *
    * @param collection the collection
    * @param options where to begin, and which changes to deliver
@@ -262,7 +263,18 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    *     if it cannot continue without a gap
    */
   public ChangeFeed changes(String collection, ChangeFeedOptions options) {
-    return new ChangeFeed(this, new ChangeReader(core, collection, options));
+    return changes(Collections.singletonList(collection), options);
+  }
+
+  /**
+   * Every revision in several collections of a namespace, in commit order.
+   *
+   * @param collections the collections, which all need the option {@code changeImages}
+   * @param options where to begin, and which changes to deliver
+   * @return the feed
+   */
+  public ChangeFeed changes(List<String> collections, ChangeFeedOptions options) {
+    return new ChangeFeed(this, new ChangeReader(core, collections, options));
   }
 
   @Override

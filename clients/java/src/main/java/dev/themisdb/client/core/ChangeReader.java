@@ -4,6 +4,7 @@ import dev.themisdb.client.Change;
 import dev.themisdb.client.ChangeFeedOptions;
 import dev.themisdb.client.Urn;
 import dev.themisdb.client.errors.ApiException;
+import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.ThemisException;
 import dev.themisdb.client.errors.TimeoutException;
 import dev.themisdb.client.errors.TransportException;
@@ -43,16 +44,19 @@ public final class ChangeReader {
    * Sends nothing yet.
    *
    * @param core the client's state
-   * @param collection the collection
+   * @param collections the collections
    * @param options the feed's
    */
-  public ChangeReader(Core core, String collection, ChangeFeedOptions options) {
+  public ChangeReader(Core core, List<String> collections, ChangeFeedOptions options) {
+    if (collections == null || collections.isEmpty()) {
+      throw new ConfigurationException("a change feed needs at least one collection");
+    }
+    List<String> names = collections.stream().map(name -> Checks.name(name, "collection")).toList();
     this.core = core;
-    path =
-        Targets.path(
-            Operation.READ_CHANGES,
-            core.namespace(options.namespace()),
-            Checks.name(collection, "collection"));
+    path = Targets.path(Operation.READ_CHANGES, core.namespace(options.namespace()), names.get(0));
+    if (names.size() > 1) {
+      filters.add("with=" + Targets.quoted(String.join(",", names.subList(1, names.size()))));
+    }
     if (!options.types().isEmpty()) {
       List<String> types = options.types().stream().map(ChangeType::wire).toList();
       filters.add("types=" + Targets.quoted(String.join(",", types)));
@@ -126,7 +130,11 @@ public final class ChangeReader {
                 change.document(),
                 change.version(),
                 change.urn(),
-                position);
+                position,
+                change.before(),
+                change.transaction(),
+                change.transactionSize(),
+                change.endsTransaction());
       }
       taken = buffer.isEmpty() ? fetched : change.position();
     }
@@ -226,7 +234,11 @@ public final class ChangeReader {
         sent.document(),
         sent.version(),
         Urn.parse(sent.urn()),
-        sent.position());
+        sent.position(),
+        sent.before(),
+        sent.transaction(),
+        sent.transactionSize(),
+        sent.endsTransaction());
   }
 
   private static boolean isTransient(ThemisException error) {

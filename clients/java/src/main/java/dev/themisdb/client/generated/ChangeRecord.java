@@ -18,6 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of the write
  * @param document for a put, the whole document as this write left it; null if absent
  * @param position where to resume after this change. It is opaque
+ * @param before with {@code change_images}, the document before this write, if there was one; null
+ *     if absent
+ * @param transaction with {@code change_images}, the id of the commit. In a namespace, ids sort in
+ *     commit order. The initial listing has none; null if absent
+ * @param transactionSize how many changes that commit made in all collections of the namespace that
+ *     have {@code change_images}, whatever the filters; null if absent
+ * @param endsTransaction with {@code change_images}, whether this feed has no further change of the
+ *     same commit. True in the initial listing; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -27,7 +35,11 @@ public record ChangeRecord(
     @JsonProperty(value = "urn", required = true) String urn,
     @JsonProperty(value = "version", required = true) long version,
     @Nullable ObjectNode document,
-    @JsonProperty(value = "position", required = true) String position) {
+    @JsonProperty(value = "position", required = true) String position,
+    @Nullable ObjectNode before,
+    @Nullable String transaction,
+    @JsonProperty("transaction_size") @Nullable Integer transactionSize,
+    @JsonProperty("ends_transaction") @Nullable Boolean endsTransaction) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -37,11 +49,39 @@ public record ChangeRecord(
    * @param version the version of the write
    * @param document for a put, the whole document as this write left it; null if absent
    * @param position where to resume after this change. It is opaque
+   * @param before with {@code change_images}, the document before this write, if there was one;
+   *     null if absent
+   * @param transaction with {@code change_images}, the id of the commit. In a namespace, ids sort
+   *     in commit order. The initial listing has none; null if absent
+   * @param transactionSize how many changes that commit made in all collections of the namespace
+   *     that have {@code change_images}, whatever the filters; null if absent
+   * @param endsTransaction with {@code change_images}, whether this feed has no further change of
+   *     the same commit. True in the initial listing; null if absent
    */
   public ChangeRecord {
     Objects.requireNonNull(type, "type");
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(urn, "urn");
     Objects.requireNonNull(position, "position");
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param type what happened
+   * @param key the entity's name, or its uuid if it has none
+   * @param urn its URN
+   * @param version the version of the write
+   * @param document for a put, the whole document as this write left it; null if absent
+   * @param position where to resume after this change. It is opaque
+   */
+  public ChangeRecord(
+      String type,
+      String key,
+      String urn,
+      long version,
+      @Nullable ObjectNode document,
+      String position) {
+    this(type, key, urn, version, document, position, null, null, null, null);
   }
 }

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param changeFeed whether its change feed can be read
  * @param pointsRetentionDays the retention of time-series points in days. If missing, they never
  *     expire; null if absent
+ * @param changeImages whether its change feed has every revision, with the document before and
+ *     after. If missing, it does not; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -23,7 +25,8 @@ public record CollectionOptions(
     @JsonProperty(value = "description", required = true) String description,
     @JsonProperty(value = "cache_max_age_s", required = true) int cacheMaxAgeS,
     @JsonProperty(value = "change_feed", required = true) boolean changeFeed,
-    @JsonProperty("points_retention_days") @Nullable Integer pointsRetentionDays) {
+    @JsonProperty("points_retention_days") @Nullable Integer pointsRetentionDays,
+    @JsonProperty("change_images") @Nullable Boolean changeImages) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -32,6 +35,8 @@ public record CollectionOptions(
    * @param changeFeed whether its change feed can be read
    * @param pointsRetentionDays the retention of time-series points in days. If missing, they never
    *     expire; null if absent
+   * @param changeImages whether its change feed has every revision, with the document before and
+   *     after. If missing, it does not; null if absent
    */
   public CollectionOptions {
     Objects.requireNonNull(description, "description");
@@ -45,6 +50,23 @@ public record CollectionOptions(
    * @param changeFeed whether its change feed can be read
    */
   public CollectionOptions(String description, int cacheMaxAgeS, boolean changeFeed) {
-    this(description, cacheMaxAgeS, changeFeed, null);
+    this(description, cacheMaxAgeS, changeFeed, null, null);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param description what it is for
+   * @param cacheMaxAgeS how many seconds a client may cache a document; 0 means always revalidate
+   * @param changeFeed whether its change feed can be read
+   * @param pointsRetentionDays the retention of time-series points in days. If missing, they never
+   *     expire; null if absent
+   */
+  public CollectionOptions(
+      String description,
+      int cacheMaxAgeS,
+      boolean changeFeed,
+      @Nullable Integer pointsRetentionDays) {
+    this(description, cacheMaxAgeS, changeFeed, pointsRetentionDays, null);
   }
 }

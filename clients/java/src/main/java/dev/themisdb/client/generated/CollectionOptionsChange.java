@@ -14,13 +14,16 @@ import org.jspecify.annotations.Nullable;
  * @param changeFeed whether its change feed can be read. Initially true; null if absent
  * @param pointsRetentionDays the retention of time-series points in UTC days; 0 keeps them forever.
  *     Initially 0; null if absent
+ * @param changeImages whether its change feed has every revision in commit order, with the document
+ *     before and after. Initially false; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CollectionOptionsChange(
     @Nullable String description,
     @JsonProperty("cache_max_age_s") @Nullable Integer cacheMaxAgeS,
     @JsonProperty("change_feed") @Nullable Boolean changeFeed,
-    @JsonProperty("points_retention_days") @Nullable Integer pointsRetentionDays) {
+    @JsonProperty("points_retention_days") @Nullable Integer pointsRetentionDays,
+    @JsonProperty("change_images") @Nullable Boolean changeImages) {
   /**
    * Makes one without the members that came later.
    *
@@ -30,6 +33,23 @@ public record CollectionOptionsChange(
    */
   public CollectionOptionsChange(
       @Nullable String description, @Nullable Integer cacheMaxAgeS, @Nullable Boolean changeFeed) {
-    this(description, cacheMaxAgeS, changeFeed, null);
+    this(description, cacheMaxAgeS, changeFeed, null, null);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param description what it is for. Initially empty; null if absent
+   * @param cacheMaxAgeS how many seconds a client may cache a document. Initially 0; null if absent
+   * @param changeFeed whether its change feed can be read. Initially true; null if absent
+   * @param pointsRetentionDays the retention of time-series points in UTC days; 0 keeps them
+   *     forever. Initially 0; null if absent
+   */
+  public CollectionOptionsChange(
+      @Nullable String description,
+      @Nullable Integer cacheMaxAgeS,
+      @Nullable Boolean changeFeed,
+      @Nullable Integer pointsRetentionDays) {
+    this(description, cacheMaxAgeS, changeFeed, pointsRetentionDays, null);
   }
 }

@@ -57,6 +57,7 @@ public final class Adapter {
     "indexes",
     "placement",
     "many_shards",
+    "change_images",
     "search",
     "schemas",
     "graphs",
@@ -211,7 +212,7 @@ public final class Adapter {
   private void changes(long id, JsonNode command) {
     AutoCloseable client = clients.get(command.get("client").textValue()).client;
     Arguments args = new Arguments("changes", command.get("args"));
-    String collection = args.text("collection");
+    var collection = Feeds.collections(args);
     ChangeFeedOptions options = Feeds.options(args);
     args.done();
     Function<Object, JsonNode> keep =

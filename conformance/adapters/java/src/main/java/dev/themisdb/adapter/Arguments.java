@@ -245,6 +245,7 @@ final class Arguments {
     Arguments options = new Arguments(op, left.remove("options") ? args.get("options") : null);
     options.take("description", value -> builder.description(value.textValue()));
     options.take("cache_max_age_s", value -> builder.cacheMaxAgeSeconds(value.intValue()));
+    options.take("change_images", value -> builder.changeImages(value.booleanValue()));
     options.take("change_feed", value -> builder.changeFeed(value.booleanValue()));
     take("exist_ok", value -> builder.existOk(value.booleanValue()));
     options.done();

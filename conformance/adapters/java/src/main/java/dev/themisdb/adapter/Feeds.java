@@ -16,6 +16,13 @@ final class Feeds {
 
   private Feeds() {}
 
+  static List<String> collections(Arguments args) {
+    JsonNode given = args.node("collection");
+    List<String> names = new ArrayList<>();
+    given.forEach(name -> names.add(name.textValue()));
+    return given.isArray() ? names : List.of(given.textValue());
+  }
+
   static ChangeFeedOptions options(Arguments args) {
     ChangeFeedOptions.Builder builder = ChangeFeedOptions.builder();
     if (args.has("since")) {
@@ -50,6 +57,10 @@ final class Feeds {
     ObjectNode item = Wire.object().put("type", change.type().wire()).put("key", change.key());
     item.put("version", change.version()).put("urn", change.urn().toString());
     item.put("position", change.position()).set("document", change.document());
+    if (change.endsTransaction() != null) {
+      item.put("transaction", change.transaction()).put("transaction_size", change.transactionSize());
+      item.put("ends_transaction", change.endsTransaction()).set("before", change.before());
+    }
     return Wire.object().set("item", item);
   }
 }
