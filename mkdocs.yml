@@ -103,6 +103,7 @@ nav:
       - develop/sql.md
       - develop/secondary-indexes.md
       - develop/expression-indexes.md
+      - develop/pagination.md
       - develop/geospatial-indexes.md
       - develop/schemas.md
       - develop/full-text-search.md
@@ -171,6 +172,7 @@ nav:
       - Range moves: internals/moves.md
       - Conversion: internals/conversion.md
       - Query execution: internals/queries.md
+      - Ordered scans: internals/ordered-scans.md
       - Scatter-gather: internals/scatter-gather.md
       - Replication: internals/replication.md
       - Cluster management: internals/cluster.md

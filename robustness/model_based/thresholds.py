@@ -74,7 +74,7 @@ _READS: Final[Mapping[str, Mapping[str, float]]] = {
         "_FIRST_EQUAL_BATCH": 2,
         "MATCHES_ALWAYS_ALLOWED": 5,
     },
-    "indexes.secondary.ordered": {"_BATCH_MAX": 8, "_TIES_MAX": 5},
+    "indexes.secondary.ordered": {"_BATCH_MAX": 8, "_TIES_MAX": 5, "_SHORT_TIE": 1},
     "query.scatter.store": {"MATCHES_ALWAYS_ALLOWED": 5, "_MISSES_MAX": 6, "_STREAMED_MAX": 4, "_FIRST_PAGE": 2},
     "shard.probe_reader": {"DOCUMENTS_MAX": 6, "_ENTRIES_MAX": 9, "_DEVIATIONS": 0, "_SCANNED_MAX": 8},
     "worker.store": {"_FETCH_BATCH": 3, "_SPANS_MAX": 2},

@@ -194,6 +194,10 @@ class ProbeReader:
             order = order._replace(wanted=self._quota(order.wanted), surplus_max=surplus_max)
         examined_max = math.inf if order.examined_max is None else order.examined_max * self._share
         sorted_max = _ENTRIES_MAX if probe.part_max is None else SORTED_ENTRIES_MAX
+        if order.offset:
+            order = order._replace(offset=int(order.offset * self._share))
+            if probe.part_max is None and order.offset > _ENTRIES_MAX:
+                return TOO_LONG
         found = _Documents(self._rows, self._room(probe), probe.selection, self._select)
         for batch in OrderedEntries(self._rows, self._groups, probe.collection, order, sorted_max).batches(
             probe.ranges

@@ -5,6 +5,7 @@ A value's size is unknown until it is read, so values are read in small steps an
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain, islice
 from operator import itemgetter
@@ -54,25 +55,25 @@ class PagedReader(KeyReader, Protocol):
         ...
 
 
-def paged(pairs: Iterable[Pair]) -> Iterator[list[Pair]]:
-    """Yield pairs in pages, none of them empty."""
-    return _paged(iter(pairs), bytes_of)
+def paged(pairs: Iterable[Pair], first: int = sys.maxsize) -> Iterator[list[Pair]]:
+    """Yield pairs in pages, none of them empty. They grow from `first` items."""
+    return _paged(iter(pairs), bytes_of, first)
 
 
-def paged_values(values: Iterable[bytes]) -> Iterator[list[bytes]]:
-    """Yield values in pages, none of them empty."""
-    return _paged(iter(values), lambda batch: sum(map(len, batch)))
+def paged_values(values: Iterable[bytes], first: int = sys.maxsize) -> Iterator[list[bytes]]:
+    """Yield values in pages, none of them empty. They grow from `first` items."""
+    return _paged(iter(values), lambda batch: sum(map(len, batch)), first)
 
 
-def _paged(items: Iterator[T], weigh: Callable[[list[T]], int]) -> Iterator[list[T]]:
+def _paged(items: Iterator[T], weigh: Callable[[list[T]], int], wanted: int) -> Iterator[list[T]]:
     page: list[T] = []
     size = 0
     while batch := list(islice(items, STEP)):
         page += batch
         size += weigh(batch)
-        if len(page) >= _PAGE_ITEMS or size >= _PAGE_BYTES:
+        if len(page) >= min(wanted, _PAGE_ITEMS) or size >= _PAGE_BYTES:
             yield page
-            page, size = [], 0
+            page, size, wanted = [], 0, 4 * len(page)
     if page:
         yield page
 

@@ -27,7 +27,7 @@ from typing import Final
 
 from themis_server.storage.binding import PLAINTEXT, Binding, RdictIter, ReadOptions
 from themis_server.storage.engine import EngineError
-from themis_server.storage.pages import PAGE_KEYS, paged, paged_values
+from themis_server.storage.pages import PAGE_KEYS, STEP, paged, paged_values
 from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.tuning import Role, options_for
 
@@ -126,7 +126,7 @@ class ReadOnlyInstance:
         pairs: Iterator[tuple[bytes, bytes]] = iter(self._db.items(from_key=start, read_opt=options))  # type: ignore[arg-type]
         verifier = self._db.iter(options)
         last = start
-        for page in paged(pairs):
+        for page in paged(pairs, STEP):  # a LIMIT may need only the first
             last = page[-1][0] + b"\0"
             yield page
         verifier.seek(last)
@@ -138,7 +138,7 @@ class ReadOnlyInstance:
         found: Iterator[bytes] = iter(self._db.values(from_key=start, read_opt=options))
         verifier = self._db.iter(options)
         last = None
-        for page in paged_values(found):
+        for page in paged_values(found, STEP):
             last = page[-1]
             yield page
         verifier.seek_to_last()

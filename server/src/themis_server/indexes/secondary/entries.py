@@ -200,6 +200,8 @@ class ScanOrder(NamedTuple):
     """If everything will be read, the memory for documents that are not yet due."""
     is_streamed: bool = False
     """Whether the rows of a batch are final before the next is read."""
+    offset: int = 0
+    """Up to so many entries are left out at the start; fewer if the shards are on several nodes."""
 
 
 class IndexCondition(NamedTuple):

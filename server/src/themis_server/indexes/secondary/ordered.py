@@ -126,6 +126,8 @@ class OrderedEntries:
         descends, ties = descending[0], self._order.ties
         fields = (*descending, not descends).index(not descends)
         entries, batch = self._merged(runs, descends), list[bytes]()
+        if self._order.offset and not at:
+            entries = islice(entries, self._order.offset, None)
         while batch := [*batch, *islice(entries, self._size() - len(batch))]:
             values, is_exact = leading_values(entry := batch[-1][_ENTRY], at, fields)
             tie = entry[:at] + b"".join(values)

@@ -102,6 +102,8 @@ class BlockWriter:
         """The name of the next SORT's input list, if a search watches its length to stop early."""
         self.demands: dict[str, tuple[Variable, int]] = {}
         """The variable and limit of each ordered scan whose consumer is yet to come, by the name of its `Demand`."""
+        self.skipped = ""
+        """The expression for the rows of the next LIMIT's offset that an ordered scan has left out."""
         self._incremental_sort = ""
         """The name of the next SORT's `IncrementalSort`, if it streams."""
         self._is_counted = False
@@ -534,6 +536,9 @@ class BlockWriter:
             function.prologue("run.stats.full_count = 0")
             function.line(f"run.stats.full_count = {counter}")
         if step.offset:
+            if self.skipped:
+                function.line(f"if {counter} == 1: {counter} += {self.skipped}")
+                self.skipped = ""
             function.line(f"if {counter} <= {step.offset}: continue")
         if step.count is None:
             return

@@ -51,6 +51,8 @@ def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, co
     index = write.constant(index_range.index)
     index += f", {write.constant(index_range.route or index_range.union_route)}, is_covered={index_range.is_covered}"
     found = write.once(f"IndexScanner(run, {collection}, {read}, {index}, is_joined={bool(step.build_keys)})")
+    if index_range.ordering is not None and index_range.ordering.offset:
+        blocks.skipped = f"{found}.skipped"
     if (pushdown := write.pushdowns.get(step.variable.id)) is not None:
         blocks.read(*pushdown.values, in_loop=False)
         values = ", ".join(map(write.value, pushdown.values))

@@ -71,6 +71,8 @@ class IndexScanner:
         self.collection = collection
         self.read = read
         self._index = index
+        self.skipped = 0
+        """How many rows of an offset the current ordered scan leaves out."""
         self.rejected = 0
         """How many documents other nodes have dropped by the selection."""
         self.is_counting = False

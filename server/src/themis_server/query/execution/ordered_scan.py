@@ -8,6 +8,7 @@ have entries, and that bound grows until one side finishes. The total is within 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from functools import partial
 from itertools import chain, product, starmap
 from typing import Any, Final
 
@@ -19,9 +20,10 @@ from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED
 from themis_server.query.execution.index_scan import IndexScanner, count_lookups, is_scan_cheaper, spans_by_index
 from themis_server.query.execution.intervals import Lookup, spans_of
+from themis_server.query.execution.offset_seek import skip_offset
 from themis_server.query.execution.routed_scan import Batches, ordered_batches
 from themis_server.query.execution.scan import scan_pages
-from themis_server.query.execution.tie_counter import TieCounter
+from themis_server.query.execution.tie_aggregates import TieAggregates
 from themis_server.query.planner.steps import Ordering
 from themis_server.storage.pages import Pair, paged
 
@@ -62,6 +64,7 @@ def scan_ordered(
 
     `members` has the lookups of each range of a union, and `alternatives` those of each competing index.
     """
+    scanner.skipped = 0
     if scanner.is_over_budget():
         return None
     scan = _OrderedScan(scanner, demand.rows, ordering, members, alternatives)
@@ -93,6 +96,7 @@ class _OrderedScan:
         self._lookups = list(chain.from_iterable(members))
         self._alternatives = alternatives
         self._seen: set[bytes] = set()
+        self._skipped = 0
         self._is_ordered = True
         """False once an alternative has won."""
 
@@ -105,14 +109,16 @@ class _OrderedScan:
     def rows(self, demand: Demand, batches: Batches) -> Iterator[Iterable[Any]]:
         """Yield the rows of whole batches until the demand is met. If that takes too many, yield the rest unordered."""
         scanner, seen, run = self._scanner, self._seen, self._scanner.run
-        counter = None
-        if self._ordering.counts_ties:
-            counter = TieCounter(scanner, self._lookups[0], len(self._ordering.descending))
-        read = scanner.read if counter is None else counter.read
+        aggregates = None
+        if self._ordering.counts_ties or self._ordering.extremes:
+            aggregates = TieAggregates(scanner, self._lookups[0], self._ordering)
+        read = scanner.read if aggregates is None else aggregates.read
+        scanner.skipped = self._skipped
+        demand.rows -= self._skipped
         for batch in batches:
+            if batch is not None and aggregates is not None and self._is_ordered:
+                batch = aggregates.complete(batch)
             if batch is None:
-                break
-            if counter is not None and self._is_ordered and not counter.count(batch := list(batch)):
                 break
             for page in count_lookups(run, paged(batch)):
                 yield read([pair for pair in page if pair[0] not in seen] if seen else page)
@@ -123,6 +129,7 @@ class _OrderedScan:
                 break
         else:
             return
+        scanner.skipped = 0
         for page in scanner.pages([self._lookups, *self._alternatives]) or scan_pages(run, scanner.collection):
             yield read([pair for pair in page if pair[0] not in seen])
 
@@ -163,29 +170,30 @@ class _OrderedScan:
         scanner, ordering = self._scanner, self._ordering
         if (spans := self._spans()) is None:
             return iter([None])
-        if not spans:
-            return iter(())
         # The overflow entry of a document with a very long array does not tell its place in the order.
         arrays = [at for at, some in spans.items() if ordering.descending and some.pop(OVERFLOW_SPAN, None) is not None]
-        ranges = {index: list(some) for index, some in spans.items()}
-        fixed_bytes = tuple([size for some in spans.values() for size in some.values()])
-        surplus_max = (examined_max and MATCHES_ALWAYS_ALLOWED) if self._wanted else _DISTINCT_VALUES_MAX
-        order = ScanOrder(fixed_bytes, ordering.descending, self._wanted, ordering.ties, surplus_max, examined_max)
-        if (lookup := scanner.routed(self._lookups, ranges)) is None:
-            batches = self._unrouted(list(ranges.items()), order)
-        else:
-            routed = order._replace(examined_max=None)
-            if order.ties is Ties.SPLIT and ordering.is_stable:
-                routed = routed._replace(ties=Ties.WHOLE, surplus_max=_ROUTED_TIES_MAX)
-            batches = ordered_batches(
-                scanner.run.store,
-                scanner.collection,
-                replace(lookup, order=routed),
-                lambda: self._unrouted(list(ranges.items()), order),
-            )
+        if ordering.offset and spans and all(spans_of(*one, is_exact=True) is not None for one in self._lookups):
+            ((number, some),) = spans.items()
+            self._skipped, rest = skip_offset(scanner, self._lookups[0], some, ordering.descending, ordering.offset)
+            spans = {number: dict(rest)}
+        batches = self._read(spans, examined_max) if any(spans.values()) else iter(())
         if any(map(self._has_overflow, arrays)) or not all(starmap(scanner.check_types, self._lookups)):
             return iter([None])
         return batches
+
+    def _read(self, spans: dict[int, dict[Span, int]], examined_max: int | None) -> Batches:
+        scanner, ordering, wanted = self._scanner, self._ordering, self._wanted - self._skipped
+        ranges = {index: list(some) for index, some in spans.items()}
+        fixed_bytes = tuple([size for some in spans.values() for size in some.values()])
+        surplus_max = (examined_max and MATCHES_ALWAYS_ALLOWED) if wanted else _DISTINCT_VALUES_MAX
+        order = ScanOrder(fixed_bytes, ordering.descending, wanted, ordering.ties, surplus_max, examined_max)
+        unrouted = partial(self._unrouted, list(ranges.items()), order)
+        if (lookup := scanner.routed(self._lookups, ranges)) is None:
+            return unrouted()
+        if order.ties is Ties.SPLIT and ordering.is_stable:
+            order = order._replace(ties=Ties.WHOLE, surplus_max=_ROUTED_TIES_MAX)
+        lookup = replace(lookup, order=order._replace(examined_max=None))
+        return ordered_batches(scanner.run.store, scanner.collection, lookup, unrouted)
 
     def _unrouted(self, ranges: IndexRanges, order: ScanOrder) -> Batches:
         with self._scanner.selected():

@@ -67,6 +67,8 @@ def split_plan(block: Block) -> Block:
         within.route or within.union_route or steps[0].union_key
     ):
         return block
+    if isinstance(within, IndexRange) and within.ordering is not None and within.ordering.offset:
+        return block
     # The hash tables of later joins are not available in the fragment.
     steps = (msgspec.structs.replace(steps[0], semi_joins=()), *steps[1:])
     match steps:

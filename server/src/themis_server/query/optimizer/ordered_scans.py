@@ -10,9 +10,10 @@ from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import Ties
 from themis_server.indexes.secondary.routes import route_rank
+from themis_server.query.execution.offset_seek import OFFSET_MIN
 from themis_server.query.optimizer.constraints import scan_conditions
 from themis_server.query.optimizer.index_orderings import fields_of, ordered_ranges, path_keys, ranges_with
-from themis_server.query.optimizer.index_ranges import range_rank, route_of
+from themis_server.query.optimizer.index_ranges import is_exact, range_rank, route_of
 from themis_server.query.optimizer.required_order import (
     DistinctFields,
     Requirement,
@@ -20,9 +21,10 @@ from themis_server.query.optimizer.required_order import (
     distinct_fields,
     requirement_of,
 )
-from themis_server.query.optimizer.scans import Steps, rewrite_scans
+from themis_server.query.optimizer.scans import Steps, following_conditions, rewrite_scans
 from themis_server.query.planner.analysis import has_writing_subquery, only_reads
 from themis_server.query.planner.steps import (
+    Compute,
     GeoRange,
     GraphSearch,
     IndexRange,
@@ -72,6 +74,8 @@ def select_ordered_index(steps: Steps, is_nested: bool) -> Steps:
         if (required := requirement_of(tried, at)) is None:
             continue
         if (found := _ordered_range(step, scan_conditions(steps, at), required)) is not None:
+            if found.ordering is not None and (offset := _skippable(tried, at, step, found)):
+                found = replace(found, ordering=replace(found.ordering, offset=offset), alternatives=())
             ordered = replace(step, index_range=replace(found, limit=max(required.limit, 1)), order=None)
             steps = (*tried[:at], ordered, *tried[at + 1 :])
     return steps
@@ -120,6 +124,21 @@ def _ordered_range(scan: Scan, conditions: Sequence[Node], required: Requirement
         return None
     starts_first = route_of(scan, best) is not None or chosen is None or _is_within(best, chosen)
     return replace(best, ordering=replace(best.ordering, starts_first=starts_first), alternatives=_rivals(scan, best))
+
+
+def _skippable(steps: Steps, at: int, scan: Scan, within: IndexRange) -> int:
+    """Return the offset of a sorted page, if it is large and each entry of a range is one of its rows."""
+    start, end = at + 1 + len(list(following_conditions(steps, at))), consumer_position(steps, at)
+    match steps[end : end + 2], within.ordering:
+        case (Sort(), Limit(offset, count)), Ordering(descending=(_, *_)) if count and offset >= OFFSET_MIN:
+            only_lets = all(isinstance(step, Compute) for step in (*steps[:at], *steps[start:end]))
+            if (
+                only_lets
+                and all(map(only_reads, steps))
+                and is_exact(within, scan_conditions(steps, at), scan.variable)
+            ):
+                return offset
+    return 0
 
 
 def _lazy(within: IndexRange, *, is_arbitrary: bool) -> IndexRange:
@@ -177,7 +196,8 @@ def _enforced(within: IndexRange) -> set[object]:
 def select_skip_scan(steps: Steps, is_nested: bool) -> Steps:
     """Skip scan: for DISTINCT or COLLECT on leading index fields, read one document for each value.
 
-    A count of each group comes from the index entries. Without a LIMIT, the scan gives up if there are many values.
+    The index also gives each group's count, or the extremes of its next field. Without a LIMIT, the scan gives up if
+    there are many values.
 
     Query:
         FOR i IN items RETURN DISTINCT i.price
@@ -215,7 +235,10 @@ def _skipping(scan: Scan, within: IndexRange, distinct: DistinctFields) -> Index
         return None
     if not distinct.returned.issuperset(fields[len(within.equal) : count]):
         return None
-    if distinct.ties is Ties.FIRST and route_of(scan, within) is not None:  # copies are not stored in scan order
+    if any(fields[count : count + 1] != [field] for _, field in distinct.extremes):
+        return None
+    # Copies are not stored in scan order, and extremes are read in all shards.
+    if (distinct.ties is Ties.FIRST or distinct.extremes) and route_of(scan, within) is not None:
         return None
     descending = (False,) * count
     if within.ordering is not None:
@@ -223,8 +246,11 @@ def _skipping(scan: Scan, within: IndexRange, distinct: DistinctFields) -> Index
         if any(within.is_list[:fixed]) or fixed + len(descending) != count:
             return None
         descending = (descending[0],) * fixed + descending
-    ordering = Ordering(fixed_fields=(0,), descending=descending, ties=distinct.ties, counts_ties=distinct.is_counted)
-    # A few documents are read faster than their groups are counted one by one.
+    extremes = tuple(sorted([name for name, _ in distinct.extremes]))
+    ordering = Ordering(
+        fixed_fields=(0,), descending=descending, ties=distinct.ties, counts_ties=distinct.is_counted, extremes=extremes
+    )
+    # A few documents are read faster than their groups are aggregated one by one.
     plain = replace(within, limit=None, ordering=None, alternatives=())
-    alternatives = (plain,) if distinct.is_counted and within.equal else ()
+    alternatives = (plain,) if (distinct.is_counted or extremes) and within.equal else ()
     return replace(within, limit=within.limit or 0, ordering=ordering, alternatives=alternatives)

@@ -55,6 +55,8 @@ class DistinctFields(NamedTuple):
     """Those that are not only filtered."""
     ties: Ties
     is_counted: bool
+    extremes: frozenset[tuple[str, Field | None]]
+    """The aggregates, MIN or MAX, of other fields."""
 
 
 def consumer_position(steps: Steps, at: int) -> int:
@@ -121,13 +123,17 @@ def distinct_fields(steps: Steps, at: int, scan: Scan) -> DistinctFields | None:
             is_counted = any(one.value is None for one in calls)
         case _:
             return None
+    extremes = frozenset[tuple[str, Field | None]]()
+    if isinstance(consumer, Collect) and all(one.aggregate in EXTREMES for one in consumer.aggregates):
+        fields = [(one.aggregate, one.value and field_of(one.value, scan.variable)) for one in consumer.aggregates]
+        consumer, extremes = Collect(groups=consumer.groups), frozenset(fields)
     reading = [*between, consumer]
     indexed = {parse_field(field) for index in scan.collection.indexes for field in index.fields}
     used = set(_fields_in(reading, scan.variable, indexed))
     returned = set(_fields_in([step for step in reading if not isinstance(step, Filter)], scan.variable, indexed))
     if None in used or not returned or not all(map(is_pure, reading)):
         return None
-    return DistinctFields(frozenset(filter(None, used)), frozenset(filter(None, returned)), ties, is_counted)
+    return DistinctFields(frozenset(filter(None, used)), frozenset(filter(None, returned)), ties, is_counted, extremes)
 
 
 def _fields_in(parts: Iterable[Node], document: Variable, indexed: set[Field]) -> Iterator[Field | None]:

@@ -78,6 +78,10 @@ class Ordering(Node, frozen=True):
     """Whether it is tried before the alternatives."""
     counts_ties: bool = False
     """Whether a skip scan repeats each document as often as its tie has entries."""
+    extremes: tuple[str, ...] = ()
+    """The aggregates, MIN or MAX, of the next index field that a skip scan finds in each tie."""
+    offset: int = 0
+    """How many of the first entries stand for rows that a LIMIT drops."""
 
 
 class IndexRange(Node, frozen=True):

@@ -10,7 +10,8 @@ from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.optimizer import everyday_pages as pages
 from server.tests.unit.query.sharded_store import ShardedStore
 from themis_server.indexes.secondary import ordered
-from themis_server.query.execution import index_scan, ordered_scan
+from themis_server.query.execution import index_scan, offset_seek, ordered_scan
+from themis_server.query.optimizer import ordered_scans
 from tools.matrices import sample
 
 
@@ -89,6 +90,10 @@ _SHAPES = [
     "RETURN [MIN($scan RETURN d.$f), MAX($scan $sort RETURN d.$f), MAX($scan $sort $limit RETURN d.a)]",
     "RETURN [LENGTH($scan RETURN d) > 4, ($scan RETURN d.$f) == [], !LENGTH($scan $limit RETURN 1)]",
     "RETURN [LENGTH($scan RETURN DISTINCT d.$f) == 2, LENGTH($scan $sort $limit RETURN d)]",
+    "$scan $sort LIMIT 17, 4 RETURN d.n",
+    "FOR v IN [@x, @y] RETURN (FOR d IN things FILTER d.a == v $sort LIMIT 5, 3 RETURN d.n)",
+    "$scan COLLECT v = d.a AGGREGATE low = MIN(d.b), high = MAX(d.b) RETURN [v, low, high]",
+    "$scan COLLECT v = d.b AGGREGATE high = MAX(d.a) $limit RETURN [v, high]",
     "$scan RETURN DISTINCT d.$f",
     "$scan SORT d.a DESC RETURN DISTINCT [d.b, LENGTH(d.a)]",
     "RETURN SLICE($scan SORT d.$f DESC RETURN DISTINCT d.$f, 1, 2)",
@@ -139,6 +144,8 @@ def test_random_queries_return_the_rows_of_the_unoptimized_plan(seed, monkeypatc
     ]:  # fmt: skip
         if random.random() < 0.4:
             monkeypatch.setattr(module, name, small)
+    for module in (offset_seek, ordered_scans):
+        monkeypatch.setattr(module, "OFFSET_MIN", 2)
     values = random.sample(_VALUES, random.choice([3, 6, len(_VALUES)]))
     store = _random_store(random, values)
     for _ in range(30):
