@@ -24,6 +24,8 @@ class Overlay:
         """Stored values by uuid; None hides a document."""
         self._namespace = namespace
         self._indexes: dict[int, tuple[EntryExtractor, list[bytes]]] = {}
+        self._ranks: dict[bytes, int] = {}
+        """Once an index is used, the position of each document in `images`, which is its order in a scan."""
 
     def put(self, uuid: bytes, stored: bytes | None) -> None:
         """Replace or hide a document."""
@@ -37,6 +39,8 @@ class Overlay:
 
     def reindex(self, uuid: bytes, stored: bytes | None) -> None:
         """Update the index entries of a document that is about to change."""
+        if self._indexes:
+            self._ranks.setdefault(uuid, len(self._ranks))
         for extractor, entries in self._indexes.values():
             for entry in _entries(extractor, uuid, self.images.get(uuid)):
                 del entries[bisect_left(entries, entry)]
@@ -45,14 +49,18 @@ class Overlay:
 
     def index_scan(self, index: Index, spans: Sequence[Span]) -> list[Pair]:
         """Return the documents that have entries in some spans of an index."""
-        uuids = dict.fromkeys([entry[-_UUID_BYTES:] for span in spans for entry in self._in_span(index, span)])
-        return [(uuid, stored) for uuid in uuids if (stored := self.images[uuid]) is not None]
+        return self.in_scan_order({entry[-_UUID_BYTES:] for span in spans for entry in self._in_span(index, span)})
+
+    def in_scan_order(self, uuids: Iterable[bytes]) -> list[Pair]:
+        """Return some documents that an index has found."""
+        return [(uuid, stored) for uuid in sorted(uuids, key=self._ranks.__getitem__) if (stored := self.images[uuid])]
 
     def _in_span(self, index: Index, span: Span) -> list[bytes]:
         if index.number not in self._indexes:
             extractor = EntryExtractor(index, self._namespace)
             found = [entry for uuid, stored in self.images.items() for entry in _entries(extractor, uuid, stored)]
             self._indexes[index.number] = extractor, sorted(found)
+            self._ranks = {uuid: rank for rank, uuid in enumerate(self.images)}
         _, entries = self._indexes[index.number]
         return entries[bisect_left(entries, span.start) : bisect_left(entries, span.end)]
 
@@ -70,7 +78,7 @@ class Overlay:
             for index, span, fixed in runs
             for entry in self._in_span(index, span)
         }
-        pending = {uuid: stored for uuid in self.images if uuid in ties and (stored := self.images[uuid])}
+        pending = dict(self.in_scan_order(ties))
         queue = sorted(pending, key=ties.__getitem__)[::-1]
         for batch in batches:
             if batch is None:

@@ -261,24 +261,33 @@ class TrackingStore:
         """Read the entities with entries in some spans of an index."""
         if not self._is_written(collection):
             return self._store.index_scan(collection, index, spans, part_max, covered=covered)
-        if self._is_altered(collection):
-            return self._overlaid_index_scan(collection, index, spans, part_max)
+        if not self._can_overlay(collection, ranges := [(index, spans)]):
+            return None
         pages = self._store.index_scan(collection, index, spans, part_max)
-        return None if pages is None else self._track(collection, pages)
+        return None if pages is None else self._overlaid(collection, ranges, pages)
 
-    def _overlaid_index_scan(
-        self, collection: Collection, number: int, spans: Sequence[Span], part_max: float
-    ) -> Iterator[Sequence[Pair]] | None:
-        """Like `index_scan`, with the overlay in place of the written documents."""
-        index = next(index for index in collection.indexes if index.number == number)
-        overlay = self._overlay(collection.name)
-        if index.is_geo or overlay is None:
-            return None
-        pages = self._store.index_scan(collection, number, spans, part_max)
-        if pages is None:
-            return None
-        others = [pair for page in pages for pair in page if pair[0] not in overlay.images]
-        return self._track(collection, [overlay.index_scan(index, spans), others])
+    def _can_overlay(self, collection: Collection, ranges: IndexRanges) -> bool:
+        if not self._is_altered(collection):
+            return True
+        geo = [index.number for index in collection.indexes if index.is_geo]
+        return self._overlay(collection.name) is not None and not any(number in geo for number, _ in ranges)
+
+    def _overlaid(
+        self, collection: Collection, ranges: IndexRanges, pages: Iterable[Sequence[Pair]]
+    ) -> Iterator[Sequence[Pair]]:
+        """Track the matches of some spans, with the overlay in place of the written documents."""
+        if (overlay := self._overlay(collection.name)) is None:
+            return self._track(collection, pages)
+        indexes, images = {index.number: index for index in collection.indexes}, overlay.images
+        own = {uuid: one for number, spans in ranges for uuid, one in overlay.index_scan(indexes[number], spans)}
+        if self._is_rewound(collection):
+            return self._track(
+                collection, [own.items(), [one for page in pages for one in page if one[0] not in images]]
+            )
+        found = _present(
+            [(uuid, own.pop(uuid, None) if uuid in images else one) for page in pages for uuid, one in page]
+        )
+        return self._track(collection, [found, overlay.in_scan_order(own)])
 
     def index_lookup(self, collection: Collection, index: int, entry: Span) -> Iterator[Sequence[Pair]] | None:
         """Read the entities with one entry of an index."""
@@ -289,8 +298,10 @@ class TrackingStore:
         self, collection: Collection, ranges: IndexRanges, part_max: float
     ) -> Iterator[Sequence[Pair]] | None:
         """Read the entities with entries in the spans of several indexes."""
-        pages = None if self._is_altered(collection) else self._store.index_union(collection, ranges, part_max)
-        return self._track(collection, pages) if pages is not None and self._is_written(collection) else pages
+        pages = self._store.index_union(collection, ranges, part_max) if self._can_overlay(collection, ranges) else None
+        return (
+            self._overlaid(collection, ranges, pages) if pages is not None and self._is_written(collection) else pages
+        )
 
     def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:
         """Count index entries, unless the query writes the collection: entries have no versions."""
@@ -323,11 +334,8 @@ class TrackingStore:
             return None
         if (found := self._store.routed_lookup(collection, replace(lookup, needs="documents"))) is None:
             return None
-        pairs = found.pairs
-        if overlay is not None:
-            others = [pair for pair in pairs if pair[0] not in overlay.images]
-            pairs = overlay.index_scan(lookup.route.index, lookup.spans) + others
-        return RoutedMatches([pair for page in self._track(collection, [pairs]) for pair in page], found.has_more)
+        pages = self._overlaid(collection, [(lookup.route.index.number, lookup.spans)], [found.pairs])
+        return RoutedMatches([pair for page in pages for pair in page], found.has_more)
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Iterable[Pair]] | None:
         """Read entities in order of vector similarity."""

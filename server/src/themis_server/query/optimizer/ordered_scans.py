@@ -132,11 +132,7 @@ def _skippable(steps: Steps, at: int, scan: Scan, within: IndexRange) -> int:
     match steps[end : end + 2], within.ordering:
         case (Sort(), Limit(offset, count)), Ordering(descending=(_, *_)) if count and offset >= OFFSET_MIN:
             only_lets = all(isinstance(step, Compute) for step in (*steps[:at], *steps[start:end]))
-            if (
-                only_lets
-                and all(map(only_reads, steps))
-                and is_exact(within, scan_conditions(steps, at), scan.variable)
-            ):
+            if only_lets and all(map(only_reads, steps)) and is_exact(within, scan_conditions(steps, at), scan):
                 return offset
     return 0
 
