@@ -286,7 +286,7 @@ def is_scan_cheaper(run: Run, collection: Collection, lookups: int) -> bool:
     if lookups <= _PROBES_MIN * _PROBE_COST:
         return False
     return lookups > SELECTIVITY_MAX * run.shared(
-        (is_scan_cheaper, collection.id), partial(run.store.count, collection)
+        (is_scan_cheaper, collection.id), partial(run.estimated_count, collection)
     )
 
 

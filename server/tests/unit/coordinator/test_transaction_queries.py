@@ -1,0 +1,315 @@
+"""Queries in transactions on five nodes, hashed and colocated. Plain queries without indexes are the model."""
+
+from __future__ import annotations
+
+import asyncio
+from random import Random
+
+import pytest
+import pytest_asyncio
+
+from server.tests.unit.coordinator.database import Database
+from server.tests.unit.coordinator.open_transaction import Tx
+from server.tests.unit.coordinator.query_cluster import five_nodes
+from server.tests.unit.inprocess import prefix, refused
+from server.tests.unit.moving import moving
+from themis_server.errors import ErrorCode
+from themis_server.gateway.shards import Shards
+from themis_server.gateway.transactions.tokens import ReservationToken
+from themis_server.indexes.secondary.range_reads import Measure
+from themis_server.metadata import indexes
+from themis_server.metadata.access import UserRecord
+from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.query.store import Store, WritingStore
+from themis_server.query.transactions.overlay_store import OverlayStore
+from themis_server.query.transactions.pending import OpenTransaction
+from themis_server.query.transactions.reads import READS_MAX
+from themis_server.query.transactions.recording_store import RecordingStore
+from themis_server.security.rights import Grant, Principal
+from themis_server.shard import snapshot_views
+from themis_server.statemachine.command import WriteOp
+from themis_server.worker.store import NodeStore
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+VALUES = [None, 0, 1, 2, 2.5, 3, 1 << 60, "a", "x" * 2000, "x" * 2000 + "y", [1]]
+QUERIES = [
+    "FOR d IN items FILTER d.c == @x SORT d._key RETURN d._key",
+    "FOR d IN items FILTER d.a == @x SORT d._key RETURN [d._key, d.b, d.c]",
+    "FOR d IN items FILTER d.a == @x || d.b > @x SORT d._key RETURN d._key",
+    "FOR d IN items FILTER @x IN d.tags SORT d._key RETURN d._key",
+    "FOR d IN items FILTER d.a == @x COLLECT WITH COUNT INTO n RETURN n",
+    "FOR d IN items FILTER d.a == @x SORT d.b LIMIT 2 RETURN d.b",
+    "FOR d IN items FILTER d.a IN [@x, 2] SORT d.b DESC, d.c LIMIT 2 RETURN [d.b, d.c]",
+    "FOR d IN items FILTER d.c != @x SORT d.a, d.b DESC LIMIT 3 RETURN [d.a, d.b]",
+    "FOR d IN items FILTER d.a == @x COLLECT AGGREGATE top = MAX(d.b) RETURN top",
+    "FOR d IN items FILTER d.a >= @x COLLECT a = d.a RETURN a",
+    "RETURN LENGTH(FOR d IN items FILTER d.b == @x LIMIT 1 RETURN 1)",
+    "RETURN LENGTH(items) + @x",
+    "FOR d IN items FILTER d.u == CONCAT('k', @x, '-0') RETURN [d._key, d.c]",
+    "FOR d IN items FILTER d.a == @x FOR e IN items FILTER e.b == d.c SORT d._key, e._key RETURN [d._key, e._key]",
+    "FOR v IN 1..2 OUTBOUND CONCAT('items/k', @x) links SORT v._key RETURN [v._key, v.c]",
+]
+DAY = "FOR b IN @@c FILTER b.day == 2 RETURN b.hour"
+HEAD = "FOR b IN @@c FILTER b.day == 2 SORT b.hour LIMIT 1 RETURN b.hour"
+LAST = "FOR b IN @@c FILTER b.day == 2 SORT b.hour DESC LIMIT 1 RETURN b.hour"
+TAKE = "FOR b IN @@c FILTER b.day == 2 SORT b.hour LIMIT 1 REMOVE b IN @@c"
+UPSERT = "UPSERT {day: 2, hour: 0} INSERT {day: 2, hour: 0, n: 1} UPDATE {n: OLD.n + 1} IN @@c"
+
+
+class App(Database):
+    def __init__(self, cluster, nodes, slot) -> None:
+        super().__init__(nodes[0].node, *cluster.nodes.values())
+        self.cluster, self.nodes, self.is_colocated, self._count = cluster, nodes, slot is not None, 0
+        self.node.catalog.default_slot = lambda: slot
+
+    def tx(self, at: int = 0) -> Tx:
+        return Tx(self.nodes[at % 5])
+
+    async def index(self, name: str, *fields: str) -> None:
+        collection = await self.node.catalog.ensure(prefix(name, model="graph" if name == "links" else "document"), 5)
+        record = IndexRecord(0, fields[0].strip("[*]"), "persistent", fields, False, 0)
+        await indexes.create(self.node.catalog, collection, record, lambda _: NO_EXTRAS)
+        await self.build_indexes()
+
+    async def plain(self, text: str, params=None, **options):
+        return (await self.nodes[0].run(text, params, **options))["results"]
+
+    async def bookings(self) -> dict[str, str]:
+        """Return the parameter for a new collection with three hours on each of three days."""
+        self._count += 1
+        await self.index(name := f"bookings{self._count}", "day", "hour")
+        await self.batch({f"{name}/{d}-{h}": {"day": d, "hour": h} for d in (1, 2, 3) for h in (10, 12, 14)})
+        return {"@c": name}
+
+
+@pytest_asyncio.fixture(
+    scope="module", loop_scope="module", params=["hashed", pytest.param("colocated", marks=pytest.mark.slow)]
+)
+async def app(request, tmp_path_factory):
+    async with five_nodes(tmp_path_factory.mktemp("transactions")) as (cluster, nodes):
+        slot = nodes[0].node.topology.shard_map.slots("shard_001")[0] if request.param == "colocated" else None
+        made = App(cluster, nodes, slot)
+        for fields in (("a", "b"), ("b",), ("tags[*]",)):
+            await made.index("items", *fields)
+        await made.index("links", "_from")
+        await made.unique("items", "u")
+        yield made
+
+
+def with_random_writes(tx: Tx, random: Random, count: int) -> Tx:
+    for _ in range(count):
+        key, small = f"k{random.randrange(10)}", lambda: random.randrange(3)
+        item = {"a": small(), "b": random.choice(VALUES), "c": small(), "tags": [small(), small()]}
+        tx.write(f"items/{key}", None if random.random() < 0.25 else {**item, "u": f"{key}-{random.randrange(2)}"})
+        if random.random() < 0.3:
+            tx.write(f"links/{key}", {"_from": f"items/k{small()}", "_to": f"items/k{random.randrange(6)}"})
+    return tx
+
+
+@pytest.mark.parametrize("rounds", [2, pytest.param(25, marks=pytest.mark.slow)])
+async def test_a_transaction_that_commits_has_read_what_holds_at_its_commit(app, rounds):
+    random, outcomes = Random(rounds), set()
+    await with_random_writes(app.tx(), random, 15).commit()
+    for text in QUERIES * rounds:
+        tx, x = with_random_writes(app.tx(random.choice((0, 4))), random, random.choice((0, 3))), random.randrange(3)
+        rows, others = await tx.query(text, x=x), random.choice((0, 1, 2))
+        assert await with_random_writes(app.tx(1), random, others).commit()
+
+        if has_committed := await tx.commit():
+            assert rows == await app.plain(text, {"x": x}, rules=("-all",)), (text, x)
+
+        assert has_committed or others, text
+        outcomes.add((has_committed, bool(others)))
+    assert len(outcomes) == 3
+
+
+@pytest.mark.parametrize(
+    ("text", "harmless", "key", "conflicting"),
+    [
+        (DAY, {"day": 3, "hour": 0}, "new", {"day": 2, "hour": 99}),
+        (DAY, {"day": 1, "hour": 99}, "2-12", {"day": 3, "hour": 12}),
+        (HEAD, {"day": 2, "hour": 11}, "new", {"day": 2, "hour": 9}),
+        (LAST, {"day": 2, "hour": 13}, "2-14", None),
+        (TAKE, {"day": 2, "hour": 11}, "2-14", {"day": 2, "hour": 9}),
+        (UPSERT, {"day": 2, "hour": 1}, "new", {"day": 2, "hour": 0}),
+    ],
+)
+async def test_only_a_write_within_the_span_that_was_read_conflicts(app, text, harmless, key, conflicting):
+    c, tx = await app.bookings(), app.tx(4)
+    await tx.query(text, **c)
+    tx.steps.clear()
+
+    await app.batch({f"{c['@c']}/other": harmless})
+    assert await tx.commit()
+    await app.batch({f"{c['@c']}/{key}": conflicting})
+    assert not await tx.commit()
+
+
+async def test_a_commit_involves_only_the_shards_that_were_read(app, monkeypatch):
+    c, by_range, by_value, sent = await app.bookings(), app.tx(), app.tx(4), []
+    await by_range.query(TAKE, **c)
+    await by_value.query("FOR d IN items FILTER d.u == 'nobody' RETURN d")
+    transact = Shards.transact
+
+    def observed(shards, commands, *rest):
+        sent.extend([type(command).__name__ for _, command in commands if hasattr(command, "write_set")])
+        return transact(shards, commands, *rest)
+
+    monkeypatch.setattr(Shards, "transact", observed)
+    assert await by_value.commit()
+    assert await by_range.commit()
+    assert sent == ["Commit", *["Prepare"] * (0 if app.is_colocated else 3), "Commit"]
+
+
+async def test_a_repeated_statement_runs_inline(app):
+    c, node = await app.bookings(), app.nodes[0]
+    await (tx := app.tx()).query(UPSERT, **c)
+    before = node.count("brief")
+    await tx.query(UPSERT, **c)
+    assert node.count("brief") == before + 1
+    assert await tx.query("FOR b IN @@c FILTER b.n RETURN [b.n, b._rev]", **c) == [[2, None]]
+
+
+@pytest.mark.parametrize(("room", "measure"), [(4, Measure.DOCUMENTS), (3, Measure.LAST_WRITE)])
+async def test_beyond_the_limit_a_read_covers_its_whole_collection(app, room, measure):
+    c, tx = await app.bookings(), app.tx()
+    tx.read_count = READS_MAX - room
+    assert sorted(await tx.query(DAY, **c)) == [10, 12, 14]
+    assert [read.measure for read in tx.reads[0].collections[0].ranges] == [measure]
+    assert await tx.commit()
+    await app.put(f"{c['@c']}/other", day=9)
+    assert await tx.commit() == (measure is Measure.DOCUMENTS)
+
+
+async def test_what_a_failed_statement_or_a_patch_has_shown_is_validated(app):
+    name, failed, patched = (await app.bookings())["@c"], app.tx(), app.tx()
+    await refused(failed.query(f"INSERT {{_key: '1-10'}} INTO {name}"), ErrorCode.QUERY_CONFLICT)
+    patched.write(f"{name}/1-12", {"day": 2}, WriteOp.PATCH)
+    assert await patched.query(f"RETURN DOCUMENT('{name}/1-12').hour") == [12]
+
+    await app.delete(f"{name}/1-10")
+    await app.patch(f"{name}/1-12", hour=13)
+
+    assert [await failed.commit(), await patched.commit()] == [False, False]
+
+
+async def test_a_collection_that_does_not_exist_is_a_read(app):
+    first, second, reader = app.tx(), app.tx(1), app.tx(2)
+    assert await reader.query("RETURN DOCUMENT('later/a')") == [None]
+    assert await reader.commit()
+    assert "later" not in app.node.catalog.collections["app"]
+    for tx in (first, second, first):
+        await tx.query(UPSERT, **{"@c": "later"})
+
+    assert [await tx.commit() for tx in (first, second, reader)] == [True, False, False]
+    assert await app.plain("FOR d IN later RETURN d.n") == [2]
+
+
+async def test_a_repeated_commit_is_replayed_although_it_has_changed_its_own_range(app):
+    c, tx = await app.bookings(), app.tx()
+    await tx.query(TAKE, **c)
+    assert [await tx.commit(key="once"), await tx.commit(key="once"), await tx.commit()] == [True, True, False]
+
+
+async def test_of_concurrent_atomic_upserts_one_inserts(app):
+    c = await app.bookings()
+    await asyncio.gather(*[node.run(UPSERT, c, atomic=True) for node in app.nodes])
+    assert await app.plain("FOR b IN @@c FILTER b.n RETURN b.n", c) == [5]
+
+
+@pytest.mark.parametrize(("conflicts", "day"), [(2, 2), (5, 3)])
+async def test_a_reservation_holds_writers_back_until_its_transaction_commits(app, conflicts, day):
+    c, lost, tx = await app.bookings(), app.tx(), app.tx(1)
+    await lost.query(TAKE, **c)
+    token = await lost.reserve(conflicts)
+    writer = asyncio.create_task(app.put(f"{c['@c']}/new", day=day, hour=11))
+    await app.put("items/elsewhere", a=7)
+    await tx.gateway.reservations.release(ReservationToken(token.id, token.groups))  # an id is not a token
+
+    for _ in range(2):
+        await tx.query(TAKE, **c)
+
+    assert not writer.done()
+    assert await tx.commit(token)
+    await writer
+
+
+async def test_an_abandoned_reservation_expires(app):
+    c, lost = await app.bookings(), app.tx()
+    await lost.query(DAY, **c)
+    assert await lost.reserve(duration_ms=0)
+    nodes = app.cluster.nodes.values()
+    recovery = [asyncio.create_task(node.gateway.transaction_recovery.resolve_intents()) for node in nodes]
+    await app.put(f"{c['@c']}/new", day=2)
+    await app.cluster.until(lambda: not any(one.view.intents for n in nodes for one in n.replicas.by_group.values()))
+    for task in recovery:
+        task.cancel()
+
+
+async def test_reads_and_writes_from_a_client_are_authorized(app, monkeypatch):
+    c, honest = await app.bookings(), app.tx()
+    await honest.query(TAKE, **c)
+    records = app.node.gateway.access.records
+    monkeypatch.setattr(records, "mode", "enforced")
+    records.users["ann"] = UserRecord("1", 0, grants=(Grant("app", "reader"),))
+    records.users["bob"] = UserRecord("2", 0, grants=(Grant("other", "writer"),))
+    reader, stranger = Tx(app.nodes[0], Principal("ann", "1")), Tx(app.nodes[0], Principal("bob", "2"))
+    reader.reads = stranger.reads = honest.reads
+    reader.steps = honest.steps
+
+    assert not await stranger.commit(), "success would confirm a guess about another tenant's data"
+    assert [await reader.reserve(), await stranger.reserve()] == [None, None]
+    await refused(reader.query("RETURN 1"), ErrorCode.FORBIDDEN)
+
+
+@pytest.mark.parametrize(
+    ("text", "name"),
+    [
+        ("RETURN COLLECTIONS()", "COLLECTIONS()"),
+        ("INSERT {} INTO items INSERT {rev: NEW._rev} INTO audit", "_rev"),
+        ("INSERT {} INTO items OPTIONS {ignoreErrors: true}", "ignoreErrors"),
+    ],
+)
+async def test_what_cannot_be_validated_is_refused_by_name(app, text, name):
+    assert name in (await refused(app.tx().query(text), ErrorCode.QUERY_UNSUPPORTED)).detail
+
+
+async def test_both_stores_decide_on_every_method_of_the_protocol():
+    base = NodeStore(None, "app", (), lambda: None)
+    recording = RecordingStore(base, base, 0, print)
+    assert isinstance(OverlayStore(recording, OpenTransaction(0), 0), WritingStore)
+    assert {name for name in vars(Store) if not name.startswith("_")} <= vars(RecordingStore).keys()
+
+
+async def test_every_node_reads_a_pinned_snapshot_by_index_until_newer_ones_displace_it(app, monkeypatch):
+    monkeypatch.setattr(snapshot_views, "PINS_MAX", 1)
+    c, snapshots = await app.bookings(), app.node.gateway.pinned_snapshots
+    ref = await snapshots.open()
+    await app.put(f"{c['@c']}/new", day=2, hour=1)
+    for node in app.nodes[::2] * 2:
+        result = await node.run(HEAD, c, consistency=await node.node.gateway.pinned_snapshots.use(ref))
+        assert (result["results"], result["extra"]["stats"]["documents_scanned"]) == ([10], 0)
+    await refused(app.plain(UPSERT, c, consistency=await snapshots.use(ref)), ErrorCode.QUERY_INVALID)
+
+    await snapshots.close(await snapshots.open())
+
+    await refused(app.plain(HEAD, c, consistency=await snapshots.use(ref)), ErrorCode.SNAPSHOT_LOST)
+
+
+@pytest.mark.slow
+async def test_reads_stay_valid_while_their_documents_move(app):
+    c, tx = await app.bookings(), app.tx(4)
+    await app.batch({f"{c['@c']}/{hour}": {"day": 2, "hour": hour} for hour in range(40)})
+    await tx.query(DAY, **c)
+    ref = await app.node.gateway.pinned_snapshots.open()
+    async with moving(*app.cluster.nodes.values()) as moves:
+        move = asyncio.create_task(moves.move(1, 2))
+        while not move.done():
+            assert await tx.commit()
+        await move
+    assert await tx.commit()
+    await app.put(f"{c['@c']}/new", day=2)
+    assert not await tx.commit()
+    assert len((await tx.node.run(DAY, c, consistency=await tx.gateway.pinned_snapshots.use(ref)))["results"]) == 43
