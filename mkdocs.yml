@@ -239,3 +239,4 @@ nav:
       - 0049 The collection id encodes placement: adr/0049-the-collection-id-encodes-placement.md
       - 0052 One read barrier per node: adr/0052-one-read-barrier-per-node.md
       - 0053 Global indexes copy whole documents: adr/0053-global-indexes-copy-documents.md
+      - 0054 Reads are validated by value: adr/0054-reads-are-validated-by-value.md

@@ -819,3 +819,35 @@
   replace: "elif role is not None and call.operation.operation_id != 'adminRotateKey' and (missing :="
   cases:
   - integration/access/test_table.py::test_row[adminRotateKey]
+
+- name: foreign-reads-are-validated
+  about: "A commit tells whether a guess about another tenant's data is right."
+  file: themis_server/gateway/transactions/read_set.py
+  find: 'resolve(self._context, name'
+  replace: 'resolve(replace(self._context, principal=replace(self._context.principal, user="ann", user_id="1")), name'
+  cases:
+  - unit/coordinator/test_transaction_queries.py::test_reads_and_writes_from_a_client_are_authorized[hashed]
+
+- name: reader-reserves-ranges
+  about: "A reader makes writers wait for a range."
+  file: themis_server/gateway/transactions/reservations.py
+  find: 'self._access.allows(context.principal, "writer", collection.namespace)'
+  replace: 'True'
+  cases:
+  - unit/coordinator/test_transaction_queries.py::test_reads_and_writes_from_a_client_are_authorized[hashed]
+
+- name: reader-reserves-keys
+  about: "A reader makes writers wait for a key."
+  file: themis_server/gateway/transactions/reservations.py
+  find: 'Action.WRITE'
+  replace: 'Action.READ'
+  cases:
+  - unit/coordinator/test_transaction_queries.py::test_reads_and_writes_from_a_client_are_authorized[hashed]
+
+- name: reader-buffers-writes
+  about: "A statement replays writes that its caller may not make."
+  file: themis_server/gateway/transactions/pending_writes.py
+  find: 'Action.WRITE'
+  replace: 'Action.READ'
+  cases:
+  - unit/coordinator/test_transaction_queries.py::test_reads_and_writes_from_a_client_are_authorized[hashed]

@@ -7,6 +7,9 @@
     plain       a write outside any transaction
     scan        lists the accounts of all shards, in runs with moves
 
+With `Plan.range_reads` the first two and the audit read all accounts, as a scan would, and their writes have no
+precondition: only the digests and range locks protect them. Some make a reservation first.
+
 Requests go to any node's gateway. One with an idempotency key is sent again when its outcome is unknown, often while
 the first is still running, and sometimes after it was answered. `ledger.py` judges the history.
 """
@@ -14,7 +17,7 @@ the first is still running, and sometimes after it was answered. `ledger.py` jud
 from __future__ import annotations
 
 import itertools
-from collections.abc import Awaitable, Callable, Generator
+from collections.abc import Awaitable, Callable, Generator, Mapping
 from functools import partial
 from random import Random
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
@@ -35,9 +38,11 @@ from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.session import EPOCH, for_table
-from themis_server.gateway.transactions.service import Options
+from themis_server.gateway.transactions.read_set import ReadSet
+from themis_server.gateway.transactions.service import Options, is_conflict
 from themis_server.gateway.transactions.transaction import Item, Retry
 from themis_server.gateway.write import Applied, EntityWrite
+from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, RangeRead, version_digest
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord
 from themis_server.metadata.topology import shard_id
@@ -220,7 +225,8 @@ class BankClient:
         if kind in ("blind", "plain") and is_missing and random.random() < 0.8:
             kind = "transfer"  # it creates the accounts, whereas a patch would fail
         reads: dict[int, AccountState] = {}
-        for account in accounts if kind in ("transfer", "guarded", "audit") else ():
+        scanned = range(count) if self._world.plan.range_reads else accounts
+        for account in scanned if kind in ("transfer", "guarded", "audit") else ():
             if (state := (yield from self._read_strongly(account))) is None:
                 return False
             reads[account] = state
@@ -230,6 +236,7 @@ class BankClient:
         amounts = [random.randint(1, 9) for _ in written[1:]]
         operation = self._begin(kind)
         operation.reads, operation.amounts = reads, dict(zip(written, [-sum(amounts), *amounts], strict=False))
+        accounts = written if self._world.plan.range_reads else accounts
         answer = yield from self._submit(operation, accounts, is_plain=kind == "plain")
         if answer is not None and written:
             yield from self._read_back(operation, random.choice(written), answer.session)
@@ -289,6 +296,18 @@ class BankClient:
         writes = [(self._bank.accounts[account].collection, self._write(operation, account)) for account in accounts]
         lease_ms, locks_first = self._world.plan.lease_ms, random.random() < 0.2
         work: _Work = partial(_transact, writes=writes, key=key, lease_ms=lease_ms, locks_first=locks_first)
+        if self._world.plan.range_reads and operation.reads:
+            versions = {self._bank.accounts[account]: state.version for account, state in operation.reads.items()}
+            unconditional = [(collection, write._replace(expect=None)) for collection, write in writes]
+            key = key if writes else None
+            work = partial(
+                _transact_on_ranges,
+                versions=versions,
+                writes=unconditional,
+                key=key,
+                lease_ms=lease_ms,
+                reserves=locks_first,
+            )
         if is_plain:
             work = partial(_write_plainly, collection=writes[0][0], write=writes[0][1], key=key)
         answer: _Answer | None = None
@@ -357,6 +376,37 @@ async def _transact(
     for result in (await service.run(context, items, Options(key), provenance, begun)).results:
         assert isinstance(result, Applied), "the accounts have no schema and no constraint"
         outcomes.append(result.outcome)
+    return _answer(gateway, outcomes, provenance.session)
+
+
+async def _transact_on_ranges(
+    gateway: SimulatedGateway,
+    *,
+    versions: Mapping[Account, int],
+    writes: list[tuple[int, EntityWrite]],
+    key: str | None,
+    lease_ms: int,
+    reserves: bool,
+) -> _Answer:
+    server, context, provenance = gateway.server, gateway.server.context(), Provenance(gateway.shards.routing.me)
+    reads = ReadSet(server.resolver, context)
+    for number in sorted({account.collection for account in versions}):
+        digests = [version_digest(at, one.uuid) for one, at in versions.items() if at and one.collection == number]
+        reads.collections[number] = _handle(context, number).collection
+        reads.ranges[number, RangeRead(Measure.DOCUMENTS, sum(digests) & DIGEST_MASK, len(digests))] = None
+    items = [Item(_handle(context, collection), write) for collection, write in writes]
+    begun = server.transaction_service.begin(context, min([one.placement for one in items] or [reads.anchor]), lease_ms)
+    token = await server.reservations.reserve(context, reads, (), 2, lease_ms) if reserves else None
+    options = Options(key, reads=reads, reservation=b"" if token is None else token.id)
+    try:
+        results = (await server.transaction_service.run(context, items, options, provenance, begun)).results
+    except ThemisServerError as error:
+        if not is_conflict(error):
+            raise
+        results = [error]
+    if token is not None:
+        server.reservations.release(token)
+    outcomes = [one.outcome if isinstance(one, Applied) else Outcome(Status.PRECONDITION_FAILED, 0) for one in results]
     return _answer(gateway, outcomes, provenance.session)
 
 

@@ -68,6 +68,7 @@ _QUERIES_SHARE = 0.5
 TRANSACTION_FAULTS = ("dying", "stalling", "lost_answers", "late_commands", "early_expiry", "skew")
 """Drawn in the runs with several shards, which have transactions; `gateway.py` says what each does."""
 _TRANSACTION_FAULT_SHARE = 0.55
+_RANGE_READS_SHARE = 0.4
 _THIRD_SHARD_SHARE = 0.3
 _TRANSACTIONS_BY_US = 1_500_000
 """Transactions are refused until all nodes are upgraded, so that happens early."""
@@ -144,19 +145,28 @@ class Plan:
     """The rule that places the accounts: one of `PLACEMENTS`."""
     queries: bool = False
     """Whether nodes read all their replicas strongly, as queries do."""
+    range_reads: bool = False
+    """Whether the bank's transactions validate what they have read as ranges, instead of by preconditions."""
 
     @property
     def traits(self) -> set[str]:
-        """The kinds of faults, and "transactions", "moves" and "queries" if the run has any."""
+        """The kinds of faults, and the workloads that the run has."""
         workloads = [
             name
-            for name, has in (("transactions", self.accounts), ("moves", self.moves), ("queries", self.queries))
+            for name, has in (
+                ("transactions", self.accounts),
+                ("moves", self.moves),
+                ("queries", self.queries),
+                ("range_reads", self.range_reads),
+            )
             if has
         ]
         return {*self.faults, *self.transaction_faults, *self.move_faults, *workloads}
 
 
-def draw(seed: int, *, transactions: bool = True, moves: bool = True, placement: str = "") -> Plan:
+def draw(
+    seed: int, *, transactions: bool = True, moves: bool = True, range_reads: bool = True, placement: str = ""
+) -> Plan:
     """Return the plan of a seed. It may have `transactions` if it has several shards, and `moves` if it has those.
 
     With a `placement` it has both, on five nodes.
@@ -206,14 +216,14 @@ def draw(seed: int, *, transactions: bool = True, moves: bool = True, placement:
     )
     if placement:
         plan = replace(plan, nodes=5, voters=5, shards=2, placement=placement)
-        return _with_moves(_with_transactions(plan), share=1.0)
+        return _with_moves(_with_transactions(plan, range_reads), share=1.0)
     if not transactions or plan.shards == 1:
         return plan
-    plan = _with_transactions(plan)
+    plan = _with_transactions(plan, range_reads)
     return _with_moves(plan) if moves else plan
 
 
-def _with_transactions(plan: Plan) -> Plan:
+def _with_transactions(plan: Plan, range_reads: bool) -> Plan:
     random = Random(f"transactions {plan.seed}")
     return replace(
         plan,
@@ -223,6 +233,7 @@ def _with_transactions(plan: Plan) -> Plan:
         lease_ms=random.choice((60, 60, 100, 100, 300, 1000)),
         upgrade_us=min(plan.upgrade_us, _TRANSACTIONS_BY_US),
         transaction_faults=tuple(kind for kind in TRANSACTION_FAULTS if random.random() < _TRANSACTION_FAULT_SHARE),
+        range_reads=range_reads and random.random() < _RANGE_READS_SHARE,
     )
 
 

@@ -87,6 +87,7 @@ def run(
     last_lines: int = 60,
     transactions: bool = True,
     moves: bool = True,
+    range_reads: bool = True,
     placement: str = "",
 ) -> Outcome:
     """Run one seed.
@@ -97,9 +98,10 @@ def run(
         last_lines: how much of the trace of a failed run to return.
         transactions: whether the run may have transactions.
         moves: whether a run with transactions may also move ranges.
+        range_reads: whether transactions may validate ranges.
         placement: move ranges on five nodes, with accounts that are placed by this rule.
     """
-    world = World(draw(seed, transactions=transactions, moves=moves, placement=placement))
+    world = World(draw(seed, transactions=transactions, moves=moves, range_reads=range_reads, placement=placement))
     broken = detail = ""
     try:
         world.run()

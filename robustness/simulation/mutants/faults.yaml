@@ -349,8 +349,8 @@
   about: A write outside a transaction changes an entity that has an intent.
   changes:
     - function: themis_server.statemachine.data:DataMachine._execute
-      old: self._transactions.is_blocked(command)
-      new: "False"
+      old: self._transactions.lock_conflict(command, overlay)
+      new: "None"
   caught_by: [no update is lost, the history is strictly serializable]
   needs: [transactions]
 
@@ -358,7 +358,7 @@
   about: A transaction prepares or commits on an entity that another has locked.
   changes:
     - function: themis_server.statemachine.transactions:Participant._rejection
-      old: return Locked()
+      old: return self.lock_conflict(command, overlay)
       new: pass
   caught_by: [no update is lost, the history is strictly serializable]
   needs: [transactions]
@@ -535,8 +535,8 @@
   about: A range is handed over while a transaction has an intent in it.
   changes:
     - function: themis_server.statemachine.moves:MoveParticipant.seal_if_drained
-      old: "for intent in intents"
-      new: "for intent in ()"
+      old: self._locks_moving_keys, intents
+      new: self._locks_moving_keys, ()
   caught_by: [a transaction is all or nothing, the history is strictly serializable, a session sees its transaction, a move leaves nothing behind, what is there is counted, no update is lost, a scan returns the shard's own rows]
   needs: [locked_cutovers]
 
@@ -612,3 +612,33 @@
       new: "phase=Phase.IDLE"
   caught_by: [a move leaves nothing behind, a copy equals its source]
   needs: [cancels]
+
+- name: range digests are not compared
+  about: A transaction commits although a document in its range has changed.
+  changes:
+    - function: themis_server.statemachine.read_validation:ReadValidator.validate
+      old: digest != read.digest
+      new: "False"
+  caught_by: [no update is lost, the history is strictly serializable, the bank keeps its total]
+  needs: [range_reads]
+  seeds: 30
+
+- name: writes ignore range locks
+  about: A write enters a range between its validation and the commit.
+  changes:
+    - function: themis_server.statemachine.transactions:Participant.lock_conflict
+      old: self._reads.readers_of(writes, readers, overlay)
+      new: set()
+  caught_by: [no update is lost, the history is strictly serializable, the bank keeps its total]
+  needs: [range_reads]
+  seeds: 30
+
+- name: range checks ignore intents
+  about: A range is validated without the prepared writes within it.
+  changes:
+    - function: themis_server.statemachine.transactions:Participant.lock_conflict
+      old: self._reads.writers_in(ranges, others, overlay)
+      new: set()
+  caught_by: [no update is lost, the history is strictly serializable, the bank keeps its total]
+  needs: [range_reads]
+  seeds: 30

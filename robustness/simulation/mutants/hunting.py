@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from concurrent.futures import Future, ProcessPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 
 from robustness.simulation.mutants.planting import Mutant, planted
 from robustness.simulation.plan import MOVE_FAULTS, TRANSACTION_FAULTS, draw
@@ -34,15 +35,17 @@ def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
     seed, outcome = max(first_seed, mutant.seed_min) - 1, None
     # Transactions and moves would only slow down the hunt for a fault that does not need them.
     moves = not {"moves", *MOVE_FAULTS}.isdisjoint(mutant.needs)
-    transactions = moves or not {"transactions", *TRANSACTION_FAULTS}.isdisjoint(mutant.needs)
+    range_reads = "range_reads" in mutant.needs
+    transactions = moves or range_reads or not {"transactions", *TRANSACTION_FAULTS}.isdisjoint(mutant.needs)
+    run_seed = partial(run, transactions=transactions, moves=moves, range_reads=range_reads)
     for count in range(1, mutant.seeds + 1):
         seed += 1
         while mutant.needs and not set(mutant.needs) & draw(seed).traits:
             seed += 1
         with planted(mutant):
-            outcome = run(seed, transactions=transactions, moves=moves)
+            outcome = run_seed(seed)
         if outcome.broken:
-            return Detection(mutant, count, outcome, run(seed, transactions=transactions, moves=moves))
+            return Detection(mutant, count, outcome, run_seed(seed))
     return Detection(mutant, mutant.seeds, None, None)
 
 

@@ -29,9 +29,7 @@ def serializable(request: QueryRequest) -> QueryRequest:
 
 
 def _writes(text: str) -> bool:
-    """Whether a text has the keyword of a write, other than as the name of an attribute."""
     try:
-        kinds = tokenize(text).kinds
+        return not _WRITES.isdisjoint(tokenize(text).kinds)
     except QueryError:
         return True  # planning reports it
-    return any(kind in _WRITES and kinds[at - 1] != "." and kinds[at + 1] != ":" for at, kind in enumerate(kinds))

@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import re
+from base64 import urlsafe_b64decode
 from contextlib import ExitStack
 from pathlib import Path
+
+import msgspec
 
 from server.tests.integration.access.requests import Stage
 from server.tests.integration.access.tenants import MARKER, STRANGERS, Request, Tenants, send
@@ -13,6 +16,8 @@ from server.tests.rawhttp import Reply
 _REPEATS = 3
 """A query runs inline from its second execution."""
 _CODES = {"401": "unauthenticated", "403": "forbidden"}
+_READS = re.compile(r'"reads":"([^"]+)"')
+"""Those of a statement in a transaction, which name its namespace in an encoded form."""
 _VARYING = re.compile(
     r'shop|void|open|shut|user\d+|"request_id":"[^"]*"|"execution_time_s":[^,]*|[0-9a-f]{16,}|[0-9a-f]{8}-0000-4000'
 )
@@ -36,7 +41,10 @@ def error_of(reply: Reply) -> str:
 
 def _shape(reply: Reply) -> object:
     headers = [header for header in reply.headers if header[0] not in _VARYING_HEADERS]
-    return reply.status, headers, _VARYING.sub("", reply.body.decode("latin-1"))
+    body = _READS.sub(
+        lambda found: repr(msgspec.msgpack.decode(urlsafe_b64decode(found[1]))), reply.body.decode("latin-1")
+    )
+    return reply.status, headers, _VARYING.sub("", body)
 
 
 class Walk:

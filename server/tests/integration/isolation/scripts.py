@@ -89,13 +89,13 @@ class _ScriptFailure(Exception):
     pass
 
 
-async def _run_by_key(rows: Any, script: Script, scanner: AsyncThemisClient | None) -> list[Any]:
+async def _run_by_key(rows: Any, script: Script, scanner: Any) -> list[Any]:
     reads = []
     for step in script.steps:
         match step:
             case Get(row):
                 reads.append((await rows.get(script.keys[row]))["value"])
-            case Select() if scanner is not None:
+            case Select(by_key=False):
                 reads.append(await scanner.query(_select(step, script)))
             case Select(minimum):
                 found = await rows.batch_get(script.keys.values())
@@ -119,19 +119,21 @@ async def separate_requests(db: AsyncThemisClient, script: Script) -> list[Any] 
         return None
 
 
-async def transaction(db: AsyncThemisClient, script: Script, *, queries: bool = False) -> list[Any] | None:
-    """One attempt at a transaction. It selects by key, or with `queries` through the client."""
+async def transaction(
+    db: AsyncThemisClient, script: Script, *, read_only: bool = False, outside: bool = False
+) -> list[Any] | None:
+    """One attempt at a transaction. With `outside` its queries go through the client instead."""
     try:
-        async with db.transaction() as tx:
-            return await _run_by_key(tx.collection(ROWS), script, db if queries else None)
+        async with db.transaction(read_only=read_only) as tx:
+            return await _run_by_key(tx.collection(ROWS), script, db if outside else tx)
     except (_ScriptFailure, TransactionConflict):
         return None
 
 
-async def statement(db: AsyncThemisClient, script: Script) -> list[Any] | None:
+async def statement(db: AsyncThemisClient, script: Script, *, atomic: bool = False) -> list[Any] | None:
     """One AQL statement. It writes to `LOG` as well, so it is a write even if the script only reads."""
     try:
-        return await _query(db, script, f"INSERT {{}} INTO {LOG}")
+        return await _query(db.with_options(atomic=atomic), script, f"INSERT {{}} INTO {LOG}")
     except QueryError as error:
         if "the script fails" not in str(error):
             raise

@@ -32,16 +32,18 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 WRITING = {
     "transaction": scripts.transaction,
+    "`atomic` write": partial(scripts.statement, atomic=True),
     "AQL write": scripts.statement,
     "separate requests": scripts.separate_requests,
 }
 READING = {f"`{level}`": scripts.query(level) for level in ("snapshot", "strong", "bounded", "eventual")}
+READING["read-only transaction"] = partial(scripts.transaction, read_only=True)
 _namespaces = (f"scenario-{number}" for number in itertools.count())
 
 
 def documented():
     """Return the cells of the table by anomaly and column."""
-    lines = (tree.ROOT / "docs/concepts/isolation.md").read_text(encoding="utf-8").splitlines()
+    lines = (tree.ROOT / "docs/concepts/isolation.md").read_text(encoding="utf-8").partition("\n## ")[0].splitlines()
     head, _, *rows = [[cell.strip() for cell in line.split("|")[1:-1]] for line in lines if line.startswith("|")]
     return {(row[0].split()[0], column): cell for row in rows for column, cell in zip(head[1:], row[1:], strict=True)}
 
@@ -54,7 +56,7 @@ async def endpoint(tmp_path_factory):
             defaults,
             node=replace(defaults.node, data_dir=str(tmp_path_factory.mktemp("node"))),
             http=replace(defaults.http, port=0),
-            query=replace(defaults.query, inline_max_s=60),  # its timer signal is also that of pytest-timeout
+            query=replace(defaults.query, inline_max_s=0),  # an inline query cannot be paused
         )
     )
     await node.start()
@@ -102,8 +104,8 @@ async def test_an_anomaly_occurs_exactly_where_the_manual_says(anomaly, column, 
 @pytest.mark.parametrize(
     "scenario", [anomalies.insert_between_two_selections, anomalies.each_inserts_what_the_other_selected]
 )
-async def test_a_query_in_the_function_of_a_transaction_is_not_isolated(scenario, endpoint):
-    with_queries = partial(scripts.transaction, queries=True)
+async def test_a_query_on_the_client_in_the_function_of_a_transaction_is_not_isolated(scenario, endpoint):
+    with_queries = partial(scripts.transaction, outside=True)
     assert await occurs(scenario, endpoint, with_queries, with_queries)
 
 

@@ -33,7 +33,7 @@ from themis_server.worker.store import NodeStore
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-VALUES = [None, 0, 1, 2, 2.5, 3, 1 << 60, "a", "x" * 2000, "x" * 2000 + "y", [1]]
+VALUES = [None, 0, 1, 2, 2.5, 3, 1 << 60, "a", (1 << 60) + 1, [1]]
 QUERIES = [
     "FOR d IN items FILTER d.c == @x SORT d._key RETURN d._key",
     "FOR d IN items FILTER d.a == @x SORT d._key RETURN [d._key, d.b, d.c]",
@@ -138,6 +138,7 @@ async def test_a_transaction_that_commits_has_read_what_holds_at_its_commit(app,
 )
 async def test_only_a_write_within_the_span_that_was_read_conflicts(app, text, harmless, key, conflicting):
     c, tx = await app.bookings(), app.tx(4)
+    await app.tx(4).query(text, **c)  # these workers have no files, so on the node of a tenant they scan
     await tx.query(text, **c)
     tx.steps.clear()
 
