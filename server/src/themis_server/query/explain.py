@@ -31,7 +31,9 @@ from themis_server.query.planner.steps import (
     Parameter,
     PathSearch,
     Result,
+    RowNumber,
     Scan,
+    ScanPosition,
     Sort,
     Step,
     Subplan,
@@ -45,7 +47,7 @@ from themis_server.query.planner.used_indexes import is_full_scan
 from themis_server.query.printer import to_aql
 from themis_server.query.routing import PredictedRouting
 from themis_server.query.store import Collection
-from themis_server.query.tree import Array, Attribute, Binary, Bind, Literal, Name, Node
+from themis_server.query.tree import Array, Attribute, Binary, Bind, Call, Literal, Name, Node
 from themis_server.query.values.casts import to_number
 from themis_server.query.walk import children, map_children, nodes
 
@@ -404,6 +406,10 @@ def _as_tree(node: Node) -> Node:
             return Bind(name=name)
         case CollectionName(collection):
             return Name(name=collection.name)
+        case ScanPosition(_, Attribute(document)):
+            return Call(name="SCAN_POSITION", arguments=(_as_tree(document),))
+        case RowNumber():
+            return Call(name="ROW_NUMBER", arguments=())
         case Subplan(once=once):
             return Name(name="rows_above_once" if once else "rows_above")
     return map_children(node, _as_tree)

@@ -3,11 +3,13 @@
 A cached plan is reused while its inputs are unchanged: the collections and graphs it resolved, the types of its bind
 parameters, the values of those embedded in it (a LIMIT, a collection name) and the results of its `guards`. A text has
 a plan for each combination of those. An inline plan also serves as a template for other namespaces.
+
+If that default plan has alternatives, each execution chooses among them by `cost`. They are cached in the same way.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from copy import copy
 from typing import Any, Final, NamedTuple
 
@@ -15,17 +17,19 @@ import msgspec
 
 from themis_server.lru import LruCache
 from themis_server.query.codegen.compiler import Program, compile_plan
+from themis_server.query.cost.choices import Choices, PlanSpace
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.guards import ONE_VARIANT, ConstantEvaluator, PlanVariants
 from themis_server.query.optimizer import (
+    COSTED_RULES,
     NEED_LOCAL_FILES,
     READ_USED_ATTRIBUTES,
     RUN_AT_THE_DATA,
     Optimizer,
     enabled_rules,
 )
-from themis_server.query.optimizer.fragmentation import fragment_of, is_ranked, split_plan
+from themis_server.query.optimizer.fragmentation import fragment_of, has_same_exchange, is_ranked, split_plan
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
 from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_down_limits
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
@@ -107,6 +111,9 @@ class Plan(NamedTuple):
     pattern: AccessPattern
     is_simple: bool
     """See `parameterization.is_simple`."""
+    alternatives: PlanSpace | None
+    default_block: Block | None
+    """If statistics have selected this plan, that of the rules alone."""
 
     def compile_variant(self, block: Block, profiler: Profiler | None, run: Run) -> Program:
         """Compile the plan, or a copy with more steps. With a `profiler` it reports each step's rows and time."""
@@ -137,8 +144,27 @@ def plan_query(statement: Statement, run: Run) -> Plan:
     Raises:
         QueryError: the query is invalid.
     """
+    plan = _cached_plan(statement, run)
+    return plan if plan.alternatives is None else _cheapest(plan, statement, run, _cached_plan)
+
+
+def _cheapest(
+    default: Plan, statement: Statement, run: Run, make: Callable[[Statement, Run, Choices, Plan], Plan]
+) -> Plan:
+    if default.alternatives is None or run.statistics is None or (statement.is_inline and not default.can_inline):
+        return default
+    # A write query must not read before its reads are tracked.
+    may_read = not (default.writes.collections or statement.is_fragment)
+    if not (choices := default.alternatives.choose(default.collections, run, statement.params, may_read=may_read)):
+        return default
+    quiet = Run(run.store, now_ms=run.now_ms, random=run.random)  # the default plan has given the same warnings
+    return make(statement, quiet, choices, default)
+
+
+def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default: Plan | None = None) -> Plan:
     params, store = statement.params, run.store
     key = (
+        choices,
         statement.text,
         statement.rules,
         statement.full_count,
@@ -160,7 +186,7 @@ def plan_query(statement: Statement, run: Run) -> Plan:
         for number, detail in plan.warnings:
             run.warn(number, detail)
         return plan
-    plan, parameters = _build_plan(statement, run)
+    plan, parameters = _build_plan(statement, run, choices, default)
     if len(statement.text) <= CACHED_CHARACTERS_MAX:
         _variants.put(key, variants := variants.including(parameters))
         variant = variants.key(key, params)
@@ -173,7 +199,7 @@ def plan_query(statement: Statement, run: Run) -> Plan:
 
 def build_plan(statement: Statement, run: Run) -> Plan:
     """Like `plan_query`, without the cache."""
-    return _build_plan(statement, run)[0]
+    return _cheapest(_build_plan(statement, run, (), None)[0], statement, run, lambda *inputs: _build_plan(*inputs)[0])
 
 
 def _from_template(variant: tuple[Any, ...], run: Run) -> Plan | None:
@@ -195,7 +221,7 @@ def _is_valid(plan: Plan, run: Run) -> bool:
     )
 
 
-def _build_plan(statement: Statement, run: Run) -> tuple[Plan, Parameters]:
+def _build_plan(statement: Statement, run: Run, choices: Choices, default: Plan | None) -> tuple[Plan, Parameters]:
     parameters, store = Parameters(statement.params), run.store
     builder = PlanBuilder(parameters, run)
     block = builder.block(parse(statement.text))
@@ -230,7 +256,8 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, Parameters]:
         if ordered is not block:
             optimizer.applied.append(LARGEST_FIRST)
             block = ordered
-    block = optimizer.optimize(block)
+    space = PlanSpace(block, choices, is_inline=statement.is_inline, may_reorder=not statement.is_fragment)
+    block = optimizer.optimize(block, space.visit if enabled >= COSTED_RULES else None)
     # A write query must track the version of everything it reads, so it is not split.
     splits = (
         store.fragment_count > 1
@@ -240,7 +267,11 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, Parameters]:
     splits = splits and all([slot_of(one.id) is None for one in builder.collections.read.values()])
     if RUN_AT_THE_DATA in enabled and (statement.is_fragment or splits):
         fragmented = split_plan(block)
-        if fragmented is not block:
+        # Each node chooses by its own statistics, so all plans must exchange the rows that the default does.
+        if default is not None and not has_same_exchange(fragmented, default.block, is_fragment=statement.is_fragment):
+            if statement.is_fragment:
+                return default, parameters
+        elif fragmented is not block:
             optimizer.applied.append(RUN_AT_THE_DATA)
             block = fragment_of(fragmented) if statement.is_fragment else fragmented
     reads_used_attributes = READ_USED_ATTRIBUTES in enabled
@@ -268,5 +299,7 @@ def _build_plan(statement: Statement, run: Run) -> tuple[Plan, Parameters]:
         () if statement.is_fragment else vector_searches(unoptimized),
         access_pattern(data_accesses(block)),
         is_simple(block) and not vector_searches(unoptimized),
+        space if space.has_alternatives else None,
+        None if default is None else default.block,
     )
     return plan, parameters

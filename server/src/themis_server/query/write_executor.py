@@ -89,7 +89,8 @@ class WriteExecutor:
         """Why the query writes in parts, once that is known."""
         self._run = run
         self._store = store
-        self._block = plan.block
+        self._block = plan.default_block or plan.block
+        """The plan for writing in parts, whose source rows are those of the loop that is written first."""
         self._writes = writes = plan.writes
         self._compiler = compiler
         self._program = compiler(plan.block)
@@ -222,6 +223,7 @@ class WriteExecutor:
     def _stream(self) -> Iterable[Any]:
         run, independent = self._run, self._writes.independent
         remainder = None if independent is None else Remainder(run, *independent, self._pass_checkpoint)
+        program = self._compiler(self._block)
         self._rewind()
         while True:
             store = run.store = TrackingStore(
@@ -229,7 +231,7 @@ class WriteExecutor:
             )
             run.clear_shared()
             try:
-                rows = RowBuffer(run).extend(self._program())
+                rows = RowBuffer(run).extend(program())
             except Conflict:
                 store.back_off()
                 if remainder is None:

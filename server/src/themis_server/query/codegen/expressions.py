@@ -10,9 +10,19 @@ from themis_server.query.codegen.arrays import emit_expansion, emit_match
 from themis_server.query.codegen.bindings import Binding
 from themis_server.query.codegen.comparisons import emit_binary, emit_quantified
 from themis_server.query.codegen.function import FunctionBuilder
+from themis_server.query.codegen.index_scans import emit_lookups
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.planner.inline_checks import SizeChecks
-from themis_server.query.planner.steps import Block, CollectionName, Parameter, Subplan, Variable
+from themis_server.query.planner.steps import (
+    Block,
+    CollectionName,
+    IndexRange,
+    Parameter,
+    RowNumber,
+    ScanPosition,
+    Subplan,
+    Variable,
+)
 from themis_server.query.tree import (
     Array,
     Attribute,
@@ -219,6 +229,12 @@ class ExpressionWriter:
                 return emit_match(self, node)
             case Subplan():
                 return self._all_rows(node)
+            case ScanPosition(CollectionName(collection), key):
+                return f"scan_position(run, {self.constant(collection)}, {self.value(key)})"
+            case RowNumber():
+                return f"next({self.once('iter(range(1 << 62))')})"
+            case IndexRange():
+                return emit_lookups(self, node)
         raise AssertionError(f"unknown expression {type(node).__name__}")
 
     def _attribute(self, of: Node, name: str) -> str:

@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.optimizer.index_fields import field_of
 from themis_server.query.planner.analysis import is_infallible
 from themis_server.query.planner.steps import AggregateCall, Collect, GeoRange, IndexRange, Restriction, Scan, Step
@@ -14,6 +13,7 @@ from themis_server.query.tree import Node
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
+    from themis_server.query.codegen.expressions import ExpressionWriter
 
 
 def emit_fulltext_scan(blocks: BlockWriter, step: Scan, collection: str, read: str) -> str:

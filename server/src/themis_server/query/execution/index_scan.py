@@ -50,6 +50,11 @@ _SELECTION_BYTES_MAX: Final = 16 << 10
 _NO_SELECTION: Final = nullcontext()
 
 
+def probes_before_hashing(documents: float) -> float:
+    """Return after how many lookups an equi-join builds a hash table of a collection instead."""
+    return max(documents / _PROBE_COST, _PROBES_MIN)
+
+
 class IndexScanner:
     """Reads a collection through an index. A result of None tells the caller to scan instead."""
 

@@ -242,6 +242,14 @@ def uuids_of(keys: list[Any]) -> list[bytes]:
     return list(dict.fromkeys([uuid for key in keys if (uuid := uuid_of(key)) is not None]))
 
 
+def scan_position(run: Run, collection: Collection, key: str) -> str:
+    """Evaluate a `ScanPosition`, which only plans chosen by statistics have."""
+    uuid = uuid_of(key)
+    assert run.statistics is not None
+    assert uuid is not None
+    return f"s{run.statistics.shard_of(collection.id, uuid):08x}{uuid.hex()}"
+
+
 def uuid_of(key: Any) -> bytes | None:
     """Return the uuid for a `_key`; None if it is not a valid key."""
     if key.__class__ is not str:

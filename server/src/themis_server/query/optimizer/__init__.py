@@ -46,6 +46,7 @@ and fragmentation after them. The examples in the rules' docstrings are EXPLAIN 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from functools import partial
 from typing import Final, NamedTuple
 
 import msgspec
@@ -78,6 +79,8 @@ from themis_server.query.tree import Node
 from themis_server.query.walk import map_children
 
 Steps = tuple[Step, ...]
+Chooser = Callable[[Steps, Callable[[Steps], Steps]], Steps]
+"""Rewrites a block by cost, given a function that applies the remaining rules."""
 
 
 class Rule(NamedTuple):
@@ -121,11 +124,17 @@ READ_USED_ATTRIBUTES: Final = "read-used-attributes"
 RUN_AT_THE_DATA: Final = "run-at-the-data"
 """Distributed execution, which applies to the entire plan (see `fragmentation`)."""
 
+CHOOSE_BY_COST: Final = "choose-by-cost"
+"""Cost-based choices, which are made before the first rule that selects an access path (see `query.cost`)."""
+
+COSTED_RULES: Final = frozenset({CHOOSE_BY_COST, "filter-early", "look-up-by-key", "look-up-by-index", "join-by-value"})
+"""The cost model assumes all of these."""
+
 NEED_LOCAL_FILES: Final = frozenset({"sort-by-index", "nearest-first", "search-by-words", "route-by-index"})
 """Rules whose access paths exist only in the present state, and so not in a snapshot of all shards."""
 
 RULE_NAMES: Final = frozenset(
-    {NORMALIZE, PUSH_DOWN_LIMITS, LARGEST_FIRST, READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, *[rule.name for rule in RULES]}
+    {NORMALIZE, PUSH_DOWN_LIMITS, LARGEST_FIRST, CHOOSE_BY_COST, READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, *[rule.name for rule in RULES]}
 )
 
 
@@ -149,20 +158,29 @@ class Optimizer:
         self._rules = [rule for rule in RULES if rule.name in enabled]
         self.applied: list[str] = []
 
-    def optimize(self, block: Block, *, is_nested: bool = False) -> Block:
+    def optimize(self, block: Block, chooser: Chooser | None = None, *, is_nested: bool = False) -> Block:
         """Return an equivalent, cheaper plan."""
-        steps: Steps = tuple([map_children(step, self._optimize_subqueries) for step in block.steps])
-        for rule in self._rules:
-            rewritten = rule.apply(steps, is_nested)
-            if rewritten != steps:
-                steps = rewritten
-                if rule.name not in self.applied:
-                    self.applied.append(rule.name)
+
+        def subqueries(node: Node) -> Node:
+            if isinstance(node, Block):
+                return self.optimize(node, chooser, is_nested=True)
+            return map_children(node, subqueries)
+
+        steps: Steps = tuple([map_children(step, subqueries) for step in block.steps])
+        for at, rule in enumerate(self._rules):
+            if chooser is not None and rule.apply is select_key_lookup:
+                steps = self._record(CHOOSE_BY_COST, steps, chooser(steps, partial(self._finish, at, is_nested)))
+            steps = self._record(rule.name, steps, rule.apply(steps, is_nested))
         return msgspec.structs.replace(block, steps=steps)
 
-    def _optimize_subqueries(self, node: Node) -> Node:
-        return (
-            self.optimize(node, is_nested=True)
-            if isinstance(node, Block)
-            else map_children(node, self._optimize_subqueries)
-        )
+    def _finish(self, first: int, is_nested: bool, steps: Steps) -> Steps:
+        for rule in self._rules[first:]:
+            steps = rule.apply(steps, is_nested)
+        return steps
+
+    def _record(self, rule: str, steps: Steps, rewritten: Steps) -> Steps:
+        if rewritten == steps:
+            return steps
+        if rule not in self.applied:
+            self.applied.append(rule)
+        return rewritten

@@ -108,6 +108,14 @@ def fragment_of(block: Block) -> Block:
     return first.fragment
 
 
+def has_same_exchange(block: Block, other: Block, *, is_fragment: bool) -> bool:
+    """Whether two plans are split into fragments that differ only in their access path; `other` may be a fragment."""
+    if not isinstance(block.steps[0], Gather) or not (is_fragment or isinstance(other.steps[0], Gather)):
+        return False
+    mine, theirs = fragment_of(block).steps, (other if is_fragment else fragment_of(other)).steps
+    return mine[1:] == theirs[1:] and defined_variables(mine[0]) == defined_variables(theirs[0])
+
+
 def _is_local(step: Step) -> bool:
     """Whether a step depends only on the current row."""
     return is_pure(step) and not any(isinstance(node, Subplan) for node in nodes(step))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Final
 
@@ -22,6 +22,7 @@ from themis_server.query.planner.steps import (
     IndexRange,
     Scan,
 )
+from themis_server.query.tree import Node
 
 _ALTERNATIVES_MAX: Final = 3
 
@@ -29,8 +30,8 @@ _ALTERNATIVES_MAX: Final = 3
 def select_index(steps: Steps, is_nested: bool) -> Steps:
     """Index selection: scan the range of an index that matches equalities on a prefix and a range on the next field.
 
-    An index that can be routed wins, then the one that matches most fields; up to three alternatives are compared at
-    run time. A disjunction is the union of a range for each operand. The filters remain.
+    Unless statistics have chosen, an index that can be routed wins, then the one that matches most fields. Up to three
+    alternatives are compared at run time. A disjunction is the union of a range for each operand. The filters remain.
 
     Query:
         FOR i IN items FILTER i.price < 5 RETURN i
@@ -49,14 +50,12 @@ def select_index(steps: Steps, is_nested: bool) -> Steps:
     """  # noqa: E501
 
     def rewrite(at: int, scan: Scan) -> Scan:
-        if scan.key is not None or not scan.collection.indexes:
+        if scan.key is not None or scan.candidate is None or not scan.collection.indexes:
             return scan
-        conditions = scan_conditions(steps, at)
-        ranked = sorted(candidate_ranges(scan, conditions), key=partial(_routed_rank, scan), reverse=True)
-        candidates = list(_distinct(ranked))
-        if not candidates:
+        if not (ranked := ranked_candidates(scan, scan_conditions(steps, at))):
             return scan
-        best, *alternatives = sorted(candidates, key=partial(_routed_rank, scan), reverse=True)
+        best = ranked[min(scan.candidate, len(ranked) - 1)]
+        alternatives = [one for one in undominated(ranked) if one is not best]
         return msgspec.structs.replace(
             scan, index_range=msgspec.structs.replace(best, alternatives=tuple(alternatives[:_ALTERNATIVES_MAX]))
         )
@@ -64,11 +63,16 @@ def select_index(steps: Steps, is_nested: bool) -> Steps:
     return rewrite_scans(steps, rewrite)
 
 
+def ranked_candidates(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]:
+    """Return the ranges that can serve a scan, the most promising first."""
+    return sorted(candidate_ranges(scan, conditions), key=partial(_routed_rank, scan), reverse=True)
+
+
 def _routed_rank(scan: Scan, index_range: IndexRange) -> tuple[int, ...]:
     return route_rank(route_of(scan, index_range)), *range_rank(index_range)
 
 
-def _distinct(candidates: list[IndexRange]) -> Iterator[IndexRange]:
+def undominated(candidates: list[IndexRange]) -> Iterator[IndexRange]:
     """Skip each index that uses a subset of an earlier one's fields: it cannot be more selective."""
     earlier: list[set[str]] = []
     for index_range in candidates:

@@ -71,16 +71,22 @@ def order_joins(block: Block, count: Callable[[Collection], int]) -> Block:
     return block if steps == block.steps else msgspec.structs.replace(block, steps=steps)
 
 
+def hides_order(step: Step) -> bool:
+    """Whether a step gives the same rows for any order of its input."""
+    if not isinstance(step, Collect) or step.into is not None:
+        return False
+    return all(total.aggregate in _ORDER_INSENSITIVE for total in step.aggregates)
+
+
 def _can_reorder(joined: Sequence[Step], following: Sequence[Step]) -> bool:
     scans = [at for at, step in enumerate(joined) if isinstance(step, Scan)]
-    if len(scans) < 2 or not isinstance(following[0], Collect) or following[0].into is not None:
+    if len(scans) < 2 or not hides_order(following[0]):
         return False
     return (
-        all(total.aggregate in _ORDER_INSENSITIVE for total in following[0].aggregates)
-        and all(isinstance(step, Scan | Filter | Compute) and is_pure(step) for step in joined)
+        all(isinstance(step, Scan | Filter | Compute) and is_pure(step) for step in joined)
         # A LET between two scans would be evaluated more often after them.
         and not any(isinstance(step, Compute) for step in joined[: scans[-1]])
-        # If a lookup may avoid a full scan, the written order is better.
+        # If a lookup may avoid a full scan, `query.cost` decides.
         and not any(isinstance(step, Scan) and step.collection.indexes for step in joined)
         and not any(_enables_lookup(node) for step in joined for node in nodes(step))
     )

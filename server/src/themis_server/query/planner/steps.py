@@ -44,6 +44,17 @@ class Subplan(Node, frozen=True):
     once: bool = False
 
 
+class ScanPosition(Node, frozen=True):
+    """A value by which documents, given by their keys, sort as a scan returns them."""
+
+    collection: CollectionName
+    key: Node
+
+
+class RowNumber(Node, frozen=True):
+    """A number that grows with each evaluation."""
+
+
 # Steps
 
 
@@ -216,6 +227,8 @@ class Scan(Step, frozen=True):
     is_volatile: bool = False
     """Whether the query writes the collection between rows, so that reads of it must not be cached."""
     partial_indexes: tuple[PartialIndex, ...] = ()
+    candidate: int | None = 0
+    """Which of the `ranked_candidates` becomes the `index_range`; None: a hash join is cheaper than any."""
 
 
 class Unnest(Step, frozen=True):

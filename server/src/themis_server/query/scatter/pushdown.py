@@ -23,6 +23,7 @@ from themis_server.query.planner.steps import (
     Limit,
     Modify,
     Parameter,
+    RowNumber,
     Scan,
     Sort,
     Step,
@@ -102,15 +103,15 @@ def _is_exact(within: IndexRange, conditions: Sequence[Node], scan: Scan) -> boo
 
 def _is_portable(step: Step) -> bool:
     """Whether another node can evaluate a step on its event loop."""
-    return can_inline(Block(steps=(step,))) and is_pure(step) and not _reads_collections(step)
+    return can_inline(Block(steps=(step,))) and is_pure(step) and not _needs_coordinator(step)
 
 
 def _is_clock(node: Node) -> bool:
     return isinstance(node, Call) and node.name == "DATE_NOW"
 
 
-def _reads_collections(step: Step) -> bool:
-    return any(isinstance(node, Subplan | CollectionName) for node in nodes(step))
+def _needs_coordinator(step: Step) -> bool:
+    return any(isinstance(node, Subplan | CollectionName | RowNumber) for node in nodes(step))
 
 
 class _Translator:

@@ -11,11 +11,13 @@ from textwrap import indent
 import pytest
 
 from server.tests.unit.query.helpers import NOW_MS, ClusterStore
+from server.tests.unit.query.memory_statistics import MemoryStatistics
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.codegen import projection
+from themis_server.query.cost.choices import PlanSpace
 from themis_server.query.engine import Statement, explain
-from themis_server.query.optimizer import READ_USED_ATTRIBUTES, RULE_NAMES, RULES, RUN_AT_THE_DATA
+from themis_server.query.optimizer import CHOOSE_BY_COST, READ_USED_ATTRIBUTES, RULE_NAMES, RULES, RUN_AT_THE_DATA
 from themis_server.query.optimizer.fragmentation import split_plan
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
 from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_down_limits
@@ -24,6 +26,7 @@ from themis_server.query.optimizer.normalization import NORMALIZE, normalize
 PAGE = Path(__file__).parents[5] / "docs/reference/optimizer-rules.md"
 IMPLEMENTATIONS = {rule.name: rule.apply for rule in RULES} | {
     LARGEST_FIRST: order_joins,
+    CHOOSE_BY_COST: PlanSpace,
     NORMALIZE: normalize,
     PUSH_DOWN_LIMITS: push_down_limits,
     RUN_AT_THE_DATA: split_plan,
@@ -43,6 +46,12 @@ def example_store(rule: str) -> MemoryStore:
     store.create("members", [{"_key": "k"}])
     store.index("members", "email")
     store.routes["members"] = (IndexRoute(store.indexes["members"][0], is_unique=True),)
+    if rule == CHOOSE_BY_COST:
+        store.create("agents", [{"_key": f"k{number}", "name": f"a{number}"} for number in range(50)])
+        store.create("tickets", [{"_key": f"k{number}", "agent": f"k{number % 50}"} for number in range(250)])
+        store.index("agents", "name")
+        store.index("tickets", "agent")
+        store.statistics = MemoryStatistics(store)
     return store
 
 

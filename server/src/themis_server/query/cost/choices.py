@@ -1,0 +1,163 @@
+"""The alternatives of a plan, and the choice among them for one execution."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from itertools import count
+from typing import NamedTuple
+
+from themis_server.query.cost.cardinality import Estimator
+from themis_server.query.cost.join_graph import AccessPath, JoinGraph, join_extents
+from themis_server.query.cost.join_search import Demand, JoinChoice, JoinSearch, best_candidate
+from themis_server.query.cost.reordering import has_outer_loop, keeps_order, rewrite_join
+from themis_server.query.cost.sampling import Params
+from themis_server.query.optimizer.scans import Steps
+from themis_server.query.plan_templates import NamespaceIndependent
+from themis_server.query.planner.analysis import free_variables, has_writing_subquery
+from themis_server.query.planner.steps import Block, Compute, Filter, GeoRange, IndexRange, Limit, Scan, Sort, Variable
+from themis_server.query.run import Run
+from themis_server.query.store import Collection
+from themis_server.query.walk import nodes
+
+Choices = tuple[tuple[int, JoinChoice], ...]
+"""How a plan differs from the default. Joins are numbered as the optimizer reaches them."""
+Finish = Callable[[Steps], Steps]
+"""Applies the remaining optimizer rules."""
+
+
+class _OpenJoin(NamedTuple):
+    number: int
+    graph: JoinGraph
+    demand: Demand | None
+    """None if only its indexes are to be chosen."""
+
+
+class PlanSpace(NamespaceIndependent):
+    """Cost-based optimization: choose indexes, the order of a join, and between lookups and a hash join.
+
+        Query:
+        FOR t IN tickets FOR a IN agents FILTER a._key == t.agent && a.name == "a7" RETURN t
+
+    Before:
+        FOR t IN tickets              about 250 rows; full scan of 250 documents; index agent needs an equality or range predicate on agent
+          FOR a IN agents             about 250 rows; key lookup
+            FILTER a._key == t.agent  about 250 rows
+            FILTER a.name == "a7"     about 25 rows
+            RETURN t                  about 25 rows
+
+    After:
+        FOR a IN agents               about 1 row; index range scan using name (name), only _key, name
+          FILTER a.name == "a7"       about 1 row
+          FOR t IN tickets            about 2 rows; index range scan using agent (agent)
+            FILTER a._key == t.agent  about 2 rows
+            SORT SCAN_POSITION(t)     about 2 rows
+            RETURN t                  about 2 rows
+
+    Does not apply unless the gain is at least twofold. Nothing is reordered across other steps than scans, FILTERs and
+        LETs, around a geo, vector or full-text search, or in a query that writes in parts.
+    """  # noqa: E501
+
+    def __init__(self, plan: Block, choices: Choices, *, is_inline: bool, may_reorder: bool) -> None:
+        """With `choices` it applies them to the plan; without, it collects the alternatives."""
+        self._choices = dict(choices)
+        self._is_inline = is_inline
+        self._may_reorder = may_reorder and not any(map(has_writing_subquery, plan.steps))
+        self._ids = _unused_ids(plan)
+        self._numbers = count()
+        self._joins: list[_OpenJoin] = []
+
+    @property
+    def has_alternatives(self) -> bool:
+        """Whether statistics could select another plan."""
+        return bool(self._joins)
+
+    def visit(self, steps: Steps, finish: Finish) -> Steps:
+        """Rewrite or examine the joins of a block whose predicates have been pushed down."""
+        for (start, end), number in zip(reversed(list(join_extents(steps))), self._numbers, strict=False):
+            if number in self._choices:
+                graph, choice = JoinGraph(steps, start, end), self._choices[number]
+                if len(choice.order) == len(graph.scans):  # `order_joins` may have decided otherwise by now
+                    steps = rewrite_join(graph, choice, self._ids)
+            elif not self._choices and _may_have_alternatives(steps[start:end]):
+                graph = JoinGraph(steps, start, end, is_inline=self._is_inline)
+                demand = self._demand(graph, finish) if self._may_reorder and _may_gain_by_order(graph) else None
+                if demand is not None or any(_has_rivals(step.paths) for step in graph.written_steps()):
+                    self._joins.append(_OpenJoin(number, graph, demand))
+        return steps
+
+    def choose(
+        self, collections: Mapping[str, Collection | None], run: Run, params: Params, *, may_read: bool
+    ) -> Choices:
+        """Return the cheapest plan's choices; for the arguments see `Estimator`."""
+        found = []
+        for number, graph, demand in self._joins:
+            estimator, default = Estimator(graph, collections, run, params, may_read=may_read), _starting_with(0, graph)
+            if demand is None:
+                candidates = [best_candidate(estimator, *step) for step in enumerate(graph.written_steps())]
+                choice = JoinChoice(default.order, tuple(candidates))
+            else:
+                choice = JoinSearch(estimator, demand).best()
+            if choice != default:
+                found.append((number, choice))
+        return tuple(found)
+
+    def _demand(self, graph: JoinGraph, finish: Finish) -> Demand | None:
+        steps, planned = graph.steps, _planned_scans(graph, finish(graph.steps))
+        if any(scan.knn or scan.fulltext or isinstance(scan.index_range, GeoRange) for scan in planned):
+            return None
+        repeats = has_outer_loop(steps, graph.start) or bool(free_variables(Block(steps=steps)))
+        demand = Demand(keeps_order(steps, graph.end), repeats)
+        match [step for step in steps[graph.end :] if not isinstance(step, Compute | Filter)]:
+            case [Limit(offset, int(rows), False), *_]:
+                return demand._replace(limit=max(offset + rows, 1))
+            case [Sort(), Limit(offset, int(rows), False), *_]:
+                paths = {}
+                for scan in range(len(graph.scans)):
+                    match _planned_scans(graph, finish(rewrite_join(graph, _starting_with(scan, graph), self._ids))):
+                        case [Scan(index_range=IndexRange(limit=int()) as within) as first, *_]:
+                            paths[scan] = AccessPath(first, within, graph.step(scan, 0).predicates)
+                return demand._replace(limit=max(offset + rows, 1), is_sorted=True, ordered_paths=paths)
+        return demand
+
+
+def _unused_ids(plan: Block) -> Iterator[int]:
+    yield from count(max([one.id for one in nodes(plan) if isinstance(one, Variable)]) + 1)
+
+
+def _planned_scans(graph: JoinGraph, steps: Steps) -> list[Scan]:
+    variables = [scan.variable for scan in graph.scans]
+    return [step for step in steps if isinstance(step, Scan) and step.variable in variables]
+
+
+def _starting_with(first: int, graph: JoinGraph) -> JoinChoice:
+    return JoinChoice((first, *range(first), *range(first + 1, len(graph.scans))), (0,) * len(graph.scans))
+
+
+def _may_have_alternatives(steps: Steps) -> bool:
+    collections = [step.collection for step in steps if isinstance(step, Scan)]
+    return all(one.id > 0 for one in collections) and (len(collections) > 1 or bool(collections[0].indexes))
+
+
+def _has_rivals(paths: list[AccessPath]) -> bool:
+    return len(paths) > 1 and not (paths[0].is_unique and not paths[0].indexes[0].sparse)
+
+
+def _may_gain_by_order(graph: JoinGraph) -> bool:
+    """Rule out the joins that are not worth an estimate in every execution."""
+    first, *later = written = graph.written_steps()
+    if not later or all(step.paths and step.paths[0].is_unique for step in written):
+        return False
+    if any(not (step.paths or step.is_equi_join) for step in later):
+        return any(graph.neighbors)
+    everything = (1 << len(written)) - 1
+    if not any(graph.step(scan, everything ^ 1 << scan).paths for scan in range(len(written))):
+        return False  # every order reads everything once
+    is_filtered = any(one.scans.bit_count() == 1 for step in later for one in step.predicates)
+    are_lookups = all(step.paths for step in written)
+    return is_filtered or not are_lookups or not (first.paths[0].is_unique or _is_only_start(graph))
+
+
+def _is_only_start(graph: JoinGraph) -> bool:
+    """Whether no later scan's values could look up the first."""
+    others = (1 << len(graph.scans)) - 2
+    return not any(one.scans & others for path in graph.step(0, others).paths for one in path.served)

@@ -1,0 +1,91 @@
+"""Rewrites a join into another order, and sorts its rows back into the written one.
+
+Scans give documents by shard and uuid, so the rows of nested loops are sorted by these positions. Restoring that order
+keeps a LIMIT, the ties of a SORT and the pages of a result the same, whichever plan the statistics select.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from msgspec.structs import replace
+
+from themis_server.query.cost.join_graph import JoinGraph
+from themis_server.query.cost.join_search import JoinChoice
+from themis_server.query.optimizer.join_ordering import hides_order
+from themis_server.query.optimizer.scans import Steps
+from themis_server.query.planner.analysis import is_pure
+from themis_server.query.planner.steps import (
+    CollectionName,
+    Compute,
+    Filter,
+    Loop,
+    OrderKey,
+    RowNumber,
+    Scan,
+    ScanPosition,
+    Sort,
+    Step,
+    Unnest,
+    Variable,
+)
+from themis_server.query.tree import Attribute, Node
+
+
+def consumer_of(steps: Steps, end: int) -> int:
+    """Return the position of the first step after a join that may depend on the order of rows."""
+    while isinstance(steps[end], Filter | Compute) and is_pure(steps[end]):
+        end += 1
+    return end
+
+
+def keeps_order(steps: Steps, end: int) -> bool:
+    """Whether the order of a join's rows can show in the result."""
+    return not hides_order(
+        next(step for step in steps[end:] if not (isinstance(step, Filter | Compute | Scan | Unnest) and is_pure(step)))
+    )
+
+
+def has_outer_loop(steps: Steps, start: int) -> bool:
+    """Whether several rows of its own block may reach a join."""
+    return any(isinstance(step, Loop) for step in steps[:start])
+
+
+def rewrite_join(graph: JoinGraph, choice: JoinChoice, ids: Iterator[int]) -> Steps:
+    """Return the steps of a join's block with a choice made. `ids` are unused variable ids."""
+    steps, start, end = graph.steps, graph.start, graph.end
+    scans = [replace(graph.scans[scan], candidate=candidate) for scan, candidate in zip(*choice, strict=True)]
+    if not (displaced := _displaced(choice.order)):
+        chosen = dict(zip(map(id, graph.scans), scans, strict=True))
+        return tuple([chosen.get(id(step), step) for step in steps])
+    joined, placed = list[Step](), 0
+    for number, scan in zip(choice.order, scans, strict=True):
+        constant = [one for one in graph.predicates if not (one.scans or placed)]
+        predicates = [*constant, *graph.step(number, placed).predicates]
+        joined += [scan, *[Filter(condition=one.condition, at=one.condition.at) for one in predicates]]
+        placed |= 1 << number
+    before, after = steps[:start], (*[step for step in steps[start:end] if isinstance(step, Compute)], *steps[end:])
+    if keeps_order(steps, end):
+        keys = [_position(scan) for scan in graph.scans[:displaced]]
+        if has_outer_loop(steps, start):
+            row = Variable(id=next(ids), name="outer_row")
+            before, keys = (*before, Compute(variable=row, value=RowNumber())), [row, *keys]
+        after = _sorted_by(keys, after)
+    return (*before, *joined, *after)
+
+
+def _displaced(order: Sequence[int]) -> int:
+    """Return how many of the first scans must be sort keys. Sorts are stable, so the others need only be in order."""
+    return max([later + 1 for at, scan in enumerate(order) for later in order[at:] if later < scan], default=0)
+
+
+def _position(scan: Scan) -> Node:
+    return ScanPosition(CollectionName(scan.collection), Attribute(scan.variable, "_key"))
+
+
+def _sorted_by(values: Sequence[Node], following: Steps) -> Steps:
+    """Break the ties of the next sort by some values; without one, sort by them."""
+    keys, at = tuple(map(OrderKey, values)), consumer_of(following, 0)
+    if isinstance(sort := following[at], Sort) and is_pure(sort):
+        return (*following[:at], replace(sort, keys=sort.keys + keys), *following[at + 1 :])
+    return (Sort(keys=keys), *following)
