@@ -40,6 +40,21 @@ const COLUMNS: Column<Step>[] = [
         cell: (step) => (
             <>
                 {step.full_scan && <Chip color="warning" label="full scan" />} {step.note}
+                {step.runtime_changes?.map((change) => (
+                    <div key={change}>
+                        <Chip color="warning" label="at run time" /> {change}
+                    </div>
+                ))}
+                {step.unused_indexes && (
+                    <details open={step.full_scan}>
+                        <summary>Unused indexes</summary>
+                        {step.unused_indexes.map(({ index, reason }) => (
+                            <div key={index}>
+                                <code>{index}</code> {reason}
+                            </div>
+                        ))}
+                    </details>
+                )}
             </>
         ),
     },

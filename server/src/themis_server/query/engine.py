@@ -9,6 +9,7 @@ from typing import Any, Final, cast
 
 import msgspec
 
+from themis_server.query.cost.plan_estimates import estimate_scans
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.journal import Journal
 from themis_server.query.execution.profiling import Profiler
@@ -213,16 +214,18 @@ def _explainer(
     statement: Statement, plan: Plan, run: Run, store: Store, profiler: Profiler | None
 ) -> Callable[[], Explanation]:
     """Return a function that explains a plan, with its measurements so far."""
-    suggested = [] if statement.is_fragment or statement.warm_up else suggest_indexes(statement, run)
+    is_shown = not (statement.is_fragment or statement.warm_up)
+    suggested = suggest_indexes(statement, run) if is_shown else []
+    estimates = estimate_scans(plan.block, run, statement.params) if is_shown else {}
 
     def explanation() -> Explanation:
         count, routing = store.count, None
         if isinstance(store, ShardedStore):
             targets = targets_of(plan.block, run, statement.params)
             count, routing = store.estimate_count, store.predict_routing(plan.pattern, targets)
-        steps = explain_steps(plan.block, count, profiler)
+        steps = explain_steps(plan.block, count, estimates, profiler)
         warnings = [(int(number), detail) for number, detail in run.warnings]
-        text, written = format_plan(steps, routing), sorted(plan.writes.collections)
+        text, written = format_plan(steps, routing, suggested), sorted(plan.writes.collections)
         return Explanation(text, steps, plan.rules, plan.read, written, warnings, routing, suggested)
 
     return explanation

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import cache
 from math import prod
 from typing import Final
 
 import msgspec
 
-from themis_server.indexes.secondary.entries import Index, parse_field
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.codegen.projection import Projection, projections_of, variable_uses
+from themis_server.query.cost.cardinality import ARRAY_LENGTH, default_selectivity
+from themis_server.query.cost.plan_estimates import ScanEstimate
 from themis_server.query.execution.profiling import Profiler
+from themis_server.query.index_advisor import IndexSuggestion
 from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.steps import (
@@ -48,18 +51,14 @@ from themis_server.query.printer import to_aql
 from themis_server.query.routing import PredictedRouting
 from themis_server.query.store import Collection
 from themis_server.query.tree import Array, Attribute, Binary, Bind, Call, Literal, Name, Node
+from themis_server.query.unused_indexes import IndexDiagnosis, UnusedIndex
 from themis_server.query.values.casts import to_number
 from themis_server.query.walk import children, map_children, nodes
 
-_SELECTIVITY: Final = {"==": 0.1, "IN": 0.1, "!=": 0.9, "<": 0.33, "<=": 0.33, ">": 0.33, ">=": 0.33}
-"""The assumed selectivity of each comparison. There are no value statistics."""
-_DEFAULT_SELECTIVITY: Final = 0.5
 _INDEX_SELECTIVITY: Final = 0.01
-"""The assumed selectivity of an equality on an indexed field."""
+"""The assumed selectivity of an equality on an indexed field, where statistics tell nothing."""
 _ROWS_MAX: Final = float(1 << 53)
 """The cap on estimates, so that every client can read them as integers."""
-_ARRAY_LENGTH: Final = 10
-"""The assumed length of an array."""
 _ROWS_PER_KEY: Final = 10
 """The assumed number of documents per join key."""
 
@@ -76,6 +75,8 @@ class ExplainedStep(msgspec.Struct):
     rows: int | None = None
     time_s: float | None = None
     full_scan: bool = False
+    unused_indexes: list[UnusedIndex] = []
+    runtime_changes: list[str] = []
 
 
 def number_steps(block: Block) -> dict[int, int]:
@@ -84,14 +85,16 @@ def number_steps(block: Block) -> dict[int, int]:
 
 
 def explain_steps(
-    block: Block, count: Callable[[Collection], int], profiler: Profiler | None = None
+    block: Block, count: Callable[[Collection], int], estimates: Mapping[int, ScanEstimate], profiler: Profiler | None
 ) -> list[ExplainedStep]:
     """Describe every step of a plan."""
-    return _Explainer(block, count, profiler).steps()
+    return _Explainer(block, count, estimates, profiler).steps()
 
 
-def format_plan(steps: list[ExplainedStep], routing: PredictedRouting | None) -> str:
-    """Format a plan as text: one step per line, followed by its row counts and note; then the routing."""
+def format_plan(
+    steps: list[ExplainedStep], routing: PredictedRouting | None, suggested: Sequence[IndexSuggestion] = ()
+) -> str:
+    """Format a plan as text: one step per line, followed by its row counts and notes; then advice and routing."""
     lines = [f"{'  ' * step.depth}{step.operation} {step.text}".rstrip() for step in steps]
     width = min(max(map(len, lines), default=0), 72)
     output = []
@@ -101,7 +104,10 @@ def format_plan(steps: list[ExplainedStep], routing: PredictedRouting | None) ->
             counts = f"{_plural(step.rows, 'row')} ({counts})"
         if step.time_s is not None:
             counts += f" in {step.time_s * 1000:,.1f} ms"
-        output.append(f"{line:<{width}}  {counts}{f'; {step.note}' if step.note else ''}")
+        notes = [counts, step.note, *[f"at run time {change}" for change in step.runtime_changes]]
+        notes += [f"index {one.index} {one.reason}" for one in step.unused_indexes if one.is_relevant]
+        output.append(f"{line:<{width}}  {'; '.join(filter(None, notes))}")
+    output += [f"Suggested index: {one.collection} ({', '.join(one.fields)})" for one in suggested]
     if routing is not None:
         reach = f"{_plural(routing.shards, 'shard')} on {_plural(routing.nodes, 'node')}"
         output.append(
@@ -136,9 +142,18 @@ def _subqueries(step: Step) -> Iterator[Block]:
 
 
 class _Explainer:
-    def __init__(self, block: Block, count: Callable[[Collection], int], profiler: Profiler | None) -> None:
+    def __init__(
+        self,
+        block: Block,
+        count: Callable[[Collection], int],
+        estimates: Mapping[int, ScanEstimate],
+        profiler: Profiler | None,
+    ) -> None:
+        self._estimates = estimates
+        self._known_rows: dict[int, float] = {}
+        """The rows that statistics give for a step, by its `id()`."""
         self._block = block
-        self._count = count
+        self._count = cache(count)
         self._profiler = profiler
         self._projections = projections_of(variable_uses(block, is_output=True))
         self._gathered_rows = 0.0
@@ -154,6 +169,7 @@ class _Explainer:
             if self._profiler is not None:
                 profile = self._profiler.of(number)
                 step.rows, step.time_s = profile.rows, profile.time_s
+                step.runtime_changes = self._profiler.changes(number, step.note)
         return found
 
     def _explain(self, block: Block, depth: int, rows: float, found: list[ExplainedStep]) -> float:
@@ -161,17 +177,49 @@ class _Explainer:
             if isinstance(step, Scan):
                 conditions = [part for one in following_conditions(block.steps, at) for part in conjuncts(one)]
                 self._enforced |= {id(one) for one in conditions if _is_served(one, step)}
+                self._apply_statistics(step, block.steps[at + 1 :], rows)
             for inner in _subqueries(step):
                 self._gathered_rows = self._explain(inner, depth + 1, 1.0, found)
             rows, note = self._estimate(step, rows)
-            rows = min(rows, _ROWS_MAX)
+            rows = min(self._known_rows.get(id(step), rows), _ROWS_MAX)
             operation, text = self._describe(step)
             found.append(
                 ExplainedStep(0, depth, operation, text, note, max(round(rows), 0), full_scan=is_full_scan(step))
             )
+            if isinstance(step, Scan):
+                diagnosis = IndexDiagnosis(block.steps, at, self._estimates.get(id(step)), self._text)
+                found[-1].unused_indexes = diagnosis.unused()
+                found[-1].note += "; expected to fall back to a scan" * diagnosis.falls_back
             if isinstance(step, Loop | Gather):
                 depth += 1
         return rows
+
+    def _apply_statistics(self, scan: Scan, following: Sequence[Step], rows: float) -> None:
+        """Estimate a scan and its filters, unless it stops early or is a search."""
+        estimate, within = self._estimates.get(id(scan)), scan.index_range
+        if (
+            estimate is None
+            or scan.knn
+            or scan.fulltext
+            or isinstance(within, GeoRange)
+            or (within and within.ordering)
+        ):
+            return
+        filters = list(zip(following, following_conditions((scan, *following), 0), strict=False))
+        applied = [
+            *scan.build_filters,
+            *[part for _, one in filters for part in conjuncts(one) if _is_served(part, scan)],
+        ]
+        each: float = self._count(scan.collection)
+        if lookup := scan.key or (within if within and estimate.can_use(within) else None):
+            each = min(each, max(estimate.matches(lookup), estimate.passing()))
+        elif scan.build_keys:
+            each = min(each, estimate.passing(applied))
+        self._known_rows[id(scan)] = rows * each
+        for step, condition in filters:
+            applied += conjuncts(condition)
+            each = min(each, estimate.passing(applied))
+            self._known_rows[id(step)] = rows * each
 
     def _estimate(self, step: Step, rows: float) -> tuple[float, str]:
         """Return a step's estimated output rows, given its input rows, and a note on its method."""
@@ -185,7 +233,7 @@ class _Explainer:
             case Unnest(source=source):
                 return rows * _estimate_length(source), ""
             case GraphSearch():
-                return rows * _ARRAY_LENGTH, self._graph_note(step)
+                return rows * ARRAY_LENGTH, self._graph_note(step)
             case Filter(condition):
                 if id(condition) in self._build_filters:
                     return rows, "applied while building the hash table"
@@ -210,7 +258,7 @@ class _Explainer:
     def _selectivity(self, condition: Node) -> float:
         if id(condition) in self._enforced:
             return 1.0
-        return _SELECTIVITY.get(condition.operator if isinstance(condition, Binary) else "", _DEFAULT_SELECTIVITY)
+        return default_selectivity(condition.operator if isinstance(condition, Binary) else "")
 
     def _estimate_scan(self, step: Scan, rows: float) -> tuple[float, str]:
         count = self._count(step.collection)
@@ -236,7 +284,7 @@ class _Explainer:
                 return rows * min(count, step.index_range.limit or count**0.5), note
             selectivity = min(sum(map(_range_selectivity, ranges)), 1)
             indexes = dict.fromkeys([one.index for one in ranges])
-            names = " and ".join([f"{one.name} ({', '.join(one.fields)})" for one in indexes])
+            names = " and ".join([f"{one.name} ({', '.join(one.labels)})" for one in indexes])
             if step.index_range.counted:
                 return rows * max(count * selectivity, min(count, 1)), f"index-only count using {names}{route}"
             note = f"index {'union' if step.index_range.union else 'range scan'} using {names}{route}{columns}"
@@ -262,7 +310,7 @@ class _Explainer:
             return rows * min(count, _ROWS_PER_KEY), f"hash join on {note}{columns}{self._semi_joins(step)}"
         return (
             rows * count,
-            f"full scan of {_plural(count, 'document')}{columns}{self._semi_joins(step)}{_unused_index_notes(step)}",
+            f"full scan of {_plural(count, 'document')}{columns}{self._semi_joins(step)}",
         )
 
     def _semi_joins(self, step: Scan) -> str:
@@ -373,7 +421,7 @@ def _route_note(route: IndexRoute | None, *, is_covered: bool = False) -> str:
 
 
 def _range_selectivity(within: IndexRange) -> float:
-    return _INDEX_SELECTIVITY ** len(within.equal) * (_SELECTIVITY["<"] if within.restrictions else 1)
+    return _INDEX_SELECTIVITY ** len(within.equal) * (default_selectivity("<") if within.restrictions else 1)
 
 
 def _is_served(condition: Node, scan: Scan) -> bool:
@@ -422,17 +470,4 @@ def _estimate_length(source: Node) -> float:
         low, high = source.left, source.right
         if isinstance(low, Literal) and isinstance(high, Literal):
             return abs(float(to_number(high.value)) - float(to_number(low.value))) + 1
-    return _ARRAY_LENGTH
-
-
-def _unused_index_notes(step: Scan) -> str:
-    """For a full scan, list the predicate that each unused index would need."""
-    return "".join([f"; index {index.name} needs {_required_predicate(index)}" for index in step.collection.indexes])
-
-
-def _required_predicate(index: Index) -> str:
-    if index.is_geo:
-        return f"a distance or shape predicate on {', '.join(index.fields)}"
-    # Documents with an empty array have no index entry, so every array field needs a predicate.
-    fields = dict.fromkeys([index.fields[0], *[field for field in index.fields if parse_field(field).each]])
-    return f"an equality or range predicate on {' and '.join(fields)}"
+    return ARRAY_LENGTH

@@ -8,24 +8,45 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
-from typing import Any, cast
+from typing import Any, Final, cast
 
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.indexes.secondary.entries import FIELDS_MAX, Field, Index, InvalidField, parse_field
+from themis_server.indexes.secondary.entries import FIELDS_MAX, KEY, Field, Index, InvalidField, parse_field
+from themis_server.query.cost.plan_estimates import ScanEstimate, estimate_scans
+from themis_server.query.indexing.expressions import inputs_of
 from themis_server.query.optimizer import RUN_AT_THE_DATA
-from themis_server.query.optimizer.index_fields import array_field_of, field_of
-from themis_server.query.optimizer.index_selection import select_index
+from themis_server.query.optimizer.constraints import scan_conditions
+from themis_server.query.optimizer.index_fields import array_field_of, attribute_path, field_of
+from themis_server.query.optimizer.index_ranges import range_of
+from themis_server.query.optimizer.predicates import NEGATED, bound_to, operands
 from themis_server.query.planner.analysis import conjuncts, used_variables
-from themis_server.query.planner.steps import Block, Filter, GraphSearch, IndexRange, Scan, Sort, Step
+from themis_server.query.planner.steps import (
+    AggregateCall,
+    Block,
+    Collect,
+    Filter,
+    GraphSearch,
+    IndexRange,
+    Limit,
+    Scan,
+    Sort,
+    Step,
+)
 from themis_server.query.planner.used_indexes import is_full_scan, used_indexes
 from themis_server.query.planning import Statement, build_plan
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Store
-from themis_server.query.tree import Node
+from themis_server.query.tree import Binary, Current, Element, Node, Unary
 from themis_server.query.walk import nodes
 from themis_server.storage.references import EDGE_ENDPOINTS
+
+Fields = tuple[str, ...]
+
+_MATCHES_MIN: Final = 200
+_WASTE_MIN: Final = 4
+"""A larger index range counts as a scan if it has this many times the documents that are needed."""
 
 
 class IndexSuggestion(msgspec.Struct, frozen=True):
@@ -38,24 +59,31 @@ class IndexSuggestion(msgspec.Struct, frozen=True):
 def suggest_indexes(statement: Statement, run: Run) -> list[IndexSuggestion]:
     """Return the indexes that a statement would use instead of scanning; raises `QueryError` if it is invalid."""
     statement = replace(statement, rules=(*statement.rules, f"-{RUN_AT_THE_DATA}"), is_fragment=False)
-    candidates = dict.fromkeys(_candidates(_plan_with(statement, run, {})))
+    plan = _plan_with(statement, run, {})
+    candidates = dict.fromkeys(_candidates(plan, estimate_scans(plan, run, statement.params)))
     if not candidates:
         return []
-    indexes = {one: Index(-number, one.fields) for number, one in enumerate(candidates, 1)}
-    used = {index for step in nodes(_plan_with(statement, run, indexes)) for index in used_indexes(step)}
-    return [suggestion for suggestion, index in indexes.items() if index in used]
+    indexes = {_hypothetical(fields, number): name for number, (name, fields) in enumerate(candidates, 1)}
+    plan = _plan_with(statement, run, indexes)
+    estimates = estimate_scans(plan, run, statement.params)
+    used = {one for step in nodes(plan) if not _falls_back(step, estimates.get(id(step))) for one in used_indexes(step)}
+    return [IndexSuggestion(name, tuple(index.labels)) for index, name in indexes.items() if index in used]
+
+
+def _hypothetical(fields: Fields, number: int = 1) -> Index:
+    return Index(-number, fields, inputs=inputs_of(fields, ""))
 
 
 class _HypotheticalStore:
     """A store whose catalog has more indexes."""
 
-    def __init__(self, store: Store, indexes: Mapping[IndexSuggestion, Index]) -> None:
+    def __init__(self, store: Store, indexes: Mapping[Index, str]) -> None:
         self._store = store
         self._indexes = indexes
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
         found = self._store.collection(name, namespace)
-        added = [index for suggestion, index in self._indexes.items() if suggestion.collection == name]
+        added = [index for index, collection in self._indexes.items() if collection == name]
         return found and replace(found, indexes=(*found.indexes, *added))
 
     def count(self, collection: Collection) -> int:
@@ -66,50 +94,111 @@ class _HypotheticalStore:
         return getattr(self._store, name)
 
 
-def _plan_with(statement: Statement, run: Run, indexes: Mapping[IndexSuggestion, Index]) -> Block:
+def _plan_with(statement: Statement, run: Run, indexes: Mapping[Index, str]) -> Block:
     store = cast(Store, _HypotheticalStore(run.store, indexes))
-    return build_plan(statement, Run(store, now_ms=run.now_ms, random=run.random)).block
+    return build_plan(statement, Run(store, now_ms=run.now_ms, random=run.random, statistics=run.statistics)).block
 
 
-def _candidates(plan: Block) -> Iterator[IndexSuggestion]:
+def _candidates(plan: Block, estimates: Mapping[int, ScanEstimate]) -> Iterator[tuple[str, Fields]]:
     for steps in [block.steps for block in nodes(plan) if isinstance(block, Block)]:
-        for step in filter(is_full_scan, steps):
-            if isinstance(step, Scan):
-                yield from [IndexSuggestion(step.collection.name, fields) for fields in _definitions(step, steps)]
-            elif isinstance(step, GraphSearch):
-                for source in step.edge_sources:
-                    yield from [IndexSuggestion(source.collection.name, (end,)) for end in EDGE_ENDPOINTS]
+        found: list[tuple[Collection, Fields]] = []
+        # Another scan's index may let a join start there, and look up what it scans now.
+        scans = {at: step for at, step in enumerate(steps) if isinstance(step, Scan)}
+        wasteful = [at for at, scan in scans.items() if _is_wasteful(scan, steps[at:], estimates.get(id(scan)))]
+        for at, scan in scans.items():
+            if wasteful and at >= wasteful[0]:
+                found += [(scan.collection, fields) for fields in _definitions(scan, steps[at:])]
+        for step in steps:
+            if isinstance(step, GraphSearch) and is_full_scan(step):
+                found += [(source.collection, (end,)) for source in step.edge_sources for end in EDGE_ENDPOINTS]
+        yield from [(one.name, fields) for one, fields in found if one.id > 0 and not _exists(one, fields)]
 
 
-def _definitions(scan: Scan, steps: Sequence[Step]) -> list[tuple[str, ...]]:
-    conditions = [part for step in steps if isinstance(step, Filter) for part in conjuncts(step.condition)]
+def _exists(collection: Collection, fields: Fields) -> bool:
+    whole = [index for index in collection.indexes if not (index.sparse or index.where or index.is_geo)]
+    return any(one.fields[: len(fields)] == fields and not _arrays(one.fields[len(fields) :]) for one in whole)
+
+
+def _falls_back(step: Node, estimate: ScanEstimate | None) -> bool:
+    within = step.index_range if isinstance(step, Scan) else None
+    return estimate is not None and isinstance(within, IndexRange) and not estimate.can_use(within)
+
+
+def _is_wasteful(scan: Scan, following: Sequence[Step], estimate: ScanEstimate | None) -> bool:
+    if is_full_scan(scan) or _falls_back(scan, estimate):
+        return True
+    if estimate is None or not isinstance(within := scan.index_range, IndexRange):
+        return False
+    limits = [step.limit for step in following if isinstance(step, Sort) and step.limit and within.limit is None]
+    return estimate.matches(within) > max(_MATCHES_MIN, _WASTE_MIN * min([estimate.passing(), *limits]))
+
+
+def _definitions(scan: Scan, following: Sequence[Step]) -> Iterator[Fields]:
+    """Yield an index for a scan as the first of its join, one for its present place, and one for each join partner."""
+    conditions = [part for step in following if isinstance(step, Filter) for part in conjuncts(step.condition)]
     conditions = [one for one in conditions if scan.variable.id in used_variables(one)]
-    ranges = {field: _range_on(field, scan, conditions) for field in _mentioned_fields(scan, conditions)}
-    equal = [field for field, within in ranges.items() if within and within.equal]
-    bounded = [field for field, within in ranges.items() if within and not within.equal]
-    keys = next((step.keys for step in steps if isinstance(step, Sort)), ())
-    order = takewhile(bool, [_spelling(field_of(key.value, scan.variable)) for key in keys])
-    fields = tuple(dict.fromkeys([*equal, *order, *bounded[:1]]))[:FIELDS_MAX]
-    return [fields] if fields else [(field,) for field in ranges]
+    own = [one for one in conditions if len(used_variables(one)) == 1]
+    present = [one for one in scan_conditions(tuple(following), 0) if one not in own]
+    for joined in ([], present, *[[one] for one in conditions if one not in own]):
+        if fields := _definition(scan, [*joined, *own], _order(scan, following)):
+            yield fields
+    for condition in [one for one in conditions if not _ranges(scan, one)]:  # each operand of an OR needs its own
+        yield from filter(None, [_definition(scan, operands(one, "&&"), []) for one in operands(condition, "||")])
 
 
-def _mentioned_fields(scan: Scan, conditions: Sequence[Node]) -> list[str]:
-    parts = [part for condition in conditions for part in nodes(condition)]
-    found = [_spelling(read(part, scan.variable)) for part in parts for read in (field_of, array_field_of)]
-    return list(dict.fromkeys(filter(None, found)))
+def _definition(scan: Scan, conditions: Sequence[Node], order: Sequence[str]) -> Fields:
+    ranges = [within for condition in conditions for within in _ranges(scan, condition)]
+    equal = sorted([one for one in ranges if one.equal], key=lambda one: one.is_list[0] or bool(one.union))
+    bounded = sorted([one for one in ranges if not one.equal], key=_is_negative)
+    fields = [*[one.index.fields[0] for one in equal], *order]
+    fields += [one.index.fields[0] for one in bounded[:1] if not (fields and _is_negative(one))]
+    further_arrays = _arrays(list(dict.fromkeys(fields)))[1:]  # their entries would multiply
+    return tuple([field for field in dict.fromkeys(fields) if field not in further_arrays])[:FIELDS_MAX]
 
 
-def _range_on(field: str, scan: Scan, conditions: Sequence[Node]) -> IndexRange | None:
-    """Return the range that conditions would read in an index on one field."""
-    alone = Scan(variable=scan.variable, collection=replace(scan.collection, indexes=(Index(-1, (field,)),), routes=()))
-    match select_index((alone, *[Filter(condition=one) for one in conditions]), False):
-        case (Scan(index_range=IndexRange() as within), *_):
-            return within
-    return None
+def _is_negative(within: IndexRange) -> bool:
+    return all(one.operator in ("!=", "NOT IN") for one in within.restrictions)
+
+
+def _arrays(fields: Sequence[str]) -> list[str]:
+    return [field for field in fields if parse_field(field).each]
+
+
+def _order(scan: Scan, following: Sequence[Step]) -> list[str]:
+    """Return the fields in whose order a scan could stop early."""
+    values: list[Node] = []
+    match next((step for step in following if isinstance(step, Sort | Collect)), None):
+        case Sort(keys) if any(isinstance(step, Limit) for step in following):
+            values = [key.value for key in keys]
+        case Collect((), (AggregateCall(_, "MIN" | "MAX", Node() as value), *_)):
+            values = [value]
+    return list(takewhile(bool, [_spelling(field_of(value, scan.variable)) for value in values]))
+
+
+def _ranges(scan: Scan, condition: Node) -> list[IndexRange]:
+    """Return the ranges of a condition in indexes on one field: an attribute if possible, or else an expression."""
+    parts = [one for one in nodes(condition) if not _is_test(one)]
+    found = [read(part, scan.variable) for part in parts for read in (field_of, array_field_of)]
+    members = {(), *[path for one in parts for path in _element_path(one)]}
+    found += [one._replace(inside=path) for one in found if one and one.each for path in sorted(members)]
+    indexes = [_hypothetical((field,)) for field in dict.fromkeys(map(_spelling, found)) if field]
+    ranges = [within for index in indexes if (within := range_of(index, scan, [condition])) is not None]
+    ranges = [one for one in ranges if not (one.equal and one.index.fields == (KEY,))]
+    return [one for one in ranges if not one.index.inputs] or ranges[:1]
+
+
+def _is_test(node: Node) -> bool:
+    return isinstance(node, Binary | Unary) and node.operator in (*NEGATED, "&&", "||", "!")
+
+
+def _element_path(node: Node) -> Iterator[tuple[str, ...]]:
+    """Yield the attribute path of an expression on CURRENT, if it is one."""
+    if (path := attribute_path(bound_to(node, Current, Element()), None)) is not None:
+        yield path
 
 
 def _spelling(field: Field | None) -> str:
-    """Return a field as in an index definition; empty if none can name it."""
+    """Return a field as a member of `Index.fields`; empty if no index can have it."""
     if field is None:
         return ""
     text = ".".join([".".join(field.names) + "[*]" * field.each, *field.inside])

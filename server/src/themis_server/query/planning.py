@@ -124,6 +124,8 @@ class Plan(NamedTuple):
             numbers = {(type(one), one.at): known[id(one)] for one in nodes(self.block) if id(one) in known}
             found = {id(one): known.get(id(one)) or numbers.get((type(one), one.at)) for one in nodes(block)}
             profiler.numbers = {step: number for step, number in found.items() if number is not None}
+        if profiler is not None:
+            run.report_change = profiler.record_change
         return compile_plan(
             block,
             reads_used_attributes=self.reads_used_attributes,
@@ -153,8 +155,8 @@ def _cheapest(
 ) -> Plan:
     if default.alternatives is None or run.statistics is None or (statement.is_inline and not default.can_inline):
         return default
-    # A write query must not read before its reads are tracked.
-    may_read = not (default.writes.collections or statement.is_fragment)
+    # A write or a transaction must not read before its reads are tracked.
+    may_read = not (default.writes.collections or statement.is_fragment or run.recorder)
     if not (choices := default.alternatives.choose(default.collections, run, statement.params, may_read=may_read)):
         return default
     quiet = Run(run.store, now_ms=run.now_ms, random=run.random)  # the default plan has given the same warnings

@@ -39,6 +39,10 @@ class Stats(msgspec.Struct, array_like=True):
         return self.documents_scanned + self.documents_looked_up
 
 
+def _ignore(change: str) -> None:
+    """Discard a change, because the query is not profiled."""
+
+
 class Run:
     """The store, the time, the randomness and the warnings of one execution."""
 
@@ -52,6 +56,7 @@ class Run:
         "on_key_reads",
         "random",
         "recorder",
+        "report_change",
         "scatter",
         "spill",
         "statistics",
@@ -99,6 +104,8 @@ class Run:
         """Generates keys. Unlike `random`, it is not reseeded when a query that writes in parts is re-evaluated."""
         self.on_key_reads: Callable[[Collection, Sequence[bytes], Iterable[bytes | None]], None] | None = None
         """Is told of lookups by key that were served without the store, with their uuids and stored values."""
+        self.report_change: Callable[[str], None] = _ignore
+        """Tells a profile what an operator does in place of its plan."""
         self.is_replay = False
         """Whether the result is replayed from an earlier request with the same idempotency key."""
         self.fails_on_warning = fails_on_warning

@@ -159,6 +159,9 @@ class StepProfile(msgspec.Struct, frozen=True):
 
     rows: int | None = None
     time_s: float | None = None
+    runtime_changes: tuple[str, ...] = ()
+    note: str = ""
+    """The strategy that a fragment has planned."""
 
 
 class FragmentRows(msgspec.Struct, frozen=True, array_like=True):

@@ -65,6 +65,8 @@ def _step(step: ExplainedStep) -> models.QueryStep:
         rows=step.rows,
         time_s=None if step.time_s is None else round(step.time_s, _DECIMALS),
         full_scan=step.full_scan or None,
+        unused_indexes=[models.UnusedIndex(index=one.index, reason=one.reason) for one in step.unused_indexes] or None,
+        runtime_changes=step.runtime_changes or None,
     )
 
 

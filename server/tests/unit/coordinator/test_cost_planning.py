@@ -174,3 +174,13 @@ async def test_a_write_joins_from_the_selective_side_and_in_parts_as_written(fiv
 async def test_an_index_that_is_building_does_not_displace_one_that_is_ready(five):
     await add_index(five[2], "users", "city", "nick")
     await check(five, "FOR u IN users FILTER u.city == 'c7' && u.nick == 'n7' RETURN u", 3)
+    await check(five, "FOR u IN users FILTER u.city == 'c7' && u.nick > 'n' SORT u.nick LIMIT 2 RETURN u", 3)
+
+
+async def test_a_profile_shows_what_other_nodes_did(five):
+    await add_index(five[2], "items", "weight")
+    result = await five[1][4].run("FOR i IN items FILTER i.weight == 1 RETURN i", profile=True)
+    scan = result["extra"]["plan"]["steps"][0]
+    assert scan["runtime_changes"] == ["fell back to a full scan (on node-1, node-2, node-3, node-4)"]
+    assert scan["unused_indexes"][-1]["reason"] == "is still building"
+    assert "suggested_indexes" not in result["extra"]["plan"]

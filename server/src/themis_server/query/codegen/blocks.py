@@ -59,6 +59,7 @@ from themis_server.query.planner.steps import (
     Variable,
     Window,
 )
+from themis_server.query.planner.used_indexes import is_full_scan
 from themis_server.query.spill.space import FIRST_CHECK
 from themis_server.query.store import Collection
 from themis_server.query.tree import Binary, Node
@@ -375,6 +376,10 @@ class BlockWriter:
             # When profiling, predicates are not pushed into the scan: the row counts would miss what they drop.
             tests = self.pushed_predicates(step) if self._profiler is None else ""
             source = f"scan_collection(run, {collection}, {read}{tests}{emit_semi_joins(self, step)})"
+        if self._profiler is not None and step.key is None and not is_full_scan(step):
+            source = (
+                f"(run.report_change('fell back to a {'hash join' if step.build_keys else 'full scan'}') or {source})"
+            )
         if step.order is not None:
             index, descends = write.constant(step.order.index), step.order.descending
             self._incremental_sort = write.once(

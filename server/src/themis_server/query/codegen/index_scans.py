@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
@@ -14,6 +14,9 @@ from themis_server.query.tree import Node
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
     from themis_server.query.codegen.expressions import ExpressionWriter
+
+_UNORDERED: Final = "run.report_change('gave up the ordered scan')"
+_UNCOUNTED: Final = "run.report_change('read documents to count them')"
 
 
 def emit_fulltext_scan(blocks: BlockWriter, step: Scan, collection: str, read: str) -> str:
@@ -60,14 +63,14 @@ def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, co
     candidates = [emit_lookups(write, one) for one in (index_range, *index_range.alternatives)]
     scan = f"{found}.scan([{', '.join(candidates)}])"
     if index_range.ordering is not None:
-        return f"{_ordered_scan(blocks, step, index_range, found)} or {scan}"
+        return f"{_ordered_scan(blocks, step, index_range, found)} or {_UNORDERED} or {scan}"
     if step.union_key is not None:
         blocks.read(step.union_key, in_loop=False)
         return f"KeyLookup(run, {collection}, {read}).union({write.value(step.union_key)}, {scan})"
     if not index_range.counted or not blocks.entity(step)[0].is_projected:
         return scan
     blocks.counters[step.variable.id] = found
-    return f"{found}.count({emit_lookups(write, index_range)}) or {scan}"
+    return f"{found}.count({emit_lookups(write, index_range)}) or {_UNCOUNTED} or {scan}"
 
 
 def _ordered_scan(blocks: BlockWriter, step: Scan, within: IndexRange, scanner: str) -> str:

@@ -10,10 +10,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from math import inf, prod
 from typing import Any, Final
 
-from themis_server.indexes.secondary.entries import OVERFLOW_SPAN, IndexRanges, Span
+from themis_server.indexes.secondary.entries import IndexRanges
 from themis_server.query.cost.join_graph import AccessPath, JoinGraph, JoinStep, Operand, Predicate, Predicates
 from themis_server.query.cost.sampling import Params, distribution_of, fingerprint
+from themis_server.query.execution.index_scan import spans_by_index
 from themis_server.query.execution.intervals import Lookup, spans_of
+from themis_server.query.planner.steps import IndexRange
 from themis_server.query.run import Run
 from themis_server.query.statistics import Distribution, RangeEstimate, Sample
 from themis_server.query.store import Collection
@@ -27,7 +29,6 @@ _HITS_MIN: Final = 3
 _DISTRIBUTIONS_MAX: Final = 16
 _SKEW_MIN: Final = 8
 _PEEKED_MAX: Final = 8
-_WHOLE_INDEX: Final = Span(b"", b"\xff")
 _NULL: Final = Literal(value=None)
 
 
@@ -113,7 +114,8 @@ class Estimator:
         found = self.graph.evaluators[scan].constant(path.lookup, self._run, self._params)
         if not path.indexes:
             return len(found) if found.__class__ is list else 1
-        if found is None or (ranges := _ranges(found)) is None:
+        is_ordered = isinstance(path.lookup, IndexRange) and path.lookup.limit is not None
+        if found is None or (ranges := _ranges(found, is_ordered=is_ordered)) is None:
             return inf
         dive = RangeEstimate(0, is_lower_bound=True)
         if all([index >= 0 for index, _ in ranges]):
@@ -121,9 +123,7 @@ class Estimator:
         if not dive.is_lower_bound:
             return max(dive.entries, 1)
         served = tuple([one for one in path.served if one.is_local])
-        if any([span == _WHOLE_INDEX for _, spans in ranges for span in spans]):  # as for LIKE "%x"
-            served = ()
-        return max(dive.entries, self._sampled_fraction(scan, served) * self.documents(scan))
+        return max(dive.entries, (self._sampled_fraction(scan, served) if served else 1) * self.documents(scan))
 
     def _local_rows(self, scan: int, predicates: Predicates) -> float:
         if not predicates:
@@ -211,10 +211,10 @@ def _is_plain(path: AccessPath) -> bool:
     return all([index.number >= 0 and not index.where for index in path.indexes])
 
 
-def _ranges(lookups: Iterable[Lookup]) -> IndexRanges | None:
-    ranges = []
-    for lookup in lookups:
-        if (spans := spans_of(*lookup)) is None:
-            return None
-        ranges.append((lookup[0].number, [Span(*span) for span in spans if span is not OVERFLOW_SPAN]))
-    return ranges
+def _ranges(lookups: Sequence[Lookup], *, is_ordered: bool) -> IndexRanges | None:
+    """Return the spans that the executor would read. Only an ordered scan reads an index without bounds."""
+    if not is_ordered:
+        by_index = spans_by_index(lookups)
+        return None if by_index is None else list(by_index.items())
+    found = [(lookup[0].number, spans) for lookup in lookups if (spans := spans_of(*lookup)) is not None]
+    return found if len(found) == len(lookups) else None

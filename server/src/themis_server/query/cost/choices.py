@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
+from functools import cached_property
 from itertools import count
 from typing import NamedTuple
 
@@ -11,13 +12,15 @@ from themis_server.query.cost.join_graph import AccessPath, JoinGraph, join_exte
 from themis_server.query.cost.join_search import Demand, JoinChoice, JoinSearch, best_candidate
 from themis_server.query.cost.reordering import has_outer_loop, keeps_order, rewrite_join
 from themis_server.query.cost.sampling import Params
+from themis_server.query.optimizer.required_order import requirement_of
 from themis_server.query.optimizer.scans import Steps
+from themis_server.query.optimizer.sort_reduction import use_top_k_sort
 from themis_server.query.plan_templates import NamespaceIndependent
 from themis_server.query.planner.analysis import free_variables, has_writing_subquery
-from themis_server.query.planner.steps import Block, Compute, Filter, GeoRange, IndexRange, Limit, Scan, Sort, Variable
+from themis_server.query.planner.steps import Block, GeoRange, IndexRange, Scan
+from themis_server.query.planner.variables import VariableAllocator
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
-from themis_server.query.walk import nodes
 
 Choices = tuple[tuple[int, JoinChoice], ...]
 """How a plan differs from the default. Joins are numbered as the optimizer reaches them."""
@@ -39,19 +42,19 @@ class PlanSpace(NamespaceIndependent):
         FOR t IN tickets FOR a IN agents FILTER a._key == t.agent && a.name == "a7" RETURN t
 
     Before:
-        FOR t IN tickets              about 250 rows; full scan of 250 documents; index agent needs an equality or range predicate on agent
-          FOR a IN agents             about 250 rows; key lookup
+        FOR t IN tickets              about 250 rows; full scan of 250 documents; index agent cannot serve a._key == t.agent, which depends on a later step
+          FOR a IN agents             about 250 rows; key lookup; index name costs more than the key lookup
             FILTER a._key == t.agent  about 250 rows
-            FILTER a.name == "a7"     about 25 rows
-            RETURN t                  about 25 rows
+            FILTER a.name == "a7"     about 5 rows
+            RETURN t                  about 5 rows
 
     After:
         FOR a IN agents               about 1 row; index range scan using name (name), only _key, name
           FILTER a.name == "a7"       about 1 row
-          FOR t IN tickets            about 2 rows; index range scan using agent (agent)
-            FILTER a._key == t.agent  about 2 rows
-            SORT SCAN_POSITION(t)     about 2 rows
-            RETURN t                  about 2 rows
+          FOR t IN tickets            about 5 rows; index range scan using agent (agent)
+            FILTER a._key == t.agent  about 5 rows
+            SORT SCAN_POSITION(t)     about 5 rows
+            RETURN t                  about 5 rows
 
     Does not apply unless the gain is at least twofold. Nothing is reordered across other steps than scans, FILTERs and
         LETs, around a geo, vector or full-text search, or in a query that writes in parts.
@@ -62,9 +65,13 @@ class PlanSpace(NamespaceIndependent):
         self._choices = dict(choices)
         self._is_inline = is_inline
         self._may_reorder = may_reorder and not any(map(has_writing_subquery, plan.steps))
-        self._ids = _unused_ids(plan)
+        self._plan = plan
         self._numbers = count()
         self._joins: list[_OpenJoin] = []
+
+    @cached_property
+    def _variables(self) -> VariableAllocator:
+        return VariableAllocator(self._plan)
 
     @property
     def has_alternatives(self) -> bool:
@@ -77,7 +84,7 @@ class PlanSpace(NamespaceIndependent):
             if number in self._choices:
                 graph, choice = JoinGraph(steps, start, end), self._choices[number]
                 if len(choice.order) == len(graph.scans):  # `order_joins` may have decided otherwise by now
-                    steps = rewrite_join(graph, choice, self._ids)
+                    steps = rewrite_join(graph, choice, self._variables)
             elif not self._choices and _may_have_alternatives(steps[start:end]):
                 graph = JoinGraph(steps, start, end, is_inline=self._is_inline)
                 demand = self._demand(graph, finish) if self._may_reorder and _may_gain_by_order(graph) else None
@@ -103,25 +110,20 @@ class PlanSpace(NamespaceIndependent):
 
     def _demand(self, graph: JoinGraph, finish: Finish) -> Demand | None:
         steps, planned = graph.steps, _planned_scans(graph, finish(graph.steps))
-        if any(scan.knn or scan.fulltext or isinstance(scan.index_range, GeoRange) for scan in planned):
+        if any(
+            scan.knn or scan.union_key or scan.fulltext or isinstance(scan.index_range, GeoRange) for scan in planned
+        ):
             return None
         repeats = has_outer_loop(steps, graph.start) or bool(free_variables(Block(steps=steps)))
         demand = Demand(keeps_order(steps, graph.end), repeats)
-        match [step for step in steps[graph.end :] if not isinstance(step, Compute | Filter)]:
-            case [Limit(offset, int(rows), False), *_]:
-                return demand._replace(limit=max(offset + rows, 1))
-            case [Sort(), Limit(offset, int(rows), False), *_]:
-                paths = {}
-                for scan in range(len(graph.scans)):
-                    match _planned_scans(graph, finish(rewrite_join(graph, _starting_with(scan, graph), self._ids))):
-                        case [Scan(index_range=IndexRange(limit=int()) as within) as first, *_]:
-                            paths[scan] = AccessPath(first, within, graph.step(scan, 0).predicates)
-                return demand._replace(limit=max(offset + rows, 1), is_sorted=True, ordered_paths=paths)
-        return demand
-
-
-def _unused_ids(plan: Block) -> Iterator[int]:
-    yield from count(max([one.id for one in nodes(plan) if isinstance(one, Variable)]) + 1)
+        if (required := requirement_of(use_top_k_sort(steps, False), graph.start)) is None:
+            return demand
+        paths = {}
+        for scan in range(len(graph.scans)) if required.keys else ():
+            match _planned_scans(graph, finish(rewrite_join(graph, _starting_with(scan, graph), self._variables))):
+                case [Scan(index_range=IndexRange(limit=int()) as within) as first, *_]:
+                    paths[scan] = AccessPath(first, within, graph.step(scan, 0).predicates)
+        return demand._replace(limit=max(required.limit, 1), is_sorted=bool(required.keys), ordered_paths=paths)
 
 
 def _planned_scans(graph: JoinGraph, steps: Steps) -> list[Scan]:

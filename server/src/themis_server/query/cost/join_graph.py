@@ -78,7 +78,10 @@ class AccessPath:
             self.indexes, self.route = list(dict.fromkeys([one.index for one in ranges])), route_of(scan, lookup)
             used = [one.index.fields[: len(one.equal) + bool(one.restrictions)] for one in ranges]
             fields = {parse_field(field) for some in used for field in some}
-        self.served = tuple([one for one in predicates if _constrains(one.condition, scan, fields)])
+        implied = [part for one in scan.partial_indexes if [one.definition] == self.indexes for part in one.guaranteed]
+        self.served = tuple(
+            [one for one in predicates if one.condition in implied or _constrains(one.condition, scan, fields)]
+        )
         """The predicates that narrow it."""
         is_one_key = not self.indexes and any(one.operator == "==" for one in self.served)
         self.is_unique = is_one_key or (self.route is not None and self.route.is_unique)

@@ -6,7 +6,8 @@ keeps a LIMIT, the ties of a SORT and the pages of a result the same, whichever 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
+from itertools import takewhile
 
 from msgspec.structs import replace
 
@@ -27,16 +28,13 @@ from themis_server.query.planner.steps import (
     Sort,
     Step,
     Unnest,
-    Variable,
 )
+from themis_server.query.planner.variables import VariableAllocator
 from themis_server.query.tree import Attribute, Node
 
 
-def consumer_of(steps: Steps, end: int) -> int:
-    """Return the position of the first step after a join that may depend on the order of rows."""
-    while isinstance(steps[end], Filter | Compute) and is_pure(steps[end]):
-        end += 1
-    return end
+def _is_order_neutral(step: Step) -> bool:
+    return isinstance(step, Filter | Compute) and is_pure(step)
 
 
 def keeps_order(steps: Steps, end: int) -> bool:
@@ -51,8 +49,8 @@ def has_outer_loop(steps: Steps, start: int) -> bool:
     return any(isinstance(step, Loop) for step in steps[:start])
 
 
-def rewrite_join(graph: JoinGraph, choice: JoinChoice, ids: Iterator[int]) -> Steps:
-    """Return the steps of a join's block with a choice made. `ids` are unused variable ids."""
+def rewrite_join(graph: JoinGraph, choice: JoinChoice, variables: VariableAllocator) -> Steps:
+    """Return the steps of a join's block with a choice made."""
     steps, start, end = graph.steps, graph.start, graph.end
     scans = [replace(graph.scans[scan], candidate=candidate) for scan, candidate in zip(*choice, strict=True)]
     if not (displaced := _displaced(choice.order)):
@@ -68,7 +66,7 @@ def rewrite_join(graph: JoinGraph, choice: JoinChoice, ids: Iterator[int]) -> St
     if keeps_order(steps, end):
         keys = [_position(scan) for scan in graph.scans[:displaced]]
         if has_outer_loop(steps, start):
-            row = Variable(id=next(ids), name="outer_row")
+            row = variables.variable("outer_row")
             before, keys = (*before, Compute(variable=row, value=RowNumber())), [row, *keys]
         after = _sorted_by(keys, after)
     return (*before, *joined, *after)
@@ -85,7 +83,7 @@ def _position(scan: Scan) -> Node:
 
 def _sorted_by(values: Sequence[Node], following: Steps) -> Steps:
     """Break the ties of the next sort by some values; without one, sort by them."""
-    keys, at = tuple(map(OrderKey, values)), consumer_of(following, 0)
+    keys, at = tuple(map(OrderKey, values)), len(list(takewhile(_is_order_neutral, following)))
     if isinstance(sort := following[at], Sort) and is_pure(sort):
         return (*following[:at], replace(sort, keys=sort.keys + keys), *following[at + 1 :])
     return (Sort(keys=keys), *following)

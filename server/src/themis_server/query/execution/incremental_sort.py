@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from themis_server.indexes.secondary.entries import Index, IndexCondition, ScanOrder, spans
 from themis_server.query.execution.documents import FieldReader
-from themis_server.query.execution.index_scan import count_lookups
+from themis_server.query.execution.index_scan import FULL_SCAN_OF_REST, count_lookups
 from themis_server.query.execution.numeric_strings import check_sorting
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.rows import Row
@@ -64,6 +64,7 @@ class IncrementalSort:
             has_enough = is_projected and streamed > _STREAMED_MIN
             if batch is None or (has_enough and streamed > run.estimated_count(collection) // _STREAMED_SHARE):
                 self._is_rescanning = True
+                run.report_change(FULL_SCAN_OF_REST)
                 yield from scan_pages(run, collection)
                 return
             for page in count_lookups(run, paged(batch)):

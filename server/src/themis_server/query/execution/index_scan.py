@@ -47,6 +47,8 @@ _TYPE_SAMPLE_MAX: Final = 100
 _SELECTIVE_MATCHES_MAX: Final = 1000
 """A routed lookup with more matches gives way to alternative indexes."""
 _SELECTION_BYTES_MAX: Final = 16 << 10
+UNROUTED: Final = "gave up the routed lookup for the local index of every shard"
+FULL_SCAN_OF_REST: Final = "fell back to a full scan for the remaining rows"
 _NO_SELECTION: Final = nullcontext()
 
 
@@ -147,17 +149,31 @@ class IndexScanner:
 
     def pages(self, candidates: Sequence[Sequence[Lookup]]) -> Iterator[Sequence[Pair]] | None:
         """Like `scan`, without decoding."""
-        if self._route is not None and (pairs := self._scan_routed(candidates)) is not None:
-            self.run.stats.documents_looked_up += len(pairs)
-            return iter([pairs] if pairs else ())
+        if self._route is not None:
+            if (pairs := self._scan_routed(candidates)) is not None:
+                self.run.stats.documents_looked_up += len(pairs)
+                return iter([pairs] if pairs else ())
+            self.run.report_change(UNROUTED)
         usable = [(union, ranges) for union in candidates if (ranges := spans_by_index(union)) is not None]
         for fraction in _SELECTIVITY_STEPS if len(usable) > 1 else (SELECTIVITY_MAX,):
             for union, ranges in usable:
                 with self.selected():
                     pages = self._pages(union[0][0], ranges, fraction)
                 if pages is not None and all(starmap(self.check_types, union)):
+                    if union is not candidates[0]:
+                        self.report_alternative(union)
                     return count_lookups(self.run, pages)
         return None
+
+    def report_unrouted(self) -> None:
+        """Tell a profile that all shards are read, if fewer were planned."""
+        if self._route is not None:
+            self.run.report_change(UNROUTED)
+
+    def report_alternative(self, union: Sequence[Lookup]) -> None:
+        """Tell a profile that other lookups than the planned ones find the documents."""
+        names = " and ".join(dict.fromkeys([lookup[0].name for lookup in union]))
+        self.run.report_change(f"switched to an index range scan using {names}")
 
     def routed(self, union: Sequence[Lookup], ranges: Mapping[int, Sequence[Span]]) -> RoutedLookup | None:
         """Return the routed read of some lookups, given their spans; None unless they select the same shard."""
@@ -185,6 +201,8 @@ class IndexScanner:
         """Count the entries in spans with the given leading values; None if the index cannot be used."""
         store, lookup = self.run.store, routed(self._route, equal, ranges, "count")
         found = None if lookup is None else store.routed_lookup(self.collection, lookup)
+        if found is None:
+            self.report_unrouted()
         return store.index_count(self.collection, self._index.number, ranges) if found is None else found.count
 
     def _sample(
@@ -251,6 +269,8 @@ class IndexScanner:
         self._probes += 1
         if self._probes == self._probes_min:
             self._probes_max = max(self.run.estimated_count(self.collection) // self._probe_cost, self._probes_min)
+        if self._probes == self._probes_max + 1:
+            self.run.report_change(f"gave up index {self._index.name} after {self._probes_max:,} lookups")
         return self._probes > self._probes_max
 
 
@@ -282,6 +302,7 @@ def read_until(
             break
     else:
         return
+    run.report_change(FULL_SCAN_OF_REST)
     for others in scan_pages(run, collection):
         yield [pair for pair in others if pair[0] not in seen]
 

@@ -51,6 +51,7 @@ class KeyJoin:
     def _parts(self, rows: Iterator[tuple[Any, Row]]) -> Iterator[Iterator[tuple[Iterable[Any], Row]]]:
         yield from map(self._join, self._batches.of(rows, self._prefers_hash_join))
         if self._prefers_hash_join():
+            self._run.report_change(f"fell back to a hash join after {self._lookups:,} key lookups")
             self._cache.clear()
             self._lookup.unload()
             keyed = ((key if key.__class__ is str else None, row) for key, row in rows)

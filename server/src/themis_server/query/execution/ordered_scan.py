@@ -18,7 +18,13 @@ from themis_native import KeySet
 from themis_server.indexes.secondary.entries import OVERFLOW_SPAN, IndexRanges, ScanOrder, Span, Ties
 from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED
-from themis_server.query.execution.index_scan import IndexScanner, count_lookups, is_scan_cheaper, spans_by_index
+from themis_server.query.execution.index_scan import (
+    FULL_SCAN_OF_REST,
+    IndexScanner,
+    count_lookups,
+    is_scan_cheaper,
+    spans_by_index,
+)
 from themis_server.query.execution.intervals import Lookup, spans_of
 from themis_server.query.execution.offset_seek import skip_offset
 from themis_server.query.execution.routed_scan import Batches, ordered_batches
@@ -130,7 +136,9 @@ class _OrderedScan:
         else:
             return
         scanner.skipped = 0
-        for page in scanner.pages([self._lookups, *self._alternatives]) or scan_pages(run, scanner.collection):
+        pages = scanner.pages([self._lookups, *self._alternatives])
+        run.report_change(FULL_SCAN_OF_REST if pages is None else "gave up the ordered scan")
+        for page in pages or scan_pages(run, scanner.collection):
             yield read([pair for pair in page if pair[0] not in seen])
 
     def batches(self) -> Batches:
@@ -145,6 +153,7 @@ class _OrderedScan:
                 for union in self._alternatives:
                     if (matches := self._matches_within(union, bound)) is not None:
                         self._is_ordered = False
+                        scanner.report_alternative(union)
                         yield matches
                         return
                 budget, bound = bound, _GROWTH * bound
@@ -196,6 +205,7 @@ class _OrderedScan:
         return ordered_batches(scanner.run.store, scanner.collection, lookup, unrouted)
 
     def _unrouted(self, ranges: IndexRanges, order: ScanOrder) -> Batches:
+        self._scanner.report_unrouted()
         with self._scanner.selected():
             return self._scanner.run.store.ordered_index_scan(self._scanner.collection, ranges, order) or iter([None])
 

@@ -55,13 +55,16 @@ def search_operator(run: Run, step: GraphSearch, outputs: SearchOutputs) -> Call
     else:
         assert isinstance(step, PathSearch)
         make = partial(PathOperator, run, step, outputs)
-    return _AdaptiveSearch(make) if any(along.from_index or along.to_index for along in step.edge_sources) else make()
+    return (
+        _AdaptiveSearch(run, make) if any(along.from_index or along.to_index for along in step.edge_sources) else make()
+    )
 
 
 class _AdaptiveSearch:
     """Starts a search on indexes, and restarts it on a full scan once it visits too many edges."""
 
-    def __init__(self, make: _Make) -> None:
+    def __init__(self, run: Run, make: _Make) -> None:
+        self._run = run
         self._make = make
         self._search = make(by_index=True)
 
@@ -73,6 +76,7 @@ class _AdaptiveSearch:
                 yield row
                 done += 1
         except TooManyEdges:
+            self._run.report_change("gave up the edge index, and loaded all edges")
             self._search = self._make()
             yield from islice(self._search(*arguments), done, None)
 

@@ -37,7 +37,7 @@ def select_index(steps: Steps, is_nested: bool) -> Steps:
         FOR i IN items FILTER i.price < 5 RETURN i
 
     Before:
-        FOR i IN items        about 500 rows; full scan of 500 documents; index price needs an equality or range predicate on price
+        FOR i IN items        about 500 rows; full scan of 500 documents; index price applies, but its optimizer rule is disabled
           FILTER i.price < 5  about 165 rows
           RETURN i            about 165 rows
 

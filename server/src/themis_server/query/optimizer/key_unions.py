@@ -19,7 +19,7 @@ def select_key_union(steps: Steps, is_nested: bool) -> Steps:
         FOR i IN items FILTER i._key == "k1" || i.price == 5 RETURN i
 
     Before:
-        FOR i IN items                           about 500 rows; full scan of 500 documents; index price needs an equality or range predicate on price
+        FOR i IN items                           about 500 rows; full scan of 500 documents; index price serves only part of an OR, and not i._key == "k1"
           FILTER i._key == "k1" || i.price == 5  about 250 rows
           RETURN i                               about 250 rows
 

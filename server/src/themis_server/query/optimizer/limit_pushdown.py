@@ -51,7 +51,7 @@ def push_down_limits(plan: Block, parameters: Parameters) -> Block:
         RETURN FIRST(FOR i IN items SORT i.price RETURN i)
 
     Before:
-          FOR i IN items          about 500 rows; full scan of 500 documents; index price needs an equality or range predicate on price
+          FOR i IN items          about 500 rows; full scan of 500 documents; index price gives the sort order, but the scan cannot stop early
             SORT i.price          about 500 rows
             RETURN i              about 500 rows
         RETURN FIRST(rows_above)  about 1 row

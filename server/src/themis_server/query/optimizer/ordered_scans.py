@@ -53,7 +53,7 @@ def select_ordered_index(steps: Steps, is_nested: bool) -> Steps:
         FOR i IN items SORT i.price LIMIT 3 RETURN i
 
     Before:
-        FOR i IN items  about 500 rows; full scan of 500 documents; index price needs an equality or range predicate on price
+        FOR i IN items  about 500 rows; full scan of 500 documents; index price gives the sort order, but the scan cannot stop early
           SORT i.price  about 3 rows; top-k sort, k = 3
           LIMIT 3       about 3 rows
           RETURN i      about 3 rows
@@ -172,7 +172,9 @@ def _rivals(scan: Scan, within: IndexRange) -> tuple[IndexRange, ...]:
         [
             one
             for one in (replace(chosen, alternatives=()), *chosen.alternatives)
-            if not _is_within(within, one) or (within.index.sparse and not one.index.sparse)
+            if not _is_within(within, one)
+            or (within.index.sparse and not one.index.sparse)
+            or (scan.candidate and one.index == chosen.index != within.index)  # the other may still be building
         ]
     )
 

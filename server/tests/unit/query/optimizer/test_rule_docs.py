@@ -17,6 +17,7 @@ from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.codegen import projection
 from themis_server.query.cost.choices import PlanSpace
 from themis_server.query.engine import Statement, explain
+from themis_server.query.explain import format_plan
 from themis_server.query.optimizer import CHOOSE_BY_COST, READ_USED_ATTRIBUTES, RULE_NAMES, RULES, RUN_AT_THE_DATA
 from themis_server.query.optimizer.fragmentation import split_plan
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
@@ -59,7 +60,10 @@ def example(rule: str, query: str) -> str:
     """Return a query with its plans without and with a rule, as a docstring shows them."""
     before, after = [
         indent(
-            explain(Statement(query, rules=rules), example_store(rule), now_ms=NOW_MS, random=Random(0)).text, "    "
+            format_plan(
+                explain(Statement(query, rules=rules), example_store(rule), now_ms=NOW_MS, random=Random(0)).steps, None
+            ),
+            "    ",
         )
         for rules in ((f"-{rule}",), ())
     ]
