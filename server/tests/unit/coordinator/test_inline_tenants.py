@@ -34,7 +34,7 @@ async def add_index(node: _Node, tenant: str, field: str) -> None:
     server = node.server
     people = await server.collection(prefix("people", tenant).text)
     await indexes.create(
-        server.catalog, people, IndexRecord(0, "i", "persistent", (field,), False, 0), lambda _: NO_EXTRAS
+        server.catalog, people, IndexRecord(0, field, "persistent", (field,), False, 0), lambda _: NO_EXTRAS
     )
     builder = IndexBuilder(server.replicas, server.catalog, StepSizes(lambda: 0.0))
     while [step async for step in builder.steps()]:
@@ -53,7 +53,7 @@ async def planned(node: _Node, monkeypatch) -> list[str]:
         )
     texts, build = [], planning._build_plan
     monkeypatch.setattr(
-        planning, "_build_plan", lambda statement, run: texts.append(statement.text) or build(statement, run)
+        planning, "_build_plan", lambda statement, *rest: texts.append(statement.text) or build(statement, *rest)
     )
     return texts
 
@@ -91,3 +91,18 @@ def test_a_plan_that_may_hide_a_collection_is_not_shared() -> None:
 
     assert PlanTemplate(("scan", [old]), {"c": old}).instantiate(lambda _: new) == ("scan", [new])
     assert PlanTemplate(("scan", lambda: old), {"c": old}).instantiate(lambda _: new) is None
+
+
+async def test_tenants_share_plans_but_each_chooses_by_its_own_data(node: _Node, planned) -> None:
+    for tenant, common in zip(TENANTS, (b"a", b"b", b"a"), strict=True):
+        for n in range(30):
+            await node.put(f"p{n}", b'{"%b": 1}' % common, "people", tenant)
+        await node.put("both", b'{"a": 1, "b": 1, "tenant": "%b"}' % tenant.encode(), "people", tenant)
+        for field in "ab":
+            await add_index(node, tenant, field)
+    text = "FOR p IN people FILTER p.a == 1 && p.b == 1 RETURN p.tenant"
+    for tenant in TENANTS * 2:
+        assert await node.run(text, {}, namespace=tenant) == [tenant]
+        assert node.extra["stats"]["documents_looked_up"] == 1
+
+    assert len(planned) == 2

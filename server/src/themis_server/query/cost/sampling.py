@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
+from itertools import islice
 from typing import Any, Final, cast
 
 from themis_server.query.codegen.compiler import Program, compile_plan
@@ -12,7 +13,7 @@ from themis_server.query.errors import QueryError
 from themis_server.query.optimizer import RULE_NAMES, Optimizer
 from themis_server.query.plan_templates import PlanTemplate
 from themis_server.query.planner.analysis import is_pure
-from themis_server.query.planner.steps import Block, CollectionName, Filter, Limit, Result, Scan, Step
+from themis_server.query.planner.steps import Block, CollectionName, Filter, Result, Scan, Step
 from themis_server.query.run import Run
 from themis_server.query.statistics import Distribution
 from themis_server.query.store import Collection, Store
@@ -65,9 +66,10 @@ class Evaluator:
 
     def looked_up(self, conditions: Sequence[Node], value: Node, count: int, run: Run, params: Params) -> list[Any]:
         """Like `sampled`, for the first documents in the query's store. The conditions must have an access path."""
-        steps = *[Filter(condition=one) for one in conditions], Limit(offset=0, count=count), Result(value=value)
+        # Without a LIMIT, the query's own lookup is the same probe, and takes no second round.
+        steps = *[Filter(condition=one) for one in conditions], Result(value=value)
         program = self._lookup(*steps).instantiate(run.store.collection)
-        return [] if program is None else _rows(program, run, run.store, params) or []
+        return [] if program is None else _rows(program, run, run.store, params, count) or []
 
     def _compile(self, *steps: Step) -> Program:
         return compile_plan(Block(steps=steps), is_inline=self._is_inline)
@@ -77,12 +79,12 @@ class Evaluator:
         return PlanTemplate(self._compile(*block.steps), {collection.name: collection})
 
 
-def _rows(program: Program, run: Run, store: Store, params: Params) -> list[Any] | None:
+def _rows(program: Program, run: Run, store: Store, params: Params, count: int | None = None) -> list[Any] | None:
     quiet = Run(store, now_ms=run.now_ms, random=run.random, warnings_max=0)
     if store is run.store:
         quiet.stats = run.stats
     try:
-        return list(program(quiet, params))
+        return list(islice(program(quiet, params), count))
     except QueryError:  # the query raises it too, if it gets that far
         return None
 
