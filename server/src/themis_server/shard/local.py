@@ -235,10 +235,10 @@ class LocalHost:
 
         def open_view(replica: Replica, part: ProbePart) -> tuple[ProbePart, PagedReader]:
             if request.level == Level.SNAPSHOT:
-                return part, ViewPages(replica.engine)
+                return part, self._snapshots.pages(request.snapshot, part.group)
             view = self._snapshots.take_view()
             held.callback(view.release)
-            return part, owned_pages(ViewPages(view, view.last_keys), [(part.group, replica.ownership)])
+            return part, owned_pages(ViewPages(view), [(part.group, replica.ownership)])
 
         def to_result(view: tuple[ProbePart, PagedReader], served: ReadGrant) -> ProbeResult:
             views.append(view)

@@ -36,7 +36,7 @@ def committed(view: Reader, intents: Iterable[OpenIntent]) -> tuple[OpenIntent, 
     )
 
 
-def resolved(view: Reader, intents: Iterable[OpenIntent]) -> dict[int, Reader]:
+def resolved(view: Reader, intents: Iterable[OpenIntent]) -> dict[int, Overlay]:
     """Return, by group, the state after committed intents are resolved. Nothing is stored.
 
     The state machine does the work, so counts, index entries and events agree with the entities.
@@ -44,7 +44,7 @@ def resolved(view: Reader, intents: Iterable[OpenIntent]) -> dict[int, Reader]:
     versions: dict[int, dict[bytes, list[int]]] = {}
     for intent in intents:
         versions.setdefault(intent.group, {}).setdefault(intent.transaction, []).append(intent.version)
-    states: dict[int, Reader] = {}
+    states: dict[int, Overlay] = {}
     for group, by_transaction in versions.items():
         commands = [encode_command(Resolve(transaction, tuple(some))) for transaction, some in by_transaction.items()]
         machine, overlay = DataMachine(group, view), Overlay(view)

@@ -9,7 +9,7 @@ import asyncio
 import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from itertools import chain, islice
 from typing import Final, TypeVar
 
@@ -20,6 +20,7 @@ from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.read_guard import ROLES, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
+from themis_server.shard.scatter import owned_pages
 from themis_server.shard.snapshot_wire import (
     ApplyIntents,
     Capture,
@@ -38,6 +39,8 @@ from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import CorruptionError, Reader, ReadView, ViewLost, multi_get_in_order
+from themis_server.storage.pages import PagedReader
+from themis_server.storage.view_pages import ViewPages
 
 T = TypeVar("T")
 
@@ -83,6 +86,8 @@ class _OpenView:
     expiry: asyncio.TimerHandle
     ids: set[bytes]
     """Of all the snapshots that share the storage."""
+    resolved: dict[int, ViewPages] = field(default_factory=dict)
+    """The groups that have committed intents."""
 
 
 class SnapshotViews:
@@ -183,6 +188,7 @@ class SnapshotViews:
         with _reading():
             for group, state in snapshot_intents.resolved(view.storage, intents).items():
                 view.replicas[group] = view.replicas[group].reading_from(_ViewReader(state))
+                view.resolved[group] = ViewPages(view.storage, state)
 
     def _pin(self, view: _OpenView, pin: bytes) -> None:
         view.ids.add(pin)
@@ -225,6 +231,12 @@ class SnapshotViews:
             raise snapshot_lost(f"it does not have group {group} on this node")
         with _reading():
             return read(view.replicas[group]), ReadGrant(ROLES[0], 0, view.versions[group])
+
+    def pages(self, snapshot: bytes, group: int) -> PagedReader:
+        """Return the rows that a shard owns in a snapshot, within a `read` of it."""
+        view = self._views[snapshot]
+        pages = view.resolved.get(group) or ViewPages(view.storage)
+        return owned_pages(pages, [(group, view.replicas[group].ownership)])
 
     def _events(self, snapshot: bytes, step: ReadEvents) -> SnapshotResult:
         start, end = keys.event(step.group, step.after + 1), keys.after_prefix(keys.event(step.group, 0)[:-8])

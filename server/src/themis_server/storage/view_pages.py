@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
 from itertools import chain
 
-from themis_server.storage.engine import Reader
+from themis_server.storage.engine import Overlay, Reader, ReadView
 from themis_server.storage.pages import PAGE_KEYS, Pair, paged
 
 
 class ViewPages:
-    """A `PagedReader` over a `Reader`. Descending scans need `last_keys`, as `ReadView` has it."""
+    """A `PagedReader` over a view, or over an overlay of it that deletes no ranges."""
 
-    def __init__(self, reader: Reader, last_keys: Callable[[bytes, bytes, int], list[bytes]] | None = None) -> None:
-        self._reader = reader
-        self._last_keys = last_keys
+    def __init__(self, view: ReadView, overlay: Overlay | None = None) -> None:
+        self._view = view
+        self._reader: Reader = view if overlay is None else overlay
+        self._changes = {} if overlay is None else overlay.pending
+        self._changed_keys = sorted(self._changes)
 
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
         """Return the values at `keys`, in that order; None where there is none."""
@@ -32,13 +35,22 @@ class ViewPages:
         self, start: bytes, end: bytes, *, descends: bool = False, first: int = PAGE_KEYS
     ) -> Iterator[list[bytes]]:
         """Like `scan`, but yields only keys, optionally in descending order."""
-        if not descends:
-            yield from ([key for key, _ in page] for page in self.scan(start, end))
-            return
-        assert self._last_keys is not None, "queries in a snapshot have no ordered scans"
-        while found := self._last_keys(start, end, first):
-            yield found
-            end, first = found[-1], PAGE_KEYS
+        while start < end:
+            if descends:
+                page, end = self._last_keys(start, end, first)
+            else:
+                page = [key for key, _ in self._reader.scan(start, end, first)]
+                start = page[-1] + b"\0" if len(page) == first else end
+            if page:
+                yield page
+            first = PAGE_KEYS
+
+    def _last_keys(self, start: bytes, end: bytes, limit: int) -> tuple[list[bytes], bytes]:
+        """Return about so many of the greatest keys in a range, and the end of the rest of it."""
+        stored, changed = self._view.last_keys(start, end, limit), self._changed_keys
+        rest = stored[-1] if len(stored) == limit else start
+        found = {*stored, *changed[bisect_left(changed, rest) : bisect_left(changed, end)]}
+        return sorted([key for key in found if self._changes.get(key, b"") is not None], reverse=True), rest
 
     def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
         """Like `scan_keys` for one range after another."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from itertools import product
 from random import Random
 
 import pytest
@@ -289,9 +290,9 @@ async def test_every_node_reads_a_pinned_snapshot_by_index_until_newer_ones_disp
     c, snapshots = await app.bookings(), app.node.gateway.pinned_snapshots
     ref = await snapshots.open()
     await app.put(f"{c['@c']}/new", day=2, hour=1)
-    for node in app.nodes[::2] * 2:
-        result = await node.run(HEAD, c, consistency=await node.node.gateway.pinned_snapshots.use(ref))
-        assert (result["results"], result["extra"]["stats"]["documents_scanned"]) == ([10], 0)
+    for node, (text, hour) in product(app.nodes[::2], [(HEAD, 10), (LAST, 14)] * 2):
+        result = await node.run(text, c, consistency=await node.node.gateway.pinned_snapshots.use(ref))
+        assert (result["results"], result["extra"]["stats"]["documents_scanned"]) == ([hour], 0)
     await refused(app.plain(UPSERT, c, consistency=await snapshots.use(ref)), ErrorCode.QUERY_INVALID)
 
     await snapshots.close(await snapshots.open())
