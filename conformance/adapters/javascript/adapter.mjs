@@ -101,7 +101,20 @@ const OPS = {
   count_collection: { first: ["name"], options: READ },
   create_index: {
     first: ["collection", "fields"],
-    options: [...WRITE, "name", "type", "sparse", "unique", "expire_after_s", "dimensions", "analyzer", "scope", "where", "expressions", "wait"],
+    options: [
+      ...WRITE,
+      "name",
+      "type",
+      "sparse",
+      "unique",
+      "expire_after_s",
+      "dimensions",
+      "analyzer",
+      "scope",
+      "where",
+      "expressions",
+      "wait",
+    ],
   },
   vector_search: {
     first: ["embedding"],

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable
 from typing import Final
 
 import msgspec
@@ -92,10 +92,10 @@ def _pause(core: Core, pause_s: float, deadline: float, progress: str) -> Flow[f
     return min(2 * pause_s, _PAUSE_S_MAX)
 
 
-def has_expressions(given: bool | None, fields: Sequence[str]) -> bool | None:
+def has_expressions(given: bool | None, fields: object) -> bool | None:
     """Return the member `expressions` of a new index.
 
     It is sent with an expression: a server before release 0.5 rejects it, and would otherwise index an attribute.
     """
-    is_needed = isinstance(fields, Sequence) and any(_EXPRESSION.search(str(field)) for field in fields)
+    is_needed = isinstance(fields, Iterable) and any(_EXPRESSION.search(str(field)) for field in fields)
     return True if given is None and is_needed else given
