@@ -27,7 +27,7 @@ from robustness.faults import Fault, FaultContext, Requirement
 from robustness.faults.moves import Moves
 from robustness.faults.registry import all_faults, missing
 from robustness.history import Recorder, now
-from robustness.model_based.coverage import Coverage
+from robustness.model_based.coverage import PLANTED_RANGE_FAULTS, Coverage
 from robustness.model_based.data import NAMESPACE as MODEL_NAMESPACE
 from robustness.model_based.nodes import SharedNodes
 from robustness.model_based.run import LENGTHS, Options
@@ -80,8 +80,8 @@ def main(arguments: list[str] | None = None) -> int:
             file=sys.stderr,
         )
         return 2
-    if (options.encrypted or options.enforced) and options.data:
-        print("--encrypted and --enforced are for a new cluster, not for the one in --data.", file=sys.stderr)
+    if (options.encrypted or options.enforced or options.plant) and options.data:
+        print("--encrypted, --enforced and --plant are for a new cluster, not for that in --data.", file=sys.stderr)
         return 2
     try:
         found = _run_moves(options) if has_moves else _run_faults(options)
@@ -134,6 +134,7 @@ def parser() -> argparse.ArgumentParser:
     made.add_argument(
         "--set", dest="settings", action="append", default=[], metavar="NAME=VALUE", help="a setting of all nodes"
     )
+    made.add_argument("--plant", choices=PLANTED_RANGE_FAULTS, help="a fault in the nodes, which must fail the run")
     made.add_argument("--no-porcupine", action="store_true", help="do not ask for a second opinion on the history")
     made.add_argument("--list", action="store_true", help="name the faults, and end")
     return made
@@ -156,7 +157,7 @@ def _run_moves(options: argparse.Namespace) -> Report:
         coverage = Coverage(Path(probes), options.nodes, options.placement or "hashed")
 
         def adjusted(plan: forming.Plan) -> forming.Plan:
-            program, settings = str(coverage.instrumented_server(None)), {**moves.SETTINGS, **plan.settings}
+            program, settings = str(coverage.instrumented_server(options.plant)), {**moves.SETTINGS, **plan.settings}
             return replace(plan, hosts="one", base_port=ports.block(), program=program, settings=settings)
 
         with _cluster(options, undo, adjusted) as cluster:
@@ -217,6 +218,8 @@ def _cluster(
             encrypted=options.encrypted or node_keys.is_default(),
             settings=dict(setting.split("=", 1) for setting in options.settings),
         )
+        if options.plant:
+            plan = replace(plan, program=str(Coverage(directory, options.nodes).instrumented_server(options.plant)))
         step = Step("forming the cluster", number=1, total=2)
         formed = forming.form(adjusted(plan), step.tick)
         step.done(f"{options.nodes} nodes")

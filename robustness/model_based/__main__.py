@@ -6,7 +6,7 @@ import argparse
 import sys
 from pathlib import Path
 
-from robustness.model_based.coverage import ALL_FAULTS
+from robustness.model_based.coverage import MODEL_FAULTS
 from robustness.model_based.run import LENGTHS, Failure, Options, run
 from robustness.placement import PLACEMENTS
 from tools.cluster.state import ClusterError
@@ -22,7 +22,7 @@ def main() -> int:
     parser.add_argument("--low-thresholds", action="store_true", help="lower all size thresholds to a few rows")
     server = parser.add_mutually_exclusive_group()
     server.add_argument("--program", type=Path, help="another themis-server to test; coverage is then not measured")
-    server.add_argument("--plant", choices=ALL_FAULTS, help="plant a fault in the nodes, which must be found")
+    server.add_argument("--plant", choices=MODEL_FAULTS, help="plant a fault in the nodes, which must be found")
     given = parser.parse_args()
     options = Options(
         given.seed, given.nodes, given.length, given.program, given.plant, given.low_thresholds, given.placement

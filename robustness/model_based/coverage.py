@@ -175,7 +175,13 @@ PLANTED_LARGE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "unordered-parts": {"themis_server.query.parts.dependencies:Dependencies._order": None},
 }
 """Those that only a run with low thresholds finds."""
-ALL_FAULTS: Final = {**PLANTED_FAULTS, **PLANTED_WRITE_FAULTS, **PLANTED_LARGE_FAULTS}
+MODEL_FAULTS: Final = {**PLANTED_FAULTS, **PLANTED_WRITE_FAULTS, **PLANTED_LARGE_FAULTS}
+PLANTED_RANGE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
+    "no-range-validation": {"themis_server.indexes.secondary.range_reads:version_digest": 0},
+    "no-range-locks": {"themis_server.statemachine.read_checks:ReadChecks.range_locks": {}},
+}
+"""Those that need concurrent transactions, which the chaos suite `predicates` finds."""
+ALL_FAULTS: Final = {**MODEL_FAULTS, **PLANTED_RANGE_FAULTS}
 
 
 class Coverage:

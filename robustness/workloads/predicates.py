@@ -12,9 +12,10 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from random import Random
 from typing import Any, Final, NamedTuple
+from uuid import UUID
 
 from robustness.history import ReadRange, Step, WriteRow
-from robustness.workloads.callers import result_of
+from robustness.workloads.callers import result_of, urn_of
 from robustness.workloads.transactions import Method, TransactionClient
 from themis import AsyncThemisClient, AsyncTransaction, ThemisError
 
@@ -92,7 +93,9 @@ class PredicateWorkload:
 
     async def open(self, db: AsyncThemisClient) -> None:
         """Create the collection, its indexes and its vertices."""
-        await db.collection(self._hubs).put_many({f"g{at}": {"group": at} for at in (*self._groups, self._groups.stop)})
+        await db.collection(self._hubs).put_many(
+            {_hub_key(at): {"group": at} for at in (*self._groups, self._groups.stop)}
+        )
         await db.create_collection(self.collection, "graph")
         await db.create_index(self.collection, ["value"], unique=self._is_constrained, wait=True)
         await db.create_index(self.collection, ["group"], scope="global" if self._is_constrained else None, wait=True)
@@ -170,7 +173,7 @@ class PredicateWorkload:
         group = chance.choice(self._groups)
         value = self._latest = group * _WIDTH + chance.randrange(0, _WIDTH, _SERIALS) + next(self._serials)
         steps.append(WriteRow(change.key, value))
-        ends = {"_from": f"{self._hubs}/g{group}", "_to": f"{self._hubs}/g{group + 1}"}
+        ends = {"_from": urn_of(self._hubs, _hub_key(group)), "_to": urn_of(self._hubs, _hub_key(group + 1))}
         return {"_key": change.key, "value": value, "unindexed": value, "group": group, **ends}
 
     def _draw_read(self, chance: Random) -> _Read:
@@ -180,6 +183,10 @@ class PredicateWorkload:
             low, high = self._latest, self._latest + 1
         elif "@high" in _READS[form]:
             low, high = low + chance.randrange(_WIDTH // 2), high + chance.randrange(_WIDTH)
-        given = {"low": low, "high": high, "group": group, "hub": f"{self._hubs}/g{group}"}
+        given = {"low": low, "high": high, "group": group, "hub": urn_of(self._hubs, _hub_key(group))}
         params = {name: value for name, value in given.items() if f"@{name}" in _READS[form]}
         return _Read(form, _READS[form].format(rows=self.collection, hubs=self._hubs), params, low, high)
+
+
+def _hub_key(group: int) -> str:
+    return str(UUID(int=group, version=4))
