@@ -11,7 +11,7 @@ from benchmarks import rounds, servers
 from benchmarks.bench import Bench
 from benchmarks.figures import Figure, paired_ratio
 from benchmarks.load import documents
-from benchmarks.load.transfers import BALANCE, Bank, series_of
+from benchmarks.load.transfers import BALANCE, Bank, Tally, series_of
 from benchmarks.peers import postgres
 from benchmarks.peers.peer import PeerMissingError
 
@@ -66,7 +66,7 @@ def _compare(bench: Bench, node: servers.RunningServer, peer: postgres.Server, a
     )
     bench.say(f"transfers among {accounts:,} accounts, ThemisDB and PostgreSQL in turn")
     script = _SCRIPT.format(table=table, accounts=accounts)
-    taken = rounds.alternate(
+    taken: list[list[Tally]] = rounds.alternate(
         bench.effort,
         [bank.contender(bank.transfer, _CLIENTS, [node.pid]), partial(peer.transactions, script, _CLIENTS)],
     )

@@ -27,7 +27,7 @@ def _equations(tables: Tables, scale: Scale) -> Iterator[tuple[str, _Totals, _To
     warehouse_ytd = _totals(tables["warehouse"], "w", "ytd")
     yield "1", warehouse_ytd, _totals(districts, "w", "ytd")
 
-    last = {(row["w"], row["d"]): row["next_o"] - 1 for row in districts}
+    last: _Totals = {(row["w"], row["d"]): row["next_o"] - 1 for row in districts}
     newest = _totals(new, "w d", "o", max)
     yield "2", last, _totals(orders, "w d", "o", max)
     yield "2", last, {**last, **newest}

@@ -105,7 +105,7 @@ class PredicateWorkload:
     async def _transaction(self, client: TransactionClient, steps: list[Step]) -> None:
         chance = client.chance
         with self._changes(chance, chance.choice((0, 1, 1, 1, 2))) as changes:
-            program = [*changes, *[self._draw_read(chance) for _ in range(chance.randint(1, 2))]]
+            program: list[_Change | _Read] = [*changes, *[self._draw_read(chance) for _ in range(chance.randint(1, 2))]]
             chance.shuffle(program)
 
             async def attempt(tx: AsyncTransaction) -> None:
