@@ -11,7 +11,7 @@ from typing import Final, TypeAlias
 
 import msgspec
 
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.command import APPEND, Write, WriteOp
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.placement import slot_of
@@ -57,6 +57,6 @@ class IndexDependencies:
 
 def adds_dependency(write: Write) -> bool:
     """Whether a write may change a claim or a copy in a way that a lookup sees without reading the document's shard."""
-    if write.emit_event or write.op == WriteOp.CHECK or slot_of(write.collection) is not None:
+    if write.emit_event or write.op in (WriteOp.CHECK, APPEND) or slot_of(write.collection) is not None:
         return False
     return write.expect != _MUST_NOT_EXIST  # the lookup of a new claim reads its holder
