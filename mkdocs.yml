@@ -116,6 +116,7 @@ nav:
       - develop/influxdb-prometheus.md
       - develop/errors-and-retries.md
       - develop/changes.md
+      - develop/change-images.md
       - develop/import-export.md
       - develop/bulk-loading.md
       - develop/http.md
@@ -170,6 +171,7 @@ nav:
       - Transactions: internals/transactions.md
       - Placement: internals/placement.md
       - Range moves: internals/moves.md
+      - Change images: internals/change-images.md
       - Conversion: internals/conversion.md
       - Query execution: internals/queries.md
       - Ordered scans: internals/ordered-scans.md
@@ -240,3 +242,4 @@ nav:
       - 0052 One read barrier per node: adr/0052-one-read-barrier-per-node.md
       - 0053 Global indexes copy whole documents: adr/0053-global-indexes-copy-documents.md
       - 0054 Reads are validated by value: adr/0054-reads-are-validated-by-value.md
+      - 0058 One shard orders a namespace's change images: adr/0058-one-shard-orders-change-images.md

@@ -776,7 +776,7 @@ errors:
     status: 409
     title: Change feed unavailable
     meaning: The collection has no change feed.
-    cause: Its option `change_feed` is false, or it holds time series.
+    cause: Its option `change_feed` is false, it holds time series, or it lacks `change_images` in a feed of several collections.
     remedy: Set the option to true. Query the points of time series by time.
     retryable: "no"
     example:
@@ -786,7 +786,7 @@ errors:
     status: 410
     title: Position expired
     meaning: The change feed cannot continue from this position without a gap.
-    cause: The position is older than `storage.change_feed_retention_s`, the collection was dropped and created again, or a recovery lost writes.
+    cause: The position is older than `storage.change_feed_retention_s`, the collection was dropped and created again, `change_images` was turned off, or a recovery lost writes.
     remedy: Discard what was built from the feed, and read it again with `since=start`.
     retryable: "no"
     example:
