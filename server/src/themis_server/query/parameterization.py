@@ -16,8 +16,6 @@ from typing import Any, Final
 from themis_server.lru import LruCache
 from themis_server.query import tree
 from themis_server.query.errors import QueryError
-from themis_server.query.functions import fulltext, geo, vectors
-from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.parser import parse
 from themis_server.query.parser.shapes import Shape, literal_value, split_literals
 from themis_server.query.planner.steps import Block, Gather, GraphSearch, Scan, Unnest
@@ -27,13 +25,18 @@ _CACHE_BYTES: Final = 4 << 20
 _PREFIX: Final = "__"
 _PLANNED_FIELDS: Final = ("options", "graph", "bounds", "low", "high", "count", "offset")
 """The parts of operations and array operators that the planner evaluates or inspects."""
-_PLANNED_ARGUMENTS: Final = {"ANALYZER": 1, "EXISTS": 1, "TOKENS": 1, "WORDS": 1, "PHRASE": 2, "GEO_DISTANCE": 2}
+_PLANNED_ARGUMENTS: Final = {
+    "ANALYZER": 1,
+    "EXISTS": 1,
+    "TOKENS": 1,
+    "WORDS": 1,
+    "PHRASE": 2,
+    "GEO_DISTANCE": 2,
+    "KEEP": 1,
+    "UNSET": 1,
+    "HAS": 1,
+}
 """The first such argument of a function; all later ones are too."""
-_COUNTS: Final = frozenset({"LENGTH", "COUNT", "FIND_FIRST", "CONTAINS", "POSITION"})
-"""Compared with a small number, these become existence or prefix tests."""
-_LOOKUPS: Final = frozenset({"STARTS_WITH", "LIKE", "CONTAINS", "POSITION", "IN_RANGE", "REGEX_TEST", "DOCUMENT"})
-_SEARCH_MODULES: Final = frozenset({fulltext.__name__, geo.__name__, vectors.__name__})
-_ARITHMETIC: Final = frozenset("+-*/%")
 
 
 class _Pattern:
@@ -58,7 +61,7 @@ class _Pattern:
                     self._sources[at] = firsts.setdefault((source, literal), at)
                 elif literal != earlier._sample[at]:
                     self._sources[at] = firsts.setdefault((earlier._sample[at], literal), at)
-            self._format = "".join(self._pieces(shape, set(_value_offsets(parse(text), is_indexable=False))))
+            self._format = "".join(self._pieces(shape, set(_value_offsets(parse(text)))))
         self._expected = itemgetter(*self._sources)
         self._text = "" if self._embedded else self._format % ()
 
@@ -121,20 +124,15 @@ def is_simple(block: Block) -> bool:
             return not loops
 
 
-def _value_offsets(node: tree.Node, *, is_indexable: bool) -> Iterator[int]:
-    """Yield the offsets of the literals that are mere values to the planner.
-
-    `is_indexable`: whether an expression here may be matched with that of an index.
-    """
+def _value_offsets(node: tree.Node) -> Iterator[int]:
+    """Yield the offsets of the literals for which a bind parameter gets the same plan."""
     if isinstance(node, tree.Literal | tree.Array):
         yield node.at
-    if isinstance(node, tree.Operation):
-        is_indexable = isinstance(node, tree.Filter | tree.Sort | tree.Let | tree.Collect)
-    for child in _operands(node, is_indexable=is_indexable):
-        yield from _value_offsets(child, is_indexable=is_indexable)
+    for child in _operands(node):
+        yield from _value_offsets(child)
 
 
-def _operands(node: tree.Node, *, is_indexable: bool) -> list[tree.Node]:
+def _operands(node: tree.Node) -> list[tree.Node]:
     match node:
         case tree.Member(_, value):
             return [value]
@@ -146,22 +144,5 @@ def _operands(node: tree.Node, *, is_indexable: bool) -> list[tree.Node]:
             return [of]
         case tree.Call(name, arguments) if name in _PLANNED_ARGUMENTS:
             return list(arguments[: _PLANNED_ARGUMENTS[name]])
-        case tree.Binary(_, tree.Call(name) as call, tree.Literal()) if name in _COUNTS:
-            return [call]
-        case tree.Binary(_, tree.Literal(), tree.Call(name) as call) if name in _COUNTS:
-            return [call]
-    if is_indexable and _is_computation(node) and _has_attribute(node):
-        return list(filter(_has_attribute, children(node)))
     planned = {id(getattr(node, name, None)) for name in _PLANNED_FIELDS}
     return [child for child in children(node) if id(child) not in planned]
-
-
-def _is_computation(node: tree.Node) -> bool:
-    """Whether an expression computes a value that could be indexed, as opposed to searching for one."""
-    if isinstance(node, tree.Call) and (function := FUNCTIONS.get(node.name)) is not None:
-        return function.name not in _LOOKUPS and function.call.__module__ not in _SEARCH_MODULES
-    return isinstance(node, tree.Ternary) or (isinstance(node, tree.Binary) and node.operator in _ARITHMETIC)
-
-
-def _has_attribute(node: tree.Node) -> bool:
-    return any(isinstance(found, tree.Attribute | tree.Index) for found in nodes(node))

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from server.tests.unit.query.helpers import people, run_query
+from server.tests.unit.query.optimizer.test_computed_indexes import checked, indexed
 from themis_server.query import parameterization, planning
 from themis_server.query.errors import QueryError
 from themis_server.query.parameterization import parameterize
@@ -73,9 +74,6 @@ def test_only_literals_that_vary_become_parameters_and_equal_ones_share_one() ->
     [
         "LIMIT {0}",
         "FILTER d['{0}']",
-        "FILTER SUBSTRING(d.a, 0, {0}) == 'x'",
-        "SORT d.a * {0}",
-        "FILTER LENGTH(FOR e IN c RETURN e) > {0}",
         "FILTER PHRASE(d.a, 'x', 'text_{0}')",
         "FOR v IN 1..{0} OUTBOUND d GRAPH 'g{0}' OPTIONS {{order: '{0}'}}",
     ],
@@ -83,6 +81,30 @@ def test_only_literals_that_vary_become_parameters_and_equal_ones_share_one() ->
 def test_what_the_planner_inspects_stays_literal(rest: str) -> None:
     template = f"FOR d IN c {rest} RETURN {{1}}"
     assert _rewritten(template, (1, 5), (2, 6), (3, 7)).startswith(template.format(3, "@__"))
+
+
+@pytest.mark.parametrize(
+    ("field", "where", "condition", "values"),
+    [
+        ("LEFT(a, 1)", None, "LEFT(d.a, {}) == 'A'", (3, 2, 1)),
+        ("(n * -2)", None, "d.n * -{} > -5", (4, 3, 2)),
+        ("n", "a == 'a'", "d.a == '{}' AND d.n == 104", "xya"),
+        ("n", "a IN [1, 7]", "d.a IN {} AND d.n == 80", ([2], [7, 3], [7])),
+        ("a", None, "d.a LIKE '{}'", ("%a", "%b", "A%")),
+        ("a", None, "LEFT(d.a, {}) == 'A'", (3, 2, 1)),
+        ("a", None, "FIND_FIRST(d.a, 'A') == {}", (2, 1, 0)),
+        ("n", None, "{0} == 0 OR d.n == {0}", (1, 0, 5)),
+        ("n", None, "d.n == 1 AND LENGTH(FOR e IN c FILTER e.n > 160 RETURN e) > {}", (7, 5, 0)),
+    ],
+)
+def test_a_shared_plan_reads_no_more_than_one_for_the_literal(field, where, condition, values) -> None:
+    store = indexed(field, **({"where": where} if where else {}))
+    for value in values:
+        text = f"FOR d IN c FILTER {condition.format(value)} RETURN d.n"
+        generic, params = parameterize(text, {})
+        own, shared = checked(store, text), checked(store, generic, **params)
+        assert shared.documents_read <= own.documents_read
+    assert (bool(params), shared.documents_scanned) == (True, 0)
 
 
 @pytest.mark.parametrize(("text", "params"), [("RETURN [{}, @__0]", {}), ("RETURN {}", {"__0": 1})])
