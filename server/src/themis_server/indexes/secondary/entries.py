@@ -33,7 +33,7 @@ FIELD_BYTES_MAX: Final = 1024
 KEY: Final = "_key"
 _SYSTEM: Final = (KEY, "_id", "_rev")
 
-_SPANS_MAX: Final = 1000
+SPANS_MAX: Final = 1000
 _STAR: Final = "[*]"
 _EXPRESSION_MARK: Final = "."
 
@@ -227,7 +227,7 @@ def spans(index: Index, condition: IndexCondition) -> list[Span] | None:
             return [EntrySpan(entry, after_prefix(entry))]
     if not all(equal):
         return []
-    if prod(map(len, condition.equal)) > _SPANS_MAX or (index.sparse and _matches_nulls(index, condition)):
+    if prod(map(len, condition.equal)) > SPANS_MAX or (index.sparse and _matches_nulls(index, condition)):
         return None
     found = [OVERFLOW_SPAN] if any(_STAR in field for field in index.fields) else []
     return found + _bounded(condition)
@@ -236,7 +236,7 @@ def spans(index: Index, condition: IndexCondition) -> list[Span] | None:
 def exact_spans(index: Index, condition: IndexCondition) -> list[Span] | None:
     """Return disjoint ranges with exactly the matching entries, apart from `OVERFLOW_SPAN`; None if there are none."""
     values = chain(*condition.equal, (condition.low, condition.high))
-    if prod(map(len, condition.equal)) > _SPANS_MAX or not all(map(is_exact_scalar, values)):
+    if prod(map(len, condition.equal)) > SPANS_MAX or not all(map(is_exact_scalar, values)):
         return None
     return None if index.sparse and _matches_nulls(index, condition) else _bounded(condition)
 

@@ -6,7 +6,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from copy import copy
 from functools import partial
-from itertools import chain, islice, repeat, starmap
+from itertools import chain, islice, product, repeat, starmap
+from math import prod
 from typing import Any, Final, Self
 
 import msgspec
@@ -14,6 +15,7 @@ from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import (
     OVERFLOW_SPAN,
+    SPANS_MAX,
     Index,
     Span,
     parse_field,
@@ -43,6 +45,7 @@ _PROBE_COST: Final = 20
 _REMOTE_PROBES_MIN: Final = 4
 _REMOTE_PROBE_COST: Final = 1000
 """The same when part of the index is on nodes of release 0.4."""
+_LIST_MAX: Final = 20_000
 _TYPE_SAMPLE_MAX: Final = 100
 _SELECTIVE_MATCHES_MAX: Final = 1000
 """A routed lookup with more matches gives way to alternative indexes."""
@@ -154,7 +157,9 @@ class IndexScanner:
                 self.run.stats.documents_looked_up += len(pairs)
                 return iter([pairs] if pairs else ())
             self.run.report_change(UNROUTED)
-        usable = [(union, ranges) for union in candidates if (ranges := spans_by_index(union)) is not None]
+        usable = [
+            (union, ranges) for union in candidates if (ranges := spans_by_index(union) or self._long_list(union))
+        ]
         for fraction in _SELECTIVITY_STEPS if len(usable) > 1 else (SELECTIVITY_MAX,):
             for union, ranges in usable:
                 with self.selected():
@@ -174,6 +179,16 @@ class IndexScanner:
         """Tell a profile that other lookups than the planned ones find the documents."""
         names = " and ".join(dict.fromkeys([lookup[0].name for lookup in union]))
         self.run.report_change(f"switched to an index range scan using {names}")
+
+    def _long_list(self, union: Sequence[Lookup]) -> dict[int, list[Span]] | None:
+        """Return the spans of an IN list beyond `SPANS_MAX`, if so many probes still beat a scan."""
+        index, equal, low, high = union[0]
+        count = prod(map(len, equal))
+        if len(union) > 1 or not SPANS_MAX < count <= _LIST_MAX:
+            return None
+        if count * _PROBE_COST > self.run.estimated_count(self.collection):
+            return None
+        return spans_by_index([(index, [[value] for value in values], low, high) for values in product(*equal)])
 
     def routed(self, union: Sequence[Lookup], ranges: Mapping[int, Sequence[Span]]) -> RoutedLookup | None:
         """Return the routed read of some lookups, given their spans; None unless they select the same shard."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from itertools import takewhile
 from typing import Final
 
@@ -14,7 +13,8 @@ from themis_server.query.optimizer.predicate_pushdown import push_down_predicate
 from themis_server.query.optimizer.predicates import operands
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.planner.analysis import CLOCK, defined_variables, used_variables
-from themis_server.query.planner.steps import Compute, Filter, Modify, Scan, Step, Subplan, Variable
+from themis_server.query.planner.steps import Compute, Filter, Modify, Scan, Step, Subplan
+from themis_server.query.planner.variables import VariableAllocator
 from themis_server.query.tree import Binary, Call, Expansion, Match, Node, Ternary
 from themis_server.query.walk import map_children, nodes
 
@@ -22,7 +22,7 @@ _STABLE: Final = frozenset({"DOCUMENT", "COLLECTION_COUNT", "CURRENT_DATABASE", 
 """Impure functions whose value may be reused until the query writes."""
 
 
-def hoist_bounds(steps: Steps, ids: Iterator[int], *, is_nested: bool) -> Steps:
+def hoist_bounds(steps: Steps, variables: VariableAllocator, *, is_nested: bool) -> Steps:
     """Move such values, and the LETs with others that do not depend on the document, into LETs before the scan."""
     if not any(isinstance(step, Compute) or (isinstance(step, Filter) and _reads(step)) for step in steps):
         return steps
@@ -31,11 +31,11 @@ def hoist_bounds(steps: Steps, ids: Iterator[int], *, is_nested: bool) -> Steps:
     for at, scan in reversed(list(enumerate(before_writes))):
         if isinstance(scan, Scan):
             body = list(takewhile(lambda step: isinstance(step, Filter | Compute), found[at + 1 :]))
-            found = (*found[:at], *_hoisted(scan, body, ids), *found[at + 1 + len(body) :])
+            found = (*found[:at], *_hoisted(scan, body, variables), *found[at + 1 + len(body) :])
     return steps if found == placed else found
 
 
-def _hoisted(scan: Scan, body: list[Step], ids: Iterator[int]) -> list[Step]:
+def _hoisted(scan: Scan, body: list[Step], variables: VariableAllocator) -> list[Step]:
     varying, needed = {scan.variable.id}, set[int]()
     invariant: list[Compute] = []
     for at, step in enumerate(body):
@@ -47,7 +47,7 @@ def _hoisted(scan: Scan, body: list[Step], ids: Iterator[int]) -> list[Step]:
             break  # it may guard what follows
         elif varying & used_variables(step) == {scan.variable.id}:
             extracted: list[Compute] = []
-            condition = _extracted(step.condition, varying, extracted, ids)
+            condition = _extracted(step.condition, varying, extracted, variables)
             if constrains_indexed_field(scan, condition):
                 body[at] = replace(step, condition=condition)
                 invariant += extracted
@@ -60,13 +60,12 @@ def _hoisted(scan: Scan, body: list[Step], ids: Iterator[int]) -> list[Step]:
     return [*moved, scan, *[step for step in body if step not in moved]]
 
 
-def _extracted(node: Node, varying: set[int], found: list[Compute], ids: Iterator[int]) -> Node:
+def _extracted(node: Node, varying: set[int], found: list[Compute], variables: VariableAllocator) -> Node:
     """Replace the largest invariant parts that read data by variables, unless an invariant condition may guard them."""
     if not _reads(node):
         return node
     if _is_invariant(node, varying):
-        number = next(ids)
-        found.append(Compute(variable=Variable(id=number, name=f"bound{number}"), value=node, at=node.at))
+        found.append(Compute(variable=variables.variable("bound"), value=node, at=node.at))
         return found[-1].variable
     match node:
         case Subplan() | Ternary() | Expansion() | Match():
@@ -75,7 +74,7 @@ def _extracted(node: Node, varying: set[int], found: list[Compute], ids: Iterato
             _is_invariant(one, varying) for one in operands(node, operator)[:-1]
         ):
             return node
-    return map_children(node, lambda child: _extracted(child, varying, found, ids))
+    return map_children(node, lambda child: _extracted(child, varying, found, variables))
 
 
 def _reads(node: Node) -> bool:

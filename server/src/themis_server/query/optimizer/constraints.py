@@ -145,6 +145,8 @@ class PredicateAnalyzer:
                 return self._compare(node, "NOT IN", FALSY)
             case Unary("!", Call("IN_RANGE", (value, low, high, _, _))):
                 return self._lossy(self._any([self._relate(value, "<=", low), self._relate(value, ">=", high)]))
+            case Unary("!", Call("HAS", (of, Literal(str() as name)))):
+                return self._lossy(self._compare(Attribute(of, name), "==", NULL))
             case Unary("!", operand):
                 return self._compare(operand, "IN", FALSY)
             case Binary(operator, left, right):
@@ -167,7 +169,7 @@ class PredicateAnalyzer:
                 return self._relate(text, "ILIKE", pattern)
             case "POSITION", (array, value) | (array, value, Literal(False)):
                 return self._lossy(self._relate(value, "IN", array))
-            case "LENGTH", (array,):
+            case "LENGTH" | "FIRST", (array,):
                 return self._nonempty(array)
             case name, (value,) if name in _TYPES:
                 return self._all([self._compare(value, *bound) for bound in _TYPES[name].items()])
@@ -214,6 +216,12 @@ class PredicateAnalyzer:
                 return self._compare_row(items, operator, value)
             case Call("LENGTH", (array,)) if operator in MIRRORED:
                 return self._any([self._compare(_ZERO, operator, value), self._nonempty(array)])
+            case Call("FIRST", (array,)) | Index(Expansion() | Subplan() as array) if operator in MIRRORED:
+                return self._any([self._compare(NULL, operator, value), self._nonempty(array)])
+            case Expansion() | Subplan() if operator in MIRRORED:
+                return self._any([self._compare(Array(()), operator, value), self._nonempty(subject)])
+            case Call("LEFT" | "SUBSTRING") if operator == "IN" and (items := items_of(value)):
+                return self._any([self._compare(subject, "==", item) for item in items])
             case Call("POSITION", (array, one, Literal(True))) if operator in MIRRORED:
                 absent = [self._compare(result, operator, value) for result in (NULL, Literal(value=-1))]
                 return self._lossy(self._any([*absent, self._relate(one, "IN", array)]))

@@ -35,7 +35,7 @@ def select_fulltext_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[St
           FILTER "fox" IN WORDS(u.bio, "text_en")  about 1 row
           RETURN u                                 about 1 row
 
-    Does not apply in subqueries, if the scan is by key, place or vector, to nested attributes, to the identity analyzer,
+    Does not apply in subqueries, to key, geo or vector lookups, to nested attributes, to the identity analyzer,
     or if the terms depend on a variable.
     """
     scan = steps[0]

@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import groupby
+from itertools import groupby, takewhile
 
 from themis_server.query.optimizer.constraints import scan_conditions
 from themis_server.query.optimizer.index_ranges import constrains_indexed_field
-from themis_server.query.optimizer.predicates import binary, joined, substituted
+from themis_server.query.optimizer.predicates import MIRRORED, binary, joined, substituted
 from themis_server.query.optimizer.scans import Steps
+from themis_server.query.optimizer.simplification import has_raw_endpoint
 from themis_server.query.planner.analysis import conjuncts, defined_variables, is_infallible, is_pure, used_variables
-from themis_server.query.planner.steps import Compute, Filter, Scan, Step, Unnest, Variable
+from themis_server.query.planner.steps import Collect, Compute, Filter, Scan, Step, Unnest, Variable
 from themis_server.query.tree import Attribute, Binary, Call, Current, Expansion, Match, Node
 
 
 def add_implied_filters(steps: Steps) -> Steps:
-    """Add transitive equalities, and the conditions on an array that a loop over it has."""
+    """Add transitive equalities, the conditions on an array that a loop over it has, and those on group keys."""
+    steps = tuple([one for at, step in enumerate(steps) for one in (*_on_group_keys(steps, at), step)])
     if sum([isinstance(step, Scan | Unnest) for step in steps]) < 2:
         return steps
     found: list[Step] = []
@@ -29,6 +31,23 @@ def add_implied_filters(steps: Steps) -> Steps:
             if any(constrains_indexed_field(scan, condition) for scan in scans):
                 found.append(Filter(condition=condition, at=condition.at))
     return tuple(found)
+
+
+def _on_group_keys(steps: Steps, at: int) -> Iterator[Filter]:
+    """A comparison of a group key after a COLLECT also holds for the rows of the group."""
+    if not isinstance(collect := steps[at], Collect) or not all(map(is_pure, steps[: at + 1])):
+        return
+    keys: dict[Node, Node] = {group.variable: group.value for group in collect.groups if is_infallible(group.value)}
+    for one in takewhile(is_pure, scan_conditions(steps, at)):
+        if isinstance(one, Binary) and one.operator in (*MIRRORED, "IN") and is_infallible(one):
+            condition = binary(keys.get(one.left, one.left), one.operator, keys.get(one.right, one.right))
+            is_known = defined_variables(collect).isdisjoint(used_variables(condition)) and not has_raw_endpoint(
+                condition
+            )
+            if is_known and any(
+                isinstance(scan, Scan) and constrains_indexed_field(scan, condition) for scan in steps[:at]
+            ):
+                yield Filter(condition=condition, at=one.at)
 
 
 def _transitive(steps: Steps) -> Iterator[Node]:

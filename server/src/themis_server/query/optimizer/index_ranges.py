@@ -25,9 +25,9 @@ from themis_server.query.optimizer.constraints import (
 from themis_server.query.optimizer.index_fields import usable_indexes
 from themis_server.query.optimizer.key_lookup import key_term
 from themis_server.query.optimizer.predicates import binary, joined
-from themis_server.query.planner.analysis import used_variables
+from themis_server.query.planner.analysis import is_infallible, used_variables
 from themis_server.query.planner.steps import GeoRange, IndexRange, PartialIndex, Restriction, Scan
-from themis_server.query.tree import Node
+from themis_server.query.tree import Current, Expansion, Node
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 _ELEMENTS_MAX: Final = 4
@@ -137,6 +137,7 @@ def _union(parts: Sequence[tuple[Conjunction, IndexRange | None]]) -> IndexRange
     for terms, found in parts:
         preconditions = [term.value for term in terms if term.field is None]
         if found is not None:
+            preconditions += _satisfiable(terms) if len(parts) > 1 else ()
             ranges[replace(found, when=joined("&&", preconditions)) if preconditions else found] = None
         elif preconditions:
             unserved.append(joined("&&", preconditions))
@@ -147,6 +148,14 @@ def _union(parts: Sequence[tuple[Conjunction, IndexRange | None]]) -> IndexRange
         return None
     weakest, *others = sorted(needed, key=range_rank)  # the first stands for the union when ranges are compared
     return replace(weakest, union=tuple(others), unless=joined("||", unserved) if unserved else None)
+
+
+def _satisfiable(terms: Conjunction) -> Iterator[Node]:
+    """`a == x && a < y` has matches only if `x != y`. Expanding a keyset condition gives such disjuncts."""
+    known = {term.field: term.value for term in terms if term.operator == "==" and not term.element}
+    for term in terms:
+        if term.operator in ("<", ">", "!=") and term.field in known:
+            yield from filter(is_infallible, [binary(known[term.field], "!=", term.value)])
 
 
 def _contains(wide: IndexRange, narrow: IndexRange) -> bool:
@@ -172,11 +181,23 @@ def _match(index: Index, terms: Conjunction) -> IndexRange | None:
         if (equality := _equality(found)) is None:
             restrictions = tuple([_restriction(term) for term in found if term.element == found[0].element])
             break
-        equal.append(equality)
+        equal.append(_without_excluded(equality, found))
     if not equal and not restrictions:
         return None
     values, is_list = tuple([term.value for term in equal]), tuple([term.operator == "IN" for term in equal])
     return IndexRange(index=index, equal=values, is_list=is_list, restrictions=restrictions)
+
+
+def _without_excluded(equality: Term, terms: Sequence[Term]) -> Term:
+    """Remove from an IN list the values that other terms rule out."""
+    tests = [
+        binary(Current(), term.operator, term.value)
+        for term in terms
+        if term.operator in ("!=", "NOT IN") and term.element == equality.element == 0 and is_infallible(term.value)
+    ]
+    if equality.operator != "IN" or not tests:
+        return equality
+    return equality._replace(value=Expansion(equality.value, where=joined("&&", tests)))
 
 
 def _restriction(term: Term) -> Restriction:
@@ -252,6 +273,6 @@ def _route(scan: Scan, within: IndexRange, fields: int) -> IndexRoute | None:
     index = within.index
     for one in (within, *within.union):
         may_be_null = len(one.equal) + (one.low is not None) < len(index.fields)
-        if one.index != index or one.when or one.unless or (index.sparse and may_be_null):
+        if one.index != index or one.unless or (index.sparse and may_be_null):
             return None
     return best_route(scan.collection.routes, index, fields)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Hashable
-from itertools import count, islice
+from itertools import islice
 from typing import Any, Final, TypeVar
 
 from msgspec.structs import replace
@@ -17,9 +17,21 @@ from themis_server.query.optimizer.scans import Steps
 from themis_server.query.optimizer.simplification import Constants, Simplifier
 from themis_server.query.optimizer.subquery_flattening import flatten_subqueries
 from themis_server.query.planner.analysis import has_writing_subquery, is_constant, used_variables
-from themis_server.query.planner.steps import Block, Compute, Filter, Modify, Scan, Sort, Step, Unnest, Variable
+from themis_server.query.planner.steps import (
+    Block,
+    Collect,
+    Compute,
+    Filter,
+    Modify,
+    Scan,
+    Sort,
+    Step,
+    Unnest,
+    Variable,
+)
+from themis_server.query.planner.variables import VariableAllocator
 from themis_server.query.tree import Attribute, Literal, Node
-from themis_server.query.walk import map_children, nodes
+from themis_server.query.walk import NodeT, map_children, nodes
 
 T = TypeVar("T", bound=Hashable)
 
@@ -49,14 +61,15 @@ def normalize(plan: Block, constants: Constants) -> Block:
     parts = list(nodes(plan))
     if not any(isinstance(one, Scan) for one in parts):
         return plan
-    found = _Normalizer(plan, parts, constants).block(plan, is_nested=False)
+    normalizer = _Normalizer(plan, parts, constants)
+    found = normalizer.block(normalizer.flattened(plan, is_nested=False), is_nested=False)
     return plan if found == plan else found
 
 
 class _Normalizer:
     def __init__(self, plan: Block, parts: list[Node], constants: Constants) -> None:
         self._uses = Counter([one.id for one in parts if isinstance(one, Variable)])
-        self._ids = count(max(self._uses) + 1)
+        self._variables = VariableAllocator(plan)
         self._uses.subtract(set(self._uses))  # one occurrence is the definition
         self._documents = {one.variable.id: one.collection for one in parts if isinstance(one, Scan)}
         self._writes = any(isinstance(one, Modify) for one in parts)
@@ -65,16 +78,29 @@ class _Normalizer:
         self._constants = _ConstantVariables(constants, definitions)
         self._simplifier = Simplifier(self._constants, self._documents)
 
+    def flattened(self, node: NodeT, *, is_nested: bool = True) -> NodeT:
+        """Flatten subqueries, innermost first."""
+        found = map_children(node, self.flattened)
+        if not isinstance(found, Block):
+            return found
+        return replace(
+            found, steps=flatten_subqueries(found.steps, self._uses, is_nested=is_nested, writes=self._writes)
+        )
+
     def block(self, block: Block, *, is_nested: bool) -> Block:
-        steps: Steps = tuple([map_children(step, self._subqueries) for step in block.steps])
-        steps = flatten_subqueries(steps, self._uses, is_nested=is_nested, writes=self._writes)
-        if any(isinstance(step, Scan) for step in steps):
-            steps = inline_aliases(match_expressions(steps, self._constants), self._uses, self._documents)
-            steps = match_expressions(tuple(filter(None, map(self._simplified, steps))), self._constants)
-            if not self._writes_between_rows:
-                steps = hoist_bounds(steps, self._ids, is_nested=is_nested)
-            steps = match_partial_indexes(add_implied_filters(steps), self._constants)
-        return replace(block, steps=tuple(map(self._with_simple_source, steps)))
+        """Apply the other passes. Aliases are inlined outermost first, because subqueries use them."""
+        if not any(isinstance(step, Scan) for step in block.steps):
+            return replace(block, steps=self._inner_blocks(block.steps))
+        steps = inline_aliases(match_expressions(block.steps, self._constants), self._uses, self._documents)
+        steps = match_expressions(
+            tuple(filter(None, map(self._simplified, self._inner_blocks(steps)))), self._constants
+        )
+        if not self._writes_between_rows:
+            steps = hoist_bounds(steps, self._variables, is_nested=is_nested)
+        return replace(block, steps=match_partial_indexes(add_implied_filters(steps), self._constants))
+
+    def _inner_blocks(self, steps: Steps) -> Steps:
+        return tuple([self._with_simple_source(map_children(step, self._subqueries)) for step in steps])
 
     def _subqueries(self, node: Node) -> Node:
         return self.block(node, is_nested=True) if isinstance(node, Block) else map_children(node, self._subqueries)
@@ -85,7 +111,7 @@ class _Normalizer:
             return None if isinstance(found, Literal) and found.value is True else replace(step, condition=found)
         if isinstance(step, Sort):
             return replace(step, keys=tuple([replace(key, value=self._sort_key(key.value)) for key in step.keys]))
-        return step
+        return map_children(step, self._simplifier.value) if isinstance(step, Collect) else step
 
     def _with_simple_source(self, step: Step) -> Step:
         if isinstance(step, Unnest) and not self._documents.keys().isdisjoint(used_variables(step.source)):

@@ -118,6 +118,9 @@ class Simplifier:
                 return self._call(node)
             case Ternary(first, None, other) | Binary("||", first, other) if not is_constant(other):
                 return node if (holds := self._truth(first)) is None else first if holds else other
+            case Binary("==", Array(ones), Array(others)) if len(ones) == len(others) <= _EXPANDED_MAX:
+                if is_infallible(node) and not has_raw_endpoint(node):
+                    return joined("&&", [binary(one, "==", other) for one, other in zip(ones, others, strict=True)])
             case Binary("==" | "!=" as operator, left, right):
                 for test, other in ((left, right), (right, left)):
                     if _is_boolean(test) and (wanted := self._decide(other, _boolean)) is not None:
@@ -171,7 +174,7 @@ class Simplifier:
         """Whether a value is a document or has indexed attributes. Others may be maps, with a plan for every key."""
         path = ""
         while isinstance(node, Attribute):
-            node, path = node.of, f"{node.name}.{path}"
+            path, node = f"{node.name}.{path}", node.of
         if not isinstance(node, Variable) or (collection := self._documents.get(node.id)) is None:
             return False
         return not path or any(field.startswith(path) for index in collection.indexes for field in index.fields)

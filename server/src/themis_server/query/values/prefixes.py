@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import sys
+from itertools import accumulate
 from typing import Final
 
 _LIKE_LITERAL: Final = re.compile(r"(?:\\[%_\\]|[^%_])*")
@@ -23,8 +24,16 @@ def like_prefix(pattern: str) -> tuple[str, bool]:
 
 def regex_prefix(expression: str) -> str:
     """Return the prefix of an anchored regular expression. One with alternatives or flags has none."""
-    found = None if "|" in expression or "(?" in expression else _REGEX_LITERAL.match(expression)
+    found = None if "(?" in expression or _has_alternatives(expression) else _REGEX_LITERAL.match(expression)
     return "" if found is None else _REGEX_ESCAPE.sub(r"\1", found[1])
+
+
+def _has_alternatives(expression: str) -> bool:
+    """Whether there may be a `|` outside all groups. Sets and escapes can hide parentheses."""
+    if "[" in expression or "\\" in expression:
+        return "|" in expression
+    depths = accumulate([(character == "(") - (character == ")") for character in expression])
+    return ("|", 0) in zip(expression, depths, strict=True)
 
 
 def case_variants(prefix: str, count_max: int) -> list[str]:

@@ -262,3 +262,11 @@ def test_a_large_integer_that_is_compared_for_equality_does_not_slow_the_order_b
     )
 
     assert (told.rows, told.execution.stats.documents_looked_up) == ([1, 3], 4)
+
+
+@pytest.mark.parametrize(("size", "asked"), [(100_000, "index 1 of cities"), (3, "scan cities")])
+def test_a_long_list_uses_the_index_of_a_large_collection(size: int, asked: str) -> None:
+    store = people(has_indexes=True)
+    store.count = lambda _: size
+    found = run_query("FOR c IN cities FILTER c.rank IN @all RETURN c.rank", store, {"all": [*range(3, 1004)]})
+    assert (found.rows, store.asked) == ([3], [asked])
