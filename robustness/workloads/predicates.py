@@ -146,7 +146,7 @@ class PredicateWorkload:
             if change.operation == "REMOVE":
                 await client.db.delete("graph", self.collection, change.key)
             else:
-                await client.db.put("graph", self.collection, change.key, document)
+                await client.db.put("graph", self.collection, document.pop("_key"), document)
 
     @contextmanager
     def _changes(self, chance: Random, count: int) -> Iterator[list[_Change]]:
