@@ -192,7 +192,9 @@ class ProbeReader:
         if not (is_scan_order or order.ties.skips):  # otherwise one shard may have all that is wanted
             surplus_max = order.surplus_max and self._quota(order.surplus_max)
             order = order._replace(wanted=self._quota(order.wanted), surplus_max=surplus_max)
-        examined_max = math.inf if order.examined_max is None else order.examined_max * self._share
+        examined_max = (
+            math.inf if order.examined_max is None else order.examined_max * (1 if is_scan_order else self._share)
+        )
         sorted_max = _ENTRIES_MAX if probe.part_max is None else SORTED_ENTRIES_MAX
         if order.offset:
             order = order._replace(offset=int(order.offset * self._share))

@@ -6,6 +6,8 @@ It rewrites a whole plan before the other rules, which then choose the indexes.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
+from operator import eq
 from typing import Final
 
 from msgspec.structs import replace
@@ -14,7 +16,7 @@ from themis_server.query.optimizer.aggregate_splitting import counting, split_ag
 from themis_server.query.optimizer.index_fields import field_of
 from themis_server.query.optimizer.predicates import NULL, binary, call
 from themis_server.query.optimizer.scans import Steps
-from themis_server.query.optimizer.subquery_uses import Use, UseFinder
+from themis_server.query.optimizer.subquery_uses import Naturals, Use, UseFinder
 from themis_server.query.planner.analysis import is_infallible, only_reads
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.steps import (
@@ -26,14 +28,17 @@ from themis_server.query.planner.steps import (
     GraphSearch,
     Group,
     Limit,
+    Loop,
     Result,
     Scan,
     Sort,
+    Step,
     Subplan,
     Unnest,
+    Variable,
 )
 from themis_server.query.planner.variables import VariableAllocator
-from themis_server.query.tree import Array, Attribute, Literal, Node, Object
+from themis_server.query.tree import Array, Attribute, Call, Literal, Member, Node, Object
 from themis_server.query.walk import children, map_children
 
 PUSH_DOWN_LIMITS: Final = "push-down-limits"
@@ -63,15 +68,17 @@ def push_down_limits(plan: Block, parameters: Parameters) -> Block:
             RETURN i              about 1 row
         RETURN FIRST(rows_above)  about 1 row
 
-    Does not apply to subqueries that write or are random, or to positions that depend on a variable.
+    Does not apply to subqueries that write or are random, or to positions that depend on the data.
     """  # noqa: E501
     variables = VariableAllocator(plan)
-    return _Rewriter(parameters, variables).block(replace(plan, steps=split_full_count(plan.steps, variables)))
+    return _Rewriter(Naturals(plan, parameters), variables).block(
+        replace(plan, steps=split_full_count(plan.steps, variables))
+    )
 
 
 class _Rewriter:
-    def __init__(self, parameters: Parameters, variables: VariableAllocator) -> None:
-        self._parameters = parameters
+    def __init__(self, naturals: Naturals, variables: VariableAllocator) -> None:
+        self._naturals = naturals
         self._variables = variables
 
     def block(self, block: Block) -> Block:
@@ -95,7 +102,7 @@ class _Rewriter:
         result = inner[-1]
         assert isinstance(result, Result)
         name = first.variable if isinstance(first, Compute) and first.value is subquery else None
-        finder = UseFinder(lambda node: node is subquery or node == name, self._parameters)
+        finder = UseFinder(lambda node: node is subquery or node == name, self._naturals)
         uses = list(finder.uses(Block(steps=steps if name is None else steps[1:])))
         kinds = {use.kind for use in uses}
         if "length" in kinds and kinds <= {"length", "at least"}:
@@ -105,18 +112,33 @@ class _Rewriter:
             collect = Collect(groups=(), aggregates=(AggregateCall(variable=count, aggregate="COUNT", value=None),))
             steps = _replaced(steps, finder.is_length, call("FIRST", name or subquery))
             return _with_steps(steps, subquery, (*_unordered(inner[:-1]), collect, Result(value=count)))
-        is_page = "length" in kinds and kinds <= {"length", "at least", "first"} and not result.distinct
-        if is_page and name is not None and (total := counting(inner[:-1], self._variables)) is not None:
-            let = Compute(variable=self._variables.variable("count"), value=total)
-            steps = (first, let, *_replaced(steps[1:], finder.is_length, let.variable))
-            uses = [use for use in uses if use.kind == "first"]
+        if name is not None and "length" in kinds and not result.distinct:
+            return self._page_and_total(subquery, name, steps, finder) or steps
         return _with_steps(steps, subquery, self._for_uses(inner[:-1], result, uses)) if uses else steps
+
+    def _page_and_total(self, subquery: Subplan, name: Variable, steps: Steps, finder: UseFinder) -> Steps | None:
+        """Count the rows of a named subquery separately, if its other uses then need only the first."""
+        body, result = subquery.block.steps[:-1], subquery.block.steps[-1]
+        if not isinstance(result, Result) or (total := counting(body, self._variables)) is None:
+            return None
+        let = Compute(variable=self._variables.variable("count"), value=total)
+        later = _replaced(steps[1:], finder.is_length, let.variable)
+        uses = list(finder.uses(Block(steps=later)))
+        if {use.kind for use in uses} == {"first"}:
+            return _with_steps((steps[0], let, *later), subquery, self._for_uses(body, result, uses))
+        is_plain = all(map(only_reads, later)) and not any(isinstance(step, Sort) for step in body)
+        if len(uses) == 1 and is_plain and isinstance(result.value, Variable):
+            inlined = _inlined(later, name, body, result.value)
+            return None if inlined == later else (let, *inlined)
+        return None
 
     def _for_uses(self, body: Steps, result: Result, uses: Sequence[Use]) -> Steps:
         """Return the steps of a subquery whose rows give the same values in all of its uses."""
         kinds, rows = {use.kind for use in uses}, max([use.rows for use in uses])
         if kinds <= {"MIN", "MAX"}:
             return self._extremes(body, result.value, sorted(kinds))
+        if kinds == {"last"} and isinstance(sort := body[-1], Sort) and not result.distinct:
+            return (*body[:-1], replace(sort, needs_last=True), result)
         if kinds == {"distinct"}:
             return (*body, replace(result, distinct=True))
         if "any value" in kinds and not _is_never_null(result.value, body):
@@ -176,6 +198,24 @@ def _replaced(steps: Steps, matches: Callable[[Node], bool], new: Node) -> Steps
 def _with_steps(steps: Steps, subquery: Subplan, inner: Steps) -> Steps:
     changed = replace(subquery, block=replace(subquery.block, steps=inner))
     return _replaced(steps, lambda node: node is subquery, changed)
+
+
+def _inlined(steps: Steps, name: Variable, body: Steps, document: Variable) -> Steps:
+    """Put the steps of a named subquery in place of the loop over it, if that runs once and a LIMIT follows."""
+
+    def visit(node: Node) -> Node:
+        if isinstance(node, Block):
+            return replace(node, steps=_inlined(node.steps, name, body, document))
+        return map_children(node, visit) if isinstance(node, Subplan | Object | Member | Array | Call) else node
+
+    found: list[Step] = []
+    for at, step in enumerate(steps):
+        if isinstance(step, Unnest) and step.source == name and any(isinstance(one, Limit) for one in steps[at:]):
+            return (*found, *body, *_replaced(steps[at + 1 :], partial(eq, step.variable), document))
+        if isinstance(step, Loop):
+            return (*found, *steps[at:])
+        found.append(map_children(step, visit))
+    return tuple(found)
 
 
 def _limited(body: Steps, rows: int) -> Steps:

@@ -40,7 +40,7 @@ class Requirement(NamedTuple):
     keys: tuple[OrderKey, ...]
     limit: int
     is_grouped: bool = False
-    """Whether `limit` counts groups, each of which needs all its rows."""
+    """Whether all rows with the same keys are needed together."""
     is_arbitrary: bool = False
     """Whether any rows will do."""
     not_null: Node | None = None
@@ -87,6 +87,9 @@ def requirement_of(steps: Steps, at: int) -> Requirement | None:
 
 def _required_by(consumer: Step, later: Steps, own: frozenset[int]) -> Requirement | None:
     match consumer:
+        case Sort(keys, needs_last=True):
+            backwards = [OrderKey(value=key.value, descending=not key.descending) for key in keys]
+            return Requirement(tuple(backwards), 1, is_grouped=True)
         case Sort(keys, int(limit)):
             return Requirement(keys, limit)
         case Limit(offset, int(count), False) if not any(map(has_writing_subquery, later)):

@@ -10,14 +10,15 @@ from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.optimizer.predicates import MIRRORED
 from themis_server.query.planner.analysis import only_reads
 from themis_server.query.planner.parameters import Parameters
-from themis_server.query.planner.steps import Block, Compute, Filter, Limit, Parameter, Unnest
+from themis_server.query.planner.steps import Block, Compute, Filter, Limit, Parameter, Unnest, Variable
 from themis_server.query.tree import Array, Binary, Bind, Call, Expansion, Index, Literal, Node, Ternary, Unary
-from themis_server.query.walk import children
+from themis_server.query.walk import children, nodes
 
-UseKind = OneOf["all", "first", "at least", "any value", "length", "distinct", "MIN", "MAX"]
+UseKind = OneOf["all", "first", "last", "at least", "any value", "length", "distinct", "MIN", "MAX"]
 
 _FUNCTION_USES: Final[dict[str, UseKind]] = {
     "LENGTH": "length",
+    "LAST": "last",
     "MIN": "MIN",
     "MAX": "MAX",
     "UNIQUE": "distinct",
@@ -32,6 +33,7 @@ class Use(NamedTuple):
     """What an expression needs of an array.
 
     first       its first `rows` elements
+    last        its last element
     at least    its length, but only up to `rows`
     any value   whether an element is not null, which is what `== []` tests
     """
@@ -43,9 +45,9 @@ class Use(NamedTuple):
 class UseFinder:
     """Finds the uses of the array that `is_array` recognizes."""
 
-    def __init__(self, is_array: Callable[[Node], bool], parameters: Parameters) -> None:
+    def __init__(self, is_array: Callable[[Node], bool], naturals: Naturals) -> None:
         self._is_array = is_array
-        self._parameters = parameters
+        self._naturals = naturals
 
     def uses(self, node: Node, *, is_condition: bool = False) -> Iterator[Use]:
         """Yield each use in a node; `is_condition`: only the node's truth matters."""
@@ -78,6 +80,8 @@ class UseFinder:
         match node:
             case Call(name, (array, *others)) if self._is_array(array):
                 return self._call(FUNCTIONS[name].name, others)
+            case Index(array, Unary("-", one)) if self._is_array(array) and self._naturals.of(one) == 1:
+                return Use("last")
             case Index(array, position) if self._is_array(array):
                 return self._bounded("first", position, _ONE)
             case Expansion(array, 1, None, offset, Node() as count, returns, each) if self._is_array(array):
@@ -103,19 +107,32 @@ class UseFinder:
 
     def _bounded(self, kind: UseKind, *terms: Node) -> Use | None:
         """Return a use of as many rows as some terms add up to; None unless they are constant natural numbers."""
-        numbers = list(map(self._natural, terms))
+        numbers = list(map(self._naturals.of, terms))
         return None if None in numbers else Use(kind, sum(filter(None, numbers)))
 
-    def _natural(self, node: Node) -> int | None:
-        """As in a LIMIT, the plan then depends on the values of the parameters."""
+
+class Naturals:
+    """Evaluates positions and lengths. As with a LIMIT, the plan then depends on the values of their parameters."""
+
+    def __init__(self, plan: Block, parameters: Parameters) -> None:
+        self._parameters = parameters
+        self._definitions = {one.variable.id: one.value for one in nodes(plan) if isinstance(one, Compute)}
+        self._values: dict[int, int | None] = {}
+
+    def of(self, node: Node) -> int | None:
+        """Return the value of an expression, if it is a constant natural number."""
         value: object = None
         match node:
             case Literal():
                 value = node.value
+            case Variable(number) if number in self._definitions:
+                if number not in self._values:
+                    self._values[number] = self.of(self._definitions[number])
+                value = self._values[number]
             case Parameter(name, "int"):
                 value = self._parameters.raw(Bind(name=name))
             case Binary("+" | "-" | "*" as operator, left, right):
-                if (one := self._natural(left)) is not None and (other := self._natural(right)) is not None:
+                if (one := self.of(left)) is not None and (other := self.of(right)) is not None:
                     value = {"+": one + other, "-": one - other, "*": one * other}[operator]
         return value if type(value) is int and 0 <= value < _ROWS_MAX else None
 

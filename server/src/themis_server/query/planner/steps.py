@@ -325,6 +325,8 @@ class Sort(Step, frozen=True):
 
     keys: tuple[OrderKey, ...]
     limit: int | None = None
+    needs_last: bool = False
+    """Whether only its last row is used."""
 
 
 class Limit(Step, frozen=True):

@@ -427,7 +427,9 @@ class ScatterStore:
                 raise LongReadError
             seen.update([key[_UUID] for _, key in entries])
             horizon, examined_max = found.horizon, sent.examined_max and _GROWTH * sent.examined_max
-            sent = sent._replace(wanted=_GROWTH * max(sent.wanted, len(found.keys)), examined_max=examined_max)
+            # Unless the nodes have merely stopped too early, the plan drops many documents.
+            wanted = 2 * sent.wanted if len(seen) < order.wanted else _GROWTH * max(sent.wanted, len(seen))
+            sent = sent._replace(wanted=wanted, examined_max=examined_max)
         yield None
 
 

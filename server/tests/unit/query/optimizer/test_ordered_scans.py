@@ -94,6 +94,8 @@ _SHAPES = [
     "FOR v IN [@x, @y] RETURN (FOR d IN things FILTER d.a == v $sort LIMIT 5, 3 RETURN d.n)",
     "$scan COLLECT v = d.a AGGREGATE low = MIN(d.b), high = MAX(d.b) RETURN [v, low, high]",
     "$scan COLLECT v = d.b AGGREGATE high = MAX(d.a) $limit RETURN [v, high]",
+    "LET r = ($scan RETURN d) LET n = LENGTH(r) FOR d IN r FILTER d.n % 2 $sort $limit RETURN [n, d.n]",
+    "RETURN LAST($scan $sort RETURN d.n)",
     "$scan RETURN DISTINCT d.$f",
     "$scan SORT d.a DESC RETURN DISTINCT [d.b, LENGTH(d.a)]",
     "RETURN SLICE($scan SORT d.$f DESC RETURN DISTINCT d.$f, 1, 2)",
