@@ -17,6 +17,8 @@ or rejects a peer's request itself and never forwards it. Reads and writes here 
     service, points        the RPC handlers; reads of time-series points
     scatter                serves the index probes of queries; with `probe_reader`, `scatter_wire`
     feed_reads             reads of the change feed
+    log_reads              reads of change logs, up to their watermark
+    log_retention          deletes expired change images
 
 Background jobs, run by each shard's leader:
 

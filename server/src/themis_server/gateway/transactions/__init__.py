@@ -15,6 +15,7 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
     global_indexes/  global indexes
     index_builds   the loop that builds both
     dropped_indexes  orders writes after the drop of either
+    change_images    appends each change to its change log
     foreign_keys/  references between documents: checks, cascades, validation
     constraint_inspector  predicts what constraints require of the writes of a large query
 """
