@@ -272,7 +272,7 @@ class _Explainer:
             return rows * min(_estimate_length(step.key) if isinstance(step.key, Array) else 1, count), "key lookup"
         if isinstance(step.index_range, GeoRange):
             index, first = step.index_range.index, step.index_range.limit
-            note = f"index scan using {index.name} ({', '.join(index.fields)}){columns}"
+            note = f"index scan using {index.name} ({', '.join(index.labels)}){columns}"
             if first is None:
                 return rows * count * _INDEX_SELECTIVITY, f"geo {note}"
             return rows * min(count, first), f"geo {note}, nearest first"
