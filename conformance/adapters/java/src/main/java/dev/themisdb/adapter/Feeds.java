@@ -58,7 +58,8 @@ final class Feeds {
     item.put("version", change.version()).put("urn", change.urn().toString());
     item.put("position", change.position()).set("document", change.document());
     if (change.endsTransaction() != null) {
-      item.put("transaction", change.transaction()).put("transaction_size", change.transactionSize());
+      item.put("transaction", change.transaction());
+      item.put("transaction_size", change.transactionSize());
       item.put("ends_transaction", change.endsTransaction()).set("before", change.before());
     }
     return Wire.object().set("item", item);
