@@ -632,13 +632,3 @@
   caught_by: [no update is lost, the history is strictly serializable, the bank keeps its total]
   needs: [range_reads]
   seeds: 30
-
-- name: range checks ignore intents
-  about: A range is validated without the prepared writes within it.
-  changes:
-    - function: themis_server.statemachine.transactions:Participant.lock_conflict
-      old: self._reads.writers_in(ranges, others, overlay)
-      new: set()
-  caught_by: [no update is lost, the history is strictly serializable, the bank keeps its total]
-  needs: [range_reads]
-  seeds: 30

@@ -43,7 +43,8 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             le=60,
             description=(
                 "CPU time for which a repeated query may run in the node itself, delaying other requests, before it "
-                "starts again in a worker; 0 sends every query to a worker."
+                "starts again in a worker; 0 sends every query to a worker. A statement in a transaction gets three "
+                "times as much."
             ),
         ),
     ] = 0.005

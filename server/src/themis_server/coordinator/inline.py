@@ -67,6 +67,8 @@ TEXT_MAX: Final = 2048
 PARAMS_BYTES_MAX: Final = 64 << 10
 RESULT_BYTES_MAX: Final = 256 << 10
 _ATTEMPTS_MAX: Final = 4
+_TRANSACTION_SLICES: Final = 3
+"""For the statement of a transaction. Its worker would first replay all recent writes, while conflicts build up."""
 _COMMITS_MAX: Final = 2
 """After this many conflicts a worker takes over, which can lock the documents."""
 _PLAIN_EXTRA: Final = (
@@ -297,7 +299,7 @@ class InlineExecutor:
             statistics=store.statistics,
         )
         try:
-            with time_slice:
+            with time_slice.times(1 if request.transaction is None else _TRANSACTION_SLICES):
                 statement = _statement(request, scatters=scatter is not None)
                 if request.validates_reads:
                     record_reads(run, store, request.transaction)

@@ -39,7 +39,7 @@ class TimeSlice:
     """A reusable context that limits its code to some CPU time. Main thread only, and one per process."""
 
     def __init__(self, cpu_s: float) -> None:
-        self._cpu_s = cpu_s
+        self._cpu_s = self._usual_cpu_s = cpu_s
         self._is_active = False
         self._cpu_start_s: float | None = None
         self._deadline_s = 0.0
@@ -48,13 +48,18 @@ class TimeSlice:
         signal.signal(signal.SIGALRM, self._on_timer)
         signal.siginterrupt(signal.SIGALRM, False)  # other threads must not see EINTR
 
+    def times(self, factor: int) -> TimeSlice:
+        """Multiply the limit of the next use."""
+        self._cpu_s = factor * self._usual_cpu_s
+        return self
+
     def __enter__(self) -> None:
         self._deadline_s = time.monotonic() + _ELAPSED_FACTOR * self._cpu_s
         self._cpu_start_s, self.is_expired, self._is_active = None, False, True
         signal.setitimer(signal.ITIMER_REAL, self._cpu_s, _REPEAT_S)
 
     def __exit__(self, *_: object) -> None:
-        self._is_active = False
+        self._is_active, self._cpu_s = False, self._usual_cpu_s
         signal.setitimer(signal.ITIMER_REAL, 0)
 
     def start_counting(self) -> None:

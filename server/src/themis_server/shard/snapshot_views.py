@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import math
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
@@ -47,7 +48,7 @@ T = TypeVar("T")
 VIEWS_MAX: Final = 64
 """Open snapshots per node. Each pins the memtables and files of its moment."""
 PINS_MAX: Final = 256
-"""Read-only transactions. The least recently used gives way to a new one, so abandoned ones block nobody."""
+"""Read-only transactions. Beyond this the user with the most loses the idlest, so abandoned ones block nobody."""
 VIEW_IDLE_S: Final = 60.0
 """A view that is neither read nor renewed for this long is discarded: the node that opened it is gone."""
 _ORIGIN_S: Final = 5.0
@@ -102,7 +103,8 @@ class SnapshotViews:
         """For each holder, the term in which this node led each group when the hold began."""
         self._origins: dict[str, float] = {}
         self._views: dict[bytes, _OpenView] = {}
-        self._pins: set[bytes] = set()
+        self._pins: dict[bytes, str] = {}
+        """The user of each."""
 
     @property
     def count(self) -> int:
@@ -130,7 +132,7 @@ class SnapshotViews:
             case Renew():
                 self._use(snapshot)
             case Pin():
-                self._pin(self._use(snapshot), step.id)
+                self._pin(self._use(snapshot), step.id, step.user)
             case Release():
                 self._release(snapshot)
         return SnapshotResult()
@@ -190,12 +192,13 @@ class SnapshotViews:
                 view.replicas[group] = view.replicas[group].reading_from(_ViewReader(state))
                 view.resolved[group] = ViewPages(view.storage, state)
 
-    def _pin(self, view: _OpenView, pin: bytes) -> None:
+    def _pin(self, view: _OpenView, pin: bytes, user: str) -> None:
         view.ids.add(pin)
-        self._pins.add(pin)
+        self._pins[pin] = user
         self._views[pin] = replace(view, expiry=self._expire_later(pin))
         if len(self._pins) > PINS_MAX:
-            self._release(min(self._pins, key=lambda one: self._views[one].expiry.when()))
+            held = Counter(self._pins.values())
+            self._release(min(self._pins, key=lambda one: (-held[self._pins[one]], self._views[one].expiry.when())))
 
     def _held_terms(self, snapshot: bytes) -> dict[int, int]:
         if snapshot not in self.hold.holders:
@@ -258,7 +261,7 @@ class SnapshotViews:
         self.hold.release(snapshot)
         if (view := self._views.pop(snapshot, None)) is not None:
             view.expiry.cancel()
-            self._pins.discard(snapshot)
+            self._pins.pop(snapshot, None)
             view.ids.discard(snapshot)
             if not view.ids:
                 view.storage.release()

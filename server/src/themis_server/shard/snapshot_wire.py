@@ -58,6 +58,7 @@ class Pin(msgspec.Struct, array_like=True, frozen=True, tag="p"):
     """Keep the view under another id too, for a read-only transaction. Since release 0.5."""
 
     id: bytes
+    user: str
 
 
 class Release(msgspec.Struct, array_like=True, frozen=True, tag="x"):

@@ -286,7 +286,7 @@ async def test_both_stores_decide_on_every_method_of_the_protocol():
 
 
 async def test_every_node_reads_a_pinned_snapshot_by_index_until_newer_ones_displace_it(app, monkeypatch):
-    monkeypatch.setattr(snapshot_views, "PINS_MAX", 1)
+    monkeypatch.setattr(snapshot_views, "PINS_MAX", 2)
     c, snapshots = await app.bookings(), app.node.gateway.pinned_snapshots
     ref = await snapshots.open()
     await app.put(f"{c['@c']}/new", day=2, hour=1)
@@ -294,6 +294,10 @@ async def test_every_node_reads_a_pinned_snapshot_by_index_until_newer_ones_disp
         result = await node.run(text, c, consistency=await node.node.gateway.pinned_snapshots.use(ref))
         assert (result["results"], result["extra"]["stats"]["documents_scanned"]) == ([hour], 0)
     await refused(app.plain(UPSERT, c, consistency=await snapshots.use(ref)), ErrorCode.QUERY_INVALID)
+
+    for _ in range(2):
+        await snapshots.open("another user")
+    assert await app.plain(HEAD, c, consistency=await snapshots.use(ref)) == [10]
 
     await snapshots.close(await snapshots.open())
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import secrets
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
-from random import SystemRandom
 from typing import Annotated, Final
 
 import msgspec
@@ -40,7 +40,7 @@ class _Body(msgspec.Struct, forbid_unknown_fields=True):
 
 
 _decoder: Final = msgspec.json.Decoder(_Body)
-_random: Final = SystemRandom()
+_RANDOM_BYTES: Final = 4096
 
 
 class TransactionQueryHandlers:
@@ -50,6 +50,7 @@ class TransactionQueryHandlers:
         self._gateway = gateway
         self._queries = queries
         self._rules = rules
+        self._prefixes = _random_prefixes()
         self._document_bytes_max = limits.body_bytes_max
 
     def handlers(self) -> Mapping[str, Handler]:
@@ -83,7 +84,7 @@ class TransactionQueryHandlers:
         items = await parse_operations(body.operations, self._rules, self._document_bytes_max)
         replay = partial(self._gateway.pending_writes.replay, self._gateway.context(principal=call.principal), items)
         written, has_cascades = await replay() if items else ([], False)
-        transaction = OpenTransaction(_random.choice(PREFIXES), written, body.read_count, has_cascades)
+        transaction = OpenTransaction(next(self._prefixes), written, body.read_count, has_cascades)
         response = await self._queries.respond(
             call, raw, replace(request, validates_reads=True, transaction=transaction)
         )
@@ -91,6 +92,13 @@ class TransactionQueryHandlers:
         if has_cascades and (changed := _versions(written) ^ _versions((await replay())[0])):
             raise read_conflict(changed.pop()[0])
         return response
+
+
+def _random_prefixes() -> Iterator[int]:
+    """Yield prefixes that no document can anticipate, with one system call for many."""
+    while True:
+        for number in memoryview(secrets.token_bytes(_RANDOM_BYTES)).cast("Q"):
+            yield PREFIXES[number % len(PREFIXES)]
 
 
 def _versions(written: Sequence[PendingCollection]) -> set[tuple[str, bytes, int | None]]:

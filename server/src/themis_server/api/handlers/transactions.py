@@ -83,6 +83,8 @@ class TransactionHandlers:
         reads = _reads(request.reads or (), "/reads")
         deletes = {operation.op for operation in request.operations} - {"check"} == {"delete"}
         call.use_urns([operation.urn for operation in request.operations], deletes=deletes)
+        if not request.operations and reads and reads[0].collections:
+            call.use_for_query(reads[0].collections[0].namespace)
         items = await parse_operations(request.operations, self._rules, self._document_bytes_max)
         results, replayed, sources = await self._transactions.execute(
             self._context(principal=call.principal),
@@ -108,7 +110,7 @@ class TransactionHandlers:
         token: Token | None = None
         if request.read_only:
             self._router.require(Feature.TRANSACTION_QUERIES)
-            token = SnapshotToken(await self._snapshots.open())
+            token = SnapshotToken(await self._snapshots.open(call.principal.user))
         elif request.retry is not UNSET and self._router.has(Feature.TRANSACTION_QUERIES):
             token = await self._reserve(call, request.retry)
         return Response(200, b"{}" if token is None else b'{"token":"%b"}' % encode_token(token).encode())

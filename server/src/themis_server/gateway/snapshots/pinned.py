@@ -34,7 +34,7 @@ class PinnedSnapshots:
         self._renewed = LruCache[bytes, tuple[float, ShardMap]](PINS_MAX)
         """When this node last renewed each, and the shard map that it must not forget meanwhile."""
 
-    async def open(self) -> SnapshotRef:
+    async def open(self, user: str = "") -> SnapshotRef:
         """Open a snapshot that lasts while it is used; raises as `Snapshots.acquire`."""
         await self._catalog_sync.confirm_all()
         revision = self._catalog_sync.catalog.revision
@@ -44,7 +44,7 @@ class PinnedSnapshots:
             ref = replace(shared, id=secrets.token_bytes(_ID_BYTES), catalog_revision=revision)
             try:
                 await asyncio.gather(
-                    *[run_step(self._routing, shared, one, Pin(ref.id)) for one in set(ref.nodes.values())]
+                    *[run_step(self._routing, shared, one, Pin(ref.id, user)) for one in set(ref.nodes.values())]
                 )
             except ThemisServerError as error:
                 raise snapshot_lost(error.detail) from None

@@ -6,7 +6,7 @@ early depends only on the documents that it was given and, if it was ordered, on
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -20,6 +20,7 @@ _CONTRADICTORY: Final = 1 << 62
 """For a document that was read in two versions. No document has this one."""
 _BYTES_PER_READ: Final = 4096
 """Validation loads documents, so large ones count several times."""
+_RETAINED_BYTES_MAX: Final = 1 << 20
 
 
 @dataclass(eq=False, slots=True)
@@ -45,14 +46,22 @@ class ReadLog:
         self.claims: dict[tuple[int, bytes, bool], None] = {}
         self.cost = 0
         """What it counts towards `READS_MAX`."""
+        self.documents: dict[bytes, bytes | None] = {}
+        """The first documents that were read. Since the commit validates them, a write need not read them again."""
+        self._room_bytes = _RETAINED_BYTES_MAX
+
+    def _retain(self, pairs: Sequence[tuple[bytes, bytes | None]]) -> None:
+        self._room_bytes -= sum([len(stored or b"") for _, stored in pairs])
+        self.documents.update(pairs if self._room_bytes > 0 else [one for one in pairs if one[0] in self.documents])
 
     def add_version(self, uuid: bytes, version: int) -> None:
         """Record the version of a document; 0 if there is none."""
         if (uuid, version) not in self._in_ranges and self._versions.setdefault(uuid, version) != version:
             self._versions[uuid] = _CONTRADICTORY
 
-    def add_documents(self, pairs: Iterable[tuple[bytes, bytes | None]]) -> None:
+    def add_documents(self, pairs: Sequence[tuple[bytes, bytes | None]]) -> None:
         """Record reads by key."""
+        self._retain(pairs)
         known = len(self._versions)
         for uuid, stored in pairs:
             self.add_version(uuid, 0 if stored is None else values.version_of(stored))
@@ -66,6 +75,7 @@ class ReadLog:
 
     def advance(self, read: OpenRead, page: list[tuple[bytes, bytes]]) -> None:
         """Record the next documents of a scan."""
+        self._retain(page)
         read.found.update([(uuid, values.version_of(stored)) for uuid, stored in page])
         cost = len(page) + sum([len(stored) // _BYTES_PER_READ for _, stored in page])
         read.cost += cost

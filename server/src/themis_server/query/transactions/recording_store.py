@@ -42,6 +42,7 @@ _SELECTIVE: Final = 0.1
 """A lookup with a lower limit has another index to fall back on, rather than a scan."""
 
 _Pages = Iterator[Sequence[Pair]]
+_Fetch = Callable[[Collection, Sequence[bytes]], Sequence[bytes | None]]
 
 
 class RestartError(Exception):
@@ -112,12 +113,17 @@ class RecordingStore:
         )
         self.write, self.commit, self.commit_part = store.write, store.commit, store.commit_part
         self.lock, self.unlock, self.lock_documents = store.lock, store.unlock, store.lock_documents
-        self.back_off = store.back_off
 
     @property
     def transaction_limits(self) -> TransactionLimits | None:
         """What the statement may write."""
         return self._store.transaction_limits
+
+    def back_off(self) -> bool:
+        """Wait after a conflict, then read the latest data."""
+        for log in self._logs.values():
+            log.documents.clear()
+        return self._store.back_off()
 
     def begin_evaluation(self) -> None:
         """Forget the reads of the last evaluation, apart from those of the catalog, on which the plan relies."""
@@ -202,18 +208,21 @@ class RecordingStore:
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read entities by their uuids."""
-        return self._recorded_fetch(collection, uuids, self._store.fetch(collection, uuids))
+        return self._recorded_fetch(collection, uuids, self._store.fetch)
 
     def fetch_as_scanned(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Like `fetch`, but may read from the snapshot that scans use."""
-        return self._recorded_fetch(collection, uuids, self._store.fetch_as_scanned(collection, uuids))
+        return self._recorded_fetch(collection, uuids, self._store.fetch_as_scanned)
 
-    def _recorded_fetch(
-        self, collection: Collection, uuids: Sequence[bytes], found: Sequence[bytes | None]
-    ) -> Sequence[bytes | None]:
-        if collection.id not in self._escalated:
-            self.log_of(collection).add_documents(zip(uuids, found, strict=True))
-            self._check_budget()
+    def _recorded_fetch(self, collection: Collection, uuids: Sequence[bytes], fetch: _Fetch) -> Sequence[bytes | None]:
+        if collection.id in self._escalated:
+            return fetch(collection, uuids)
+        log = self.log_of(collection)
+        if all(map(log.documents.__contains__, uuids)):
+            return list(map(log.documents.__getitem__, uuids))
+        found = fetch(collection, uuids)
+        log.add_documents(list(zip(uuids, found, strict=True)))
+        self._check_budget()
         return found
 
     def scan(self, collection: Collection) -> _Pages:
