@@ -8,6 +8,7 @@ from math import prod
 from typing import Any, Final
 
 import msgspec
+import orjson
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.indexes.geo import cells
@@ -28,7 +29,6 @@ from themis_server.storage.values import document_of, name_of, pack
 
 _COVERING_BYTES_MAX: Final = 1024
 _texts: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
-_document: Final = msgspec.json.Decoder(dict[str, Any]).decode
 
 
 class EntryExtractor:
@@ -57,7 +57,7 @@ class EntryExtractor:
 
     def stored_entries(self, uuid: bytes, stored: bytes) -> Collection[bytes]:
         """Return the `entries` of an entity in its stored form."""
-        document = _document(document_of(stored))
+        document = orjson.loads(document_of(stored))  # the parser of the shards, so that the entries are the same
         if self._has_key:
             document[KEY] = document_key(uuid, stored)
         return self.entries(document)
