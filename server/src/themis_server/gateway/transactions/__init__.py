@@ -10,6 +10,10 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
     attempts       backoff, and what an attempt passes on to the next
     service        retries and idempotency; the entry point of the layers above
     operations     transactions that a client describes by URNs
+    pending_writes  what the writes of an open transaction leave for its queries to read
+    read_set       what its queries have read, and the shards that validate it
+    reservations   the locks that a starving transaction takes before it runs again
+    tokens         the opaque texts that clients keep between requests
     recovery       the background jobs that resolve abandoned intents and delete old records
     unique/        unique indexes
     global_indexes/  global indexes
