@@ -66,6 +66,7 @@ class _Node:
         sources = InlineSources(server.gateway, writer, self.cache, unused, unused, limits)
         self.executor = InlineExecutor(StatementCache(), sources, self._barrier, TimeSlice(inline_s), server.clock)
         self.session = ""
+        self.shards: set[str] = set()
         self.extra: Any = None
 
     async def _barrier(self, reads: ReadSession, _: QueryRequest) -> bool:
@@ -87,6 +88,7 @@ class _Node:
         if rows is None:
             return None
         self.session, self.extra = session.render(reads.provenance.session), msgspec.json.decode(rows.extra)
+        self.shards = reads.provenance.shards
         decoded = msgspec.json.decode(b"[%b]" % rows.json)
         assert (rows.rows, rows.count, rows.more) == (len(decoded), len(decoded), False)
         return decoded

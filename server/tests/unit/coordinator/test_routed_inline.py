@@ -10,7 +10,6 @@ from server.tests.unit.gateway.test_global_indexes import build, declare
 from server.tests.unit.gateway.test_unique import batch
 from server.tests.unit.inprocess import InProcess, prefix
 from server.tests.unit.inprocess_cluster import InProcessCluster
-from themis_server.gateway import session
 
 
 @pytest.fixture(autouse=True)
@@ -40,7 +39,7 @@ async def test_lookups_read_few_shards_and_joins_find_every_row(start):
             ("FOR t IN 0..9 FOR u IN users FILTER u.team == t SORT u.n RETURN u.n", list(range(1, 31)), 4),
         ]:
             assert await node.run(text, {}) == rows, text
-            assert len(session.parse(node.session)) <= shards, text
+            assert 0 < len(node.shards) <= shards, text
 
 
 async def test_a_unique_foreign_key_is_found_as_it_is_spelled():
