@@ -292,7 +292,7 @@ class InlineStore:
         if not isinstance(span, EntrySpan) or self._request.fragment_shards or not view.reader.is_current:
             return None
         found = self._sources.cache.lookup_entry(view.groups, collection.id, index, span.start, _CACHED_MATCHES_MAX)
-        return found if view.reader.is_current else None
+        return found if found is not None and view.reader.is_current else None
 
     def index_union(
         self, collection: Collection, ranges: IndexRanges, part_max: float

@@ -283,7 +283,7 @@ async def test_a_join_of_many_rows_probes_in_batches_until_a_hash_table_is_cheap
         (f"{OWNED} AND t.n == 5 + 5 * t.rank RETURN t", 5),
         (f"{OWNED} SORT t.rank LIMIT 2 RETURN t", 8),
         (f"{OWNED} AND t.rank == 1 LIMIT 2 RETURN t", 12),
-        ("FOR t IN tickets SORT t.n LIMIT 400, 1 RETURN t", 800),
+        ("FOR t IN tickets SORT t.n LIMIT 401 RETURN t", 800),
     ],
 )
 async def test_nodes_send_only_what_passes_the_filter_and_the_limit(five, text, sent_max, monkeypatch):

@@ -14,7 +14,6 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from themis_native import KeySet
 from themis_server.indexes.secondary.entries import OVERFLOW_SPAN, IndexRanges, ScanOrder, Span, Ties
 from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED
@@ -31,6 +30,7 @@ from themis_server.query.execution.routed_scan import Batches, ordered_batches
 from themis_server.query.execution.scan import scan_pages
 from themis_server.query.execution.tie_aggregates import TieAggregates
 from themis_server.query.planner.steps import Ordering
+from themis_server.query.values.arrays import key_of
 from themis_server.storage.pages import Pair, paged
 
 _FIRST_BOUND: Final = 100
@@ -50,13 +50,13 @@ class Demand:
 
     def __init__(self, rows: int) -> None:
         self.rows = rows
-        self._groups: KeySet | None = None
+        self._groups: set[Any] = set()
 
     def count_group(self, key: list[Any]) -> None:
         """Deduct a row if it is the first of its group."""
-        if self._groups is None:
-            self._groups = KeySet()
-        self.rows -= self._groups.add(key)
+        if (group := key_of(key)) not in self._groups:
+            self._groups.add(group)
+            self.rows -= 1
 
 
 def scan_ordered(

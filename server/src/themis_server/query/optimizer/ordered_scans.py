@@ -188,7 +188,7 @@ def _is_within(narrow: IndexRange, wide: IndexRange) -> bool:
 def _enforced(within: IndexRange) -> set[object]:
     fields = within.index.fields
     restricted = [(fields[len(within.equal)], one.operator, one.value) for one in within.restrictions]
-    return {*zip(fields, within.equal, strict=False), *restricted, within.index.where} - {""}
+    return {*zip(fields, within.equal, strict=False), *restricted, *filter(None, [within.index.where])}
 
 
 def select_skip_scan(steps: Steps, is_nested: bool) -> Steps:

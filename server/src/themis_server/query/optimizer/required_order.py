@@ -128,7 +128,7 @@ def distinct_fields(steps: Steps, at: int, scan: Scan) -> DistinctFields | None:
             return None
     extremes = frozenset[tuple[str, Field | None]]()
     if isinstance(consumer, Collect) and all(one.aggregate in EXTREMES for one in consumer.aggregates):
-        fields = [(one.aggregate, one.value and field_of(one.value, scan.variable)) for one in consumer.aggregates]
+        fields = [(one.aggregate, field_of(one.value, scan.variable)) for one in consumer.aggregates if one.value]
         consumer, extremes = Collect(groups=consumer.groups), frozenset(fields)
     reading = [*between, consumer]
     indexed = {parse_field(field) for index in scan.collection.indexes for field in index.fields}

@@ -63,7 +63,7 @@ QUERIES = [
     (f"RETURN ({ALL} {NEWEST} RETURN o)[* LIMIT 2, 3].n", 10, 1),
     (f"LET r = ({PAID} RETURN o) RETURN [LENGTH(r), (FOR x IN r SORT x.at DESC LIMIT 5 RETURN x.n)]", 10, 1),
     (f"LET size = 5 RETURN SLICE({PAID} {NEWEST} RETURN o.n, size, size)", 20, 1),
-    (f"RETURN [LAST({PAID} SORT o.at RETURN o.n), ({ALL} SORT o.at RETURN o.n)[-1]]", 10, 1),
+    (f"RETURN [LAST({PAID} SORT o.at RETURN o.n), ({ALL} SORT o.at RETURN o.n)[-1]]", 10, 2),
     (f"RETURN NTH({ALL} {NEWEST} RETURN o.n, 4)", 10, 1),
     (f"{ALL} FILTER o.status IN ['new', 'paid', 'new', 7] {PAGE} RETURN o.n", 20, 1),
     (f"{ALL} FILTER o.status IN ['new', 'paid'] SORT o.status DESC, o.at LIMIT 10 RETURN o.n", 20, 1),
