@@ -326,7 +326,7 @@
 - name: writing-query-repeated
   about: "A query that writes is sent again like any other."
   file: themis/queries.py
-  find: "core, writes = self._core, may_write(self._text)"
+  find: "core, writes = self._core, self._send is None and may_write(self._text)"
   replace: "core, writes = self._core, False"
   cases:
   - live/query-retries/a-query-that-writes-is-not-sent-twice[lost-on-the-way-back]
