@@ -13,6 +13,7 @@ import asyncio
 import traceback
 from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
+from math import inf
 from random import Random, SystemRandom
 from typing import Any, Final
 
@@ -41,6 +42,7 @@ from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.metadata.schema_calls import InlineCostError
 from themis_server.observability.log import get_logger
 from themis_server.query.atomic_executor import StagedCommit
+from themis_server.query.cost.choices import LastChoices
 from themis_server.query.engine import QueryExecution
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.direct_write import DirectWrite, NotDirectError
@@ -69,6 +71,9 @@ RESULT_BYTES_MAX: Final = 256 << 10
 _ATTEMPTS_MAX: Final = 4
 _TRANSACTION_SLICES: Final = 3
 """For the statement of a transaction. Its worker would first replay all recent writes, while conflicts build up."""
+_READS_GROWTH_MAX: Final = 2
+_READS_SLACK: Final = 32
+_UNESTIMATED_READS_MAX: Final = 500
 _COMMITS_MAX: Final = 2
 """After this many conflicts a worker takes over, which can lock the documents."""
 _PLAIN_EXTRA: Final = (
@@ -254,16 +259,34 @@ class InlineExecutor:
         looked_up: _LookedUp,
         history: InlineHistory,
     ) -> _Attempt:
-        store = InlineStore(
-            self._sources,
-            request,
-            reads,
-            prefetched,
-            ReadBudget(self._time_slice),
-            prefers_barrier=history.needs_barrier,
-            looked_up=looked_up,
-        )
-        return self._evaluate(request, store, direct, request.now_ms or self._clock.unix_ms())
+        """Estimates cost as much as a short query. So repeat the last plan, unless it then reads far more."""
+        last = history.last_choices
+        while True:
+            reads_max = _READS_GROWTH_MAX * history.last_reads + _READS_SLACK
+            if reads_max > _UNESTIMATED_READS_MAX:
+                last.space = None
+            is_repeated = last.space is not None
+            budget = ReadBudget(self._time_slice, reads_max if is_repeated else inf)
+            store = InlineStore(
+                self._sources,
+                request,
+                reads,
+                prefetched,
+                budget,
+                prefers_barrier=history.needs_barrier,
+                looked_up=looked_up,
+            )
+            try:
+                attempt = self._evaluate(request, store, direct, request.now_ms or self._clock.unix_ms(), last)
+            except NeedsWorker:
+                last.space = None
+                if not is_repeated:
+                    raise
+            else:
+                history.last_reads = budget.reads
+                if attempt.plan.alternatives is None and attempt.plan.default_block is None:
+                    last.space = None
+                return attempt
 
     async def _scattered_attempt(
         self, request: QueryRequest, reads: ReadSession, direct: DirectWriter, deadline_s: float
@@ -273,7 +296,7 @@ class InlineExecutor:
             self._sources, request, reads, {}, ReadBudget(self._time_slice), prefers_barrier=False, looked_up={}
         )
         now_ms, seed = self._clock.unix_ms(), _RANDOM.getrandbits(_SEED_BITS)
-        evaluate_on = partial(self._evaluate, request, base, direct, now_ms, seed=seed)
+        evaluate_on = partial(self._evaluate, request, base, direct, now_ms, LastChoices(), seed=seed)
         try:
             async with asyncio.timeout(deadline_s - self._clock.monotonic_s()):
                 return await evaluate_in_rounds(evaluate_on, base, reads, self._sources.gateway.routed)
@@ -286,6 +309,7 @@ class InlineExecutor:
         store: InlineStore,
         direct: DirectWriter,
         now_ms: int,
+        last: LastChoices,
         scatter: ScatterStore | None = None,
         seed: int = 0,
     ) -> _Attempt:
@@ -303,7 +327,7 @@ class InlineExecutor:
                 statement = _statement(request, scatters=scatter is not None)
                 if request.validates_reads:
                     record_reads(run, store, request.transaction)
-                plan = plan_query(statement, run)
+                plan = plan_query(statement, run, last)
                 if not plan.can_inline:
                     raise NeedsWorker
                 if seed and plan.depends_on is None:

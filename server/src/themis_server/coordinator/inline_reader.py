@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from math import inf
 from typing import Final
 
 from themis_server.cache.entities import EntityCache
@@ -20,7 +21,10 @@ DOCUMENT_BYTES_MAX: Final = 64 << 10
 class ReadBudget:
     """What one attempt may still read. Its methods return their argument, or raise `NeedsWorker`."""
 
-    def __init__(self, time_slice: TimeSlice | None = None) -> None:
+    def __init__(self, time_slice: TimeSlice | None = None, reads_max: float = inf) -> None:
+        """`reads_max` limits values and entries together."""
+        self.reads = 0
+        self._reads_max = reads_max
         self._time_slice = time_slice
         self._documents = DOCUMENTS_MAX
         self._entries = ENTRIES_MAX
@@ -31,6 +35,9 @@ class ReadBudget:
         size = sum(map(len, filter(None, values)))
         self._documents -= len(values)
         self._bytes -= size
+        self.reads += len(values)
+        if self.reads > self._reads_max:
+            raise NeedsWorker
         if self._documents < 0 or self._bytes < 0 or (self._time_slice and self._time_slice.is_expired):
             raise NeedsWorker
         if size > DOCUMENT_BYTES_MAX and max(map(len, filter(None, values))) > DOCUMENT_BYTES_MAX:
@@ -45,7 +52,8 @@ class ReadBudget:
     def entries(self, keys: list[bytes]) -> list[bytes]:
         """Deduct index entries."""
         self._entries -= len(keys)
-        if self._entries < 0 or (self._time_slice and self._time_slice.is_expired):
+        self.reads += len(keys)
+        if self._entries < 0 or self.reads > self._reads_max or (self._time_slice and self._time_slice.is_expired):
             raise NeedsWorker
         return keys
 

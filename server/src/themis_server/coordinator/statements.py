@@ -8,12 +8,13 @@ are cached by `query.planning`.
 from __future__ import annotations
 
 from collections.abc import Hashable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Final
 
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.result_cache import RUNTIME_MIN_S
 from themis_server.lru import LruCache
+from themis_server.query.cost.choices import LastChoices
 from themis_server.query.parser.shapes import split_literals
 
 _TEMPLATES_MAX: Final = 512
@@ -34,6 +35,9 @@ class InlineHistory:
     has_costly_values: bool = False
     costly_documents: int = 0
     """How many documents a worker last read for such values."""
+    last_choices: LastChoices = field(default_factory=LastChoices)
+    last_reads: int = 0
+    """How many values and index entries the attempt with those choices has read."""
     _skips: int = 0
     _next_skips: int = 0
 

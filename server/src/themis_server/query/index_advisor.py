@@ -107,7 +107,8 @@ def _candidates(plan: Block, estimates: Mapping[int, ScanEstimate]) -> Iterator[
         wasteful = [at for at, scan in scans.items() if _is_wasteful(scan, steps[at:], estimates.get(id(scan)))]
         for at, scan in scans.items():
             if wasteful and at >= wasteful[0]:
-                found += [(scan.collection, fields) for fields in _definitions(scan, steps[at:])]
+                adequate = [] if at in wasteful else [index.fields[0] for index in used_indexes(scan)]
+                found += [(scan.collection, one) for one in _definitions(scan, steps[at:]) if one[0] not in adequate]
         for step in steps:
             if isinstance(step, GraphSearch) and is_full_scan(step):
                 found += [(source.collection, (end,)) for source in step.edge_sources for end in EDGE_ENDPOINTS]

@@ -17,7 +17,7 @@ import msgspec
 
 from themis_server.lru import LruCache
 from themis_server.query.codegen.compiler import Program, compile_plan
-from themis_server.query.cost.choices import Choices, PlanSpace
+from themis_server.query.cost.choices import Choices, LastChoices, PlanSpace
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.guards import ONE_VARIANT, ConstantEvaluator, PlanVariants
@@ -140,27 +140,37 @@ _plan_cache: Final[LruCache[tuple[Any, ...], Plan]] = LruCache(PLAN_CACHE_SIZE)
 _templates: Final[LruCache[tuple[Any, ...], tuple[PlanTemplate[Plan], ...]]] = LruCache(PLAN_CACHE_SIZE, weigh=len)
 
 
-def plan_query(statement: Statement, run: Run) -> Plan:
+def plan_query(statement: Statement, run: Run, last: LastChoices | None = None) -> Plan:
     """Return the plan of a statement, and add its planning warnings to the run.
+
+    The `last` choices are repeated if they are for the same default plan, and otherwise replaced.
 
     Raises:
         QueryError: the query is invalid.
     """
     plan = _cached_plan(statement, run)
-    return plan if plan.alternatives is None else _cheapest(plan, statement, run, _cached_plan)
+    return plan if plan.alternatives is None else _cheapest(plan, statement, run, last or LastChoices(), _cached_plan)
 
 
 def _cheapest(
-    default: Plan, statement: Statement, run: Run, make: Callable[[Statement, Run, Choices, Plan], Plan]
+    default: Plan,
+    statement: Statement,
+    run: Run,
+    last: LastChoices,
+    make: Callable[[Statement, Run, Choices, Plan], Plan],
 ) -> Plan:
     if default.alternatives is None or run.statistics is None or (statement.is_inline and not default.can_inline):
         return default
-    # A write or a transaction must not read before its reads are tracked.
-    may_read = not (default.writes.collections or statement.is_fragment or run.recorder)
-    if not (choices := default.alternatives.choose(default.collections, run, statement.params, may_read=may_read)):
+    if last.space is not default.alternatives.identity:
+        # A write or a transaction must not read before its reads are tracked.
+        may_read = not (default.writes.collections or statement.is_fragment or run.recorder)
+        guesses = run.scatter and run.scatter.guesses
+        last.choices = default.alternatives.choose(default.collections, run, statement.params, may_read=may_read)
+        last.space = default.alternatives.identity if guesses == (run.scatter and run.scatter.guesses) else None
+    if not last.choices:
         return default
     quiet = Run(run.store, now_ms=run.now_ms, random=run.random)  # the default plan has given the same warnings
-    return make(statement, quiet, choices, default)
+    return make(statement, quiet, last.choices, default)
 
 
 def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default: Plan | None = None) -> Plan:
@@ -201,7 +211,9 @@ def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default:
 
 def build_plan(statement: Statement, run: Run) -> Plan:
     """Like `plan_query`, without the cache."""
-    return _cheapest(_build_plan(statement, run, (), None)[0], statement, run, lambda *inputs: _build_plan(*inputs)[0])
+    return _cheapest(
+        _build_plan(statement, run, (), None)[0], statement, run, LastChoices(), lambda *inputs: _build_plan(*inputs)[0]
+    )
 
 
 def _from_template(variant: tuple[Any, ...], run: Run) -> Plan | None:

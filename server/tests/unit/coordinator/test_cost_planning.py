@@ -19,6 +19,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 USERS, ORDERS, ITEMS = 300, 2400, 200
 WRITTEN = ("-choose-by-cost",)
 ORDERS_AND_USERS = "FOR o IN orders FOR u IN users FILTER u._key == o.user"
+RECENT = "FOR o IN orders FILTER o.user == u._key && o.at >= 1196 RETURN o.n"
 INDEXES = [
     "users email", "users city", "orders user", "orders item", "orders state", "orders at", "orders batch",
     "items maker", "items tags[*]", "cities land", "likes _from", "likes _to",
@@ -33,7 +34,7 @@ def _documents():
     found |= {f"makers/m{n}": {"name": f"M{n}"} for n in range(100)}
     found |= {f"items/i{n}": {"maker": f"m{n % 100}", "tags": ["all", f"t{n}"]} for n in range(ITEMS)}
     for n in range(USERS):
-        found[f"users/u{n}"] = {"email": f"e{n}", "nick": f"n{n}", "city": f"c{n % 100}"}
+        found[f"users/u{n}"] = {"email": f"e{n}", "nick": f"n{n}", "tag": f"t{n}", "city": f"c{n % 100}"}
         found[f"likes/k{n}"] = {"_from": f"users/u{n}", "_to": f"items/i{pick(ITEMS)}"}
     for n in range(ORDERS):
         found[f"orders/o{n}"] = {
@@ -103,6 +104,11 @@ async def check(five, text, read_max, **params):
             "RETURN [u.nick, i._key]",
             30,
         ),
+        (f"{ORDERS_AND_USERS} && u.email == 'e0' LIMIT 5 RETURN o.n", 600),
+        ("FOR o IN orders SORT o.at FOR u IN users FILTER u._key == o.user && u.city == 'c7' LIMIT 9 RETURN o.n", 30),
+        (f"FOR u IN users FILTER LENGTH({RECENT}) > 0 RETURN u.nick", 80),
+        (f"FOR u IN users LET found = ({RECENT}) FILTER found != [] RETURN found", 80),
+        ("FOR i IN items FOR t IN i.tags FOR u IN users FILTER u.tag == t && u.city == 'c7' RETURN [i, u]", 20),
         ("FOR i IN items FILTER 'all' IN i.tags && 't5' IN i.tags RETURN i._key", 1),
     ],
 )

@@ -11,6 +11,7 @@ from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.query import planning
+from themis_server.query.cost.choices import PlanSpace
 from themis_server.query.plan_templates import PlanTemplate
 from themis_server.query.store import Collection
 from themis_server.shard.index_build import IndexBuilder
@@ -106,3 +107,21 @@ async def test_tenants_share_plans_but_each_chooses_by_its_own_data(node: _Node,
         assert node.extra["stats"]["documents_looked_up"] == 1
 
     assert len(planned) == 2
+
+
+async def test_a_plan_is_repeated_without_estimates_until_it_reads_far_more(node: _Node, monkeypatch) -> None:
+    for n in range(1, 81):
+        await node.put(f"a{n}", b'{"a": 0, "b": %d}' % n, "people")
+        await node.put(f"b{n}", b'{"a": %d, "b": 0}' % n, "people")
+    for field in "ab":
+        await add_index(node, "app", field)
+    estimates, choose = [], PlanSpace.choose
+    monkeypatch.setattr(
+        PlanSpace, "choose", lambda *given, **more: estimates.append(given[3]) or choose(*given, **more)
+    )
+    for a, b in [(0, 1), (0, 2), (3, 0), (4, 0), (0, 5)]:
+        text = "FOR p IN people FILTER p.a == @a && p.b == @b RETURN p.a + p.b"
+        assert await node.run(text, {"a": a, "b": b}) == [a + b]
+        assert node.extra["stats"]["documents_looked_up"] == 1
+
+    assert [sum(params.values()) for params in estimates] == [1, 3, 5]

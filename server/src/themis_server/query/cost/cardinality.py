@@ -180,8 +180,6 @@ class Estimator:
         """Return the join values of a scan that has few rows. Only they tell whether it meets a common value."""
         if not self._may_read or (scan := operand.scan) is None or operand.is_array:
             return []
-        if not any([one.is_local and one.scans != 1 << scan for one in self.graph.predicates]):
-            return []  # no other scan could be a better start
         paths = self.graph.step(scan, 0).paths
         path = next((one for one in paths if one.is_constant and self.matches(scan, one) <= _PEEKED_MAX), None)
         if path is None or not all([one.is_local for one in path.served]) or not _is_plain(path):

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from dataclasses import dataclass
 from functools import cached_property
 from itertools import count
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from themis_server.query.cost.cardinality import Estimator
 from themis_server.query.cost.join_graph import AccessPath, JoinGraph, join_extents
 from themis_server.query.cost.join_search import Demand, JoinChoice, JoinSearch, best_candidate
 from themis_server.query.cost.reordering import has_outer_loop, keeps_order, rewrite_join
 from themis_server.query.cost.sampling import Params
+from themis_server.query.cost.semi_joins import Reduction, reductions
 from themis_server.query.optimizer.required_order import requirement_of
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.optimizer.sort_reduction import use_top_k_sort
@@ -27,12 +29,44 @@ Choices = tuple[tuple[int, JoinChoice], ...]
 Finish = Callable[[Steps], Steps]
 """Applies the remaining optimizer rules."""
 
+_JOIN_VALUES_MAX: Final = 800
+"""An index serves an IN list of up to 1,000 values."""
+
 
 class _OpenJoin(NamedTuple):
     number: int
     graph: JoinGraph
     demand: Demand | None
     """None if only its indexes are to be chosen."""
+    is_reduction: bool = False
+
+    @property
+    def depends_on_skew(self) -> bool:
+        """Whether another start could be better for a common join value: a second filter, or stopping early."""
+        if (demand := self.demand) is not None and demand.limit and (demand.ordered_paths or not demand.is_sorted):
+            return True
+        return len({one.scans for one in self.graph.predicates if one.is_local}) > 1
+
+    def choose(self, estimator: Estimator) -> JoinChoice | None:
+        """Return the best choice, unless it is the default."""
+        graph, default = self.graph, _starting_with(0, self.graph)
+        if self.demand is None:
+            candidates = [best_candidate(estimator, *step) for step in enumerate(graph.written_steps())]
+            choice = JoinChoice(default.order, tuple(candidates))
+        else:
+            choice = JoinSearch(estimator, self.demand).best()
+        if self.is_reduction and (not choice.order[0] or estimator.fanout(1, graph.step(1, 0)) > _JOIN_VALUES_MAX):
+            return None
+        return None if choice == default else choice
+
+
+@dataclass(slots=True)
+class LastChoices:
+    """The choices of an earlier execution, with which a caller can skip the estimates. Any are correct."""
+
+    space: object = None
+    """The `PlanSpace.identity` that they belong to; None: estimate."""
+    choices: Choices = ()
 
 
 class PlanSpace(NamespaceIndependent):
@@ -62,6 +96,7 @@ class PlanSpace(NamespaceIndependent):
 
     def __init__(self, plan: Block, choices: Choices, *, is_inline: bool, may_reorder: bool) -> None:
         """With `choices` it applies them to the plan; without, it collects the alternatives."""
+        self.identity = object()
         self._choices = dict(choices)
         self._is_inline = is_inline
         self._may_reorder = may_reorder and not any(map(has_writing_subquery, plan.steps))
@@ -80,7 +115,10 @@ class PlanSpace(NamespaceIndependent):
 
     def visit(self, steps: Steps, finish: Finish) -> Steps:
         """Rewrite or examine the joins of a block whose predicates have been pushed down."""
-        for (start, end), number in zip(reversed(list(join_extents(steps))), self._numbers, strict=False):
+        extents, reduced = list(join_extents(steps)), next(self._numbers)
+        is_single = bool(extents) and sum([isinstance(step, Scan) for step in steps[: extents[0][1]]]) == 1
+        reduction = self._reduction(steps) if is_single and self._may_reorder else None
+        for (start, end), number in zip(reversed(extents), self._numbers, strict=False):
             if number in self._choices:
                 graph, choice = JoinGraph(steps, start, end), self._choices[number]
                 if len(choice.order) == len(graph.scans):  # `order_joins` may have decided otherwise by now
@@ -90,22 +128,35 @@ class PlanSpace(NamespaceIndependent):
                 demand = self._demand(graph, finish) if self._may_reorder and _may_gain_by_order(graph) else None
                 if demand is not None or any(_has_rivals(step.paths) for step in graph.written_steps()):
                     self._joins.append(_OpenJoin(number, graph, demand))
+        if reduction is not None and reduced in self._choices:
+            return reduction.apply(steps, self._choices[reduced].candidates[0], self._variables, finish)
+        if (
+            reduction is not None
+            and not self._choices
+            and (demand := self._demand(JoinGraph(steps, *extents[0]), finish))
+        ):
+            graph = reduction.as_join(steps, is_inline=self._is_inline)
+            demand = Demand(keeps_order=False, repeats=demand.repeats, limit=None if demand.is_sorted else demand.limit)
+            self._joins.append(_OpenJoin(reduced, graph, demand, is_reduction=True))
         return steps
+
+    def _reduction(self, steps: Steps) -> Reduction | None:
+        for reduction in reductions(steps):
+            graph = reduction.as_join(steps, is_inline=self._is_inline)
+            is_by_key = any(not path.indexes for path in graph.step(0, 0).paths)
+            if _may_have_alternatives(graph.steps) and not is_by_key and not _is_only_start(graph):
+                return reduction
+        return None
 
     def choose(
         self, collections: Mapping[str, Collection | None], run: Run, params: Params, *, may_read: bool
     ) -> Choices:
         """Return the cheapest plan's choices; for the arguments see `Estimator`."""
         found = []
-        for number, graph, demand in self._joins:
-            estimator, default = Estimator(graph, collections, run, params, may_read=may_read), _starting_with(0, graph)
-            if demand is None:
-                candidates = [best_candidate(estimator, *step) for step in enumerate(graph.written_steps())]
-                choice = JoinChoice(default.order, tuple(candidates))
-            else:
-                choice = JoinSearch(estimator, demand).best()
-            if choice != default:
-                found.append((number, choice))
+        for join in self._joins:
+            estimator = Estimator(join.graph, collections, run, params, may_read=may_read and join.depends_on_skew)
+            if (choice := join.choose(estimator)) is not None:
+                found.append((join.number, choice))
         return tuple(found)
 
     def _demand(self, graph: JoinGraph, finish: Finish) -> Demand | None:
@@ -116,7 +167,7 @@ class PlanSpace(NamespaceIndependent):
             return None
         repeats = has_outer_loop(steps, graph.start) or bool(free_variables(Block(steps=steps)))
         demand = Demand(keeps_order(steps, graph.end), repeats)
-        if (required := requirement_of(use_top_k_sort(steps, False), graph.start)) is None:
+        if (required := requirement_of(use_top_k_sort((*graph.scans, *graph.following), False), 0)) is None:
             return demand
         paths = {}
         for scan in range(len(graph.scans)) if required.keys else ():

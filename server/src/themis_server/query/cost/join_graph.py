@@ -21,7 +21,7 @@ from themis_server.query.optimizer.index_selection import ranked_candidates, und
 from themis_server.query.optimizer.key_lookup import select_key_lookup
 from themis_server.query.optimizer.scans import Steps, following_conditions
 from themis_server.query.planner.analysis import conjuncts, is_pure, used_variables
-from themis_server.query.planner.steps import Compute, Filter, IndexRange, Scan, Variable
+from themis_server.query.planner.steps import Compute, Filter, IndexRange, Scan, Sort, Variable
 from themis_server.query.tree import Attribute, Binary, Call, Node
 from themis_server.query.walk import map_children
 
@@ -99,12 +99,14 @@ class JoinStep(NamedTuple):
 
 
 class JoinGraph:
-    """The scans, filters and LETs in `steps[start:end]`, whose scans may run in any order."""
+    """The scans, filters, LETs and sorts in `steps[start:end]`, whose scans may run in any order."""
 
     def __init__(self, steps: Steps, start: int, end: int, *, is_inline: bool = False) -> None:
         self.steps, self.start, self.end = steps, start, end
         self.scans = [step for step in steps[start:end] if isinstance(step, Scan)]
         conditions = [one for step in steps[start:end] if isinstance(step, Filter) for one in conjuncts(step.condition)]
+        self.following = (*[step for step in steps[start:end] if isinstance(step, Compute | Sort)], *steps[end:])
+        """The steps after all scans, once they are reordered. A sort is stable, so it gives the same rows there."""
         self.predicates = tuple([Predicate(condition, self.scans) for condition in conditions])
         self.neighbors = [
             reduce(or_, [one.scans ^ 1 << scan for one in self.predicates if one.scans >> scan & 1], 0)
@@ -160,7 +162,7 @@ def _end_of_join(steps: Steps, start: int) -> int:
     """A join includes a LET only if none of its filters needs it, so that it can follow all scans."""
     end, computed = start + 1 + len(list(following_conditions(steps, start))), set[int]()
     for at in range(end, len(steps)):
-        if not isinstance(step := steps[at], Scan | Filter | Compute):
+        if not isinstance(step := steps[at], Scan | Filter | Compute | Sort):
             break
         if isinstance(step, Compute):
             computed.add(step.variable.id)

@@ -62,9 +62,9 @@ def rewrite_join(graph: JoinGraph, choice: JoinChoice, variables: VariableAlloca
         predicates = [*constant, *graph.step(number, placed).predicates]
         joined += [scan, *[Filter(condition=one.condition, at=one.condition.at) for one in predicates]]
         placed |= 1 << number
-    before, after = steps[:start], (*[step for step in steps[start:end] if isinstance(step, Compute)], *steps[end:])
+    before, after = steps[:start], graph.following
     if keeps_order(steps, end):
-        keys = [_position(scan) for scan in graph.scans[:displaced]]
+        keys = [position_of(scan) for scan in graph.scans[:displaced]]
         if has_outer_loop(steps, start):
             row = variables.variable("outer_row")
             before, keys = (*before, Compute(variable=row, value=RowNumber())), [row, *keys]
@@ -77,7 +77,8 @@ def _displaced(order: Sequence[int]) -> int:
     return max([later + 1 for at, scan in enumerate(order) for later in order[at:] if later < scan], default=0)
 
 
-def _position(scan: Scan) -> Node:
+def position_of(scan: Scan) -> Node:
+    """Return the `ScanPosition` of a scan's documents."""
     return ScanPosition(CollectionName(scan.collection), Attribute(scan.variable, "_key"))
 
 

@@ -15,6 +15,13 @@ from tools.matrices import sample
 VALUES = [None, False, 0, 1, 1, 2, "k0", "k1", "k1", "k2", "c0/k1", "c1/k1", [1], {"a": 1}]
 JOINS = ["{a}.x == {b}._key", "{a}.x == {b}.y", "{a}.y == {b}._id", "{a}.x IN {b}.l", "{a}.n < {b}.n", "{a}.n == {b}.n"]
 FILTERS = ["{a}.n == 1", "{a}.n > @p", "{a}.x IN [1, 'k1', null]", "{a}._key == 'k1'", "{a}.n == r", "1 IN {a}.l"]
+MATCHES = "(FOR s IN c1 FILTER s.n == @p && s.y == {a}.{field} RETURN s.x)"
+BETWEEN = [
+    "SORT {a}.{field} DESC",
+    "FOR {a}e IN {a}.l FOR {a}s IN c2 FILTER {a}s.{field} == {a}e && {a}s.n == @p",
+    *[f"FILTER LENGTH({MATCHES}) {test}" for test in ("> 0", "== 0", ">= @p - 1", "== 1")],
+    f"FILTER FIRST({MATCHES}) != null",
+]
 ENDS = [
     "RETURN {row}",
     "LIMIT 1, 3 RETURN {row}",
@@ -43,7 +50,7 @@ class ArbitraryStatistics(MemoryStatistics):
 
 
 def random_join(random):
-    names = [f"v{n}" for n in range(random.randint(2, 4))]
+    names = [f"v{n}" for n in range(random.randint(1, 4))]
     clauses = []
     for at, name in enumerate(names):
         clauses.append(f"FOR {name} IN c{random.randrange(3)}")
@@ -52,7 +59,9 @@ def random_join(random):
             clauses.append("FILTER " + random.choice(JOINS).format(a=a, b=b))
         clauses += ["FILTER " + one.format(a=name) for one in random.sample(FILTERS, random.choice([0, 0, 1]))]
         clauses.append(f"LET {name}k = {name}._key")
-    a, b = random.sample(names, 2)
+        if random.random() < 1 / len(names) ** 2:
+            clauses.append(random.choice(BETWEEN).format(a=name, field=random.choice(["x", "_key", "n"])))
+    a, b = random.choices(names, k=2)
     end = random.choice(ENDS).format(a=a, b=b, row=f"[r, {'k, '.join(names)}k]")
     return random.choice(FRAMES).format(" ".join([*clauses, end]))
 
