@@ -104,6 +104,7 @@ nav:
       - develop/secondary-indexes.md
       - develop/expression-indexes.md
       - develop/pagination.md
+      - develop/query-optimization.md
       - develop/geospatial-indexes.md
       - develop/schemas.md
       - develop/full-text-search.md
@@ -174,6 +175,7 @@ nav:
       - Change images: internals/change-images.md
       - Conversion: internals/conversion.md
       - Query execution: internals/queries.md
+      - The planner: internals/planner.md
       - Ordered scans: internals/ordered-scans.md
       - Scatter-gather: internals/scatter-gather.md
       - Replication: internals/replication.md
@@ -242,4 +244,5 @@ nav:
       - 0052 One read barrier per node: adr/0052-one-read-barrier-per-node.md
       - 0053 Global indexes copy whole documents: adr/0053-global-indexes-copy-documents.md
       - 0054 Reads are validated by value: adr/0054-reads-are-validated-by-value.md
+      - 0055 Statistics are read on demand: adr/0055-statistics-are-read-on-demand.md
       - 0058 One shard orders a namespace's change images: adr/0058-one-shard-orders-change-images.md

@@ -15,6 +15,7 @@ the unoptimized one.
     printer             syntax tree -> text
     planner/            syntax tree -> plan
     optimizer/          rewrite rules over plans
+    cost/, statistics   cost-based choices among plans, and what they are estimated from
     codegen/            plan -> Python function
     execution/          the operators that generated code calls
     write_executor      write queries: conflict retries and idempotency
@@ -23,6 +24,8 @@ the unoptimized one.
     constraint_values   what those see of a document
     spill               temporary files for the operators, and their memory budget
     explain             EXPLAIN output and row estimates
+    unused_indexes      why a scan does not use an index
+    index_advisor       the indexes that a statement lacks
     store               the data access protocol
     run                 per-execution state: store, time, randomness, warnings
     values/             ordering, equality, truthiness and casts

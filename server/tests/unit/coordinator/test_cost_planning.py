@@ -84,33 +84,38 @@ async def check(five, text, read_max, **params):
 
 @pytest.mark.parametrize(
     ("text", "read_max"),
-    [
-        (f"{ORDERS_AND_USERS} && u.email == 'e7' RETURN [o, u]", 20),
-        (f"{ORDERS_AND_USERS} && u.city == 'c7' LIMIT 2, 5 RETURN o.n", 30),
-        (f"{ORDERS_AND_USERS} && u.city == 'c7' SORT o.state DESC LIMIT 6 RETURN o.n", 30),
-        (f"{ORDERS_AND_USERS} && u.city == 'c7' SORT o.at DESC LIMIT 6 RETURN o.n", 30),
-        (f"{ORDERS_AND_USERS} && u.city == 'c7' COLLECT s = o.state INTO g = o.n RETURN g", 30),
-        (f"{ORDERS_AND_USERS} && u.city == 'c7' COLLECT WITH COUNT INTO n RETURN n", 30),
-        (f"{ORDERS_AND_USERS} && u.nick == 'n7' RETURN DISTINCT o.state", USERS + 20),
-        (f"LET e = CONCAT('e', 7) RETURN ({ORDERS_AND_USERS} && u.email == e RETURN o.n)", 20),
-        (f"FOR c IN ['c9', 'c7', 'c9'] {ORDERS_AND_USERS} && u.city == c RETURN o.n", 80),
-        (f"FOR c IN ['c9', 'c7'] RETURN ({ORDERS_AND_USERS} && u.city == c RETURN o.n)", 60),
-        ("FOR o IN orders LET d = o.n * 2 FOR u IN users FILTER o.user == u._key && u.city == 'c7' RETURN d", 30),
-        ("FOR u IN users FOR o IN orders FILTER o.user == u._key && o.at >= 1195 RETURN [u.nick, o.n]", 30),
-        ("FOR u IN users FOR o IN orders FILTER o.user == u._key SORT o.at DESC LIMIT 5 RETURN [u.nick, o.n]", 60),
-        ("FOR o IN orders FOR i IN items FILTER i._key == o.item && 't5' IN i.tags RETURN o.n", 30),
-        (
-            "FOR u IN users FOR k IN likes FOR i IN items FILTER k._from == u._id && k._to == i._id && i.maker == 'm3' "
-            "RETURN [u.nick, i._key]",
-            30,
-        ),
-        (f"{ORDERS_AND_USERS} && u.email == 'e0' LIMIT 5 RETURN o.n", 600),
-        ("FOR o IN orders SORT o.at FOR u IN users FILTER u._key == o.user && u.city == 'c7' LIMIT 9 RETURN o.n", 30),
-        (f"FOR u IN users FILTER LENGTH({RECENT}) > 0 RETURN u.nick", 80),
-        (f"FOR u IN users LET found = ({RECENT}) FILTER found != [] RETURN found", 80),
-        ("FOR i IN items FOR t IN i.tags FOR u IN users FILTER u.tag == t && u.city == 'c7' RETURN [i, u]", 20),
-        ("FOR i IN items FILTER 'all' IN i.tags && 't5' IN i.tags RETURN i._key", 1),
-    ],
+    sample(
+        [
+            (f"{ORDERS_AND_USERS} && u.email == 'e7' RETURN [o, u]", 20),
+            (f"{ORDERS_AND_USERS} && u.city == 'c7' LIMIT 2, 5 RETURN o.n", 30),
+            (f"{ORDERS_AND_USERS} && u.city == 'c7' SORT o.state DESC LIMIT 6 RETURN o.n", 30),
+            (f"{ORDERS_AND_USERS} && u.city == 'c7' SORT o.at DESC LIMIT 6 RETURN o.n", 30),
+            (f"{ORDERS_AND_USERS} && u.city == 'c7' COLLECT s = o.state INTO g = o.n RETURN g", 30),
+            (f"{ORDERS_AND_USERS} && u.city == 'c7' COLLECT WITH COUNT INTO n RETURN n", 30),
+            (f"{ORDERS_AND_USERS} && u.nick == 'n7' RETURN DISTINCT o.state", USERS + 20),
+            (f"LET e = CONCAT('e', 7) RETURN ({ORDERS_AND_USERS} && u.email == e RETURN o.n)", 20),
+            (f"FOR c IN ['c9', 'c7', 'c9'] {ORDERS_AND_USERS} && u.city == c RETURN o.n", 80),
+            (f"FOR c IN ['c9', 'c7'] RETURN ({ORDERS_AND_USERS} && u.city == c RETURN o.n)", 60),
+            ("FOR o IN orders LET d = o.n * 2 FOR u IN users FILTER o.user == u._key && u.city == 'c7' RETURN d", 30),
+            ("FOR u IN users FOR o IN orders FILTER o.user == u._key && o.at >= 1195 RETURN [u.nick, o.n]", 30),
+            ("FOR u IN users FOR o IN orders FILTER o.user == u._key SORT o.at DESC LIMIT 5 RETURN [u.nick, o.n]", 60),
+            ("FOR o IN orders FOR i IN items FILTER i._key == o.item && 't5' IN i.tags RETURN o.n", 30),
+            (
+                "FOR u IN users FOR k IN likes FOR i IN items FILTER k._from == u._id && k._to == i._id "
+                "FILTER i.maker == 'm3' RETURN [u.nick, i._key]",
+                30,
+            ),
+            (f"{ORDERS_AND_USERS} && u.email == 'e0' LIMIT 5 RETURN o.n", 600),
+            (
+                "FOR o IN orders SORT o.at FOR u IN users FILTER u._key == o.user && u.city == 'c7' LIMIT 9 RETURN o.n",
+                30,
+            ),
+            (f"FOR u IN users FILTER LENGTH({RECENT}) > 0 RETURN u.nick", 80),
+            (f"FOR u IN users LET found = ({RECENT}) FILTER found != [] RETURN found", 80),
+            ("FOR i IN items FOR t IN i.tags FOR u IN users FILTER u.tag == t && u.city == 'c7' RETURN [i, u]", 20),
+            ("FOR i IN items FILTER 'all' IN i.tags && 't5' IN i.tags RETURN i._key", 1),
+        ]
+    ),
 )
 async def test_a_selective_query_reads_in_proportion_to_its_result(five, text, read_max):
     await check(five, text, read_max)

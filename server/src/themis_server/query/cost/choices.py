@@ -72,7 +72,7 @@ class LastChoices:
 class PlanSpace(NamespaceIndependent):
     """Cost-based optimization: choose indexes, the order of a join, and between lookups and a hash join.
 
-        Query:
+    Query:
         FOR t IN tickets FOR a IN agents FILTER a._key == t.agent && a.name == "a7" RETURN t
 
     Before:
@@ -90,8 +90,8 @@ class PlanSpace(NamespaceIndependent):
             SORT SCAN_POSITION(t)     about 5 rows
             RETURN t                  about 5 rows
 
-    Does not apply unless the gain is at least twofold. Nothing is reordered across other steps than scans, FILTERs and
-        LETs, around a geo, vector or full-text search, or in a query that writes in parts.
+    Does not apply unless the gain is at least twofold. Nothing is reordered across other steps than scans, FILTERs,
+    LETs and SORTs, around a geo, vector or full-text search, or in a query that writes in parts.
     """  # noqa: E501
 
     def __init__(self, plan: Block, choices: Choices, *, is_inline: bool, may_reorder: bool) -> None:

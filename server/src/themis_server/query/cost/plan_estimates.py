@@ -53,7 +53,7 @@ class ScanEstimate:
 
 def estimate_scans(plan: Block, run: Run, params: Params) -> dict[int, ScanEstimate]:
     """Return the estimates of a plan's scans by their `id()`; none without statistics."""
-    found = {}
+    found: dict[int, ScanEstimate] = {}
     for steps in [block.steps for block in nodes(plan) if isinstance(block, Block) and run.statistics is not None]:
         for extent in join_extents(steps):
             graph = JoinGraph(steps, *extent)

@@ -66,6 +66,7 @@ def random_join(random):
     return random.choice(FRAMES).format(" ".join([*clauses, end]))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", sample(range(8)))
 def test_no_choice_changes_the_rows_or_their_order(seed):
     random, store, reordered = Random(seed), ShardedStore(), 0
