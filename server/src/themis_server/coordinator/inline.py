@@ -72,6 +72,7 @@ _ATTEMPTS_MAX: Final = 4
 _TRANSACTION_SLICES: Final = 3
 """For the statement of a transaction. Its worker would first replay all recent writes, while conflicts build up."""
 _READS_GROWTH_MAX: Final = 2
+_READS_DECAY: Final = 0.9
 _READS_SLACK: Final = 32
 _UNESTIMATED_READS_MAX: Final = 500
 _COMMITS_MAX: Final = 2
@@ -283,7 +284,7 @@ class InlineExecutor:
                 if not is_repeated:
                     raise
             else:
-                history.last_reads = budget.reads
+                history.last_reads = max(budget.reads, _READS_DECAY * history.last_reads if is_repeated else 0)
                 if attempt.plan.alternatives is None and attempt.plan.default_block is None:
                     last.space = None
                 return attempt

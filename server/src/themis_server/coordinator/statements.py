@@ -36,8 +36,8 @@ class InlineHistory:
     costly_documents: int = 0
     """How many documents a worker last read for such values."""
     last_choices: LastChoices = field(default_factory=LastChoices)
-    last_reads: int = 0
-    """How many values and index entries the attempt with those choices has read."""
+    last_reads: float = 0
+    """The most values and index entries that recent attempts with those choices have read."""
     _skips: int = 0
     _next_skips: int = 0
 

@@ -110,8 +110,8 @@ async def check(five, text, read_max, **params):
                 "FOR o IN orders SORT o.at FOR u IN users FILTER u._key == o.user && u.city == 'c7' LIMIT 9 RETURN o.n",
                 30,
             ),
-            (f"FOR u IN users FILTER LENGTH({RECENT}) > 0 RETURN u.nick", 80),
-            (f"FOR u IN users LET found = ({RECENT}) FILTER found != [] RETURN found", 80),
+            (f"FOR u IN users FILTER LENGTH({RECENT}) > 0 RETURN u.nick", 150),
+            (f"FOR u IN users LET found = ({RECENT}) FILTER found != [] RETURN found", 150),
             ("FOR i IN items FOR t IN i.tags FOR u IN users FILTER u.tag == t && u.city == 'c7' RETURN [i, u]", 20),
             ("FOR i IN items FILTER 'all' IN i.tags && 't5' IN i.tags RETURN i._key", 1),
         ]
