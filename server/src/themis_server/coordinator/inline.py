@@ -213,7 +213,7 @@ class InlineExecutor:
                     return None
                 request = msgspec.structs.replace(request, runtime_s=left_s)
                 continue
-            status, versions = await _commit(attempt.store, commit, reads)
+            status, versions = await _commit(attempt.store, direct, commit, reads)
             if status is CommitStatus.COMMITTED:
                 return _rows(attempt, with_revisions(attempt.evaluation.json, commit.prefix, versions))
             reads.refresh()
@@ -376,11 +376,13 @@ async def _prefetch(missing: NeedsFetch, reads: ReadSession, prefetched: Prefetc
     return len(found) == len(uuids)
 
 
-async def _commit(store: InlineStore, commit: StagedCommit, reads: ReadSession) -> tuple[CommitStatus, Sequence[int]]:
+async def _commit(
+    store: InlineStore, direct: DirectWriter, commit: StagedCommit, reads: ReadSession
+) -> tuple[CommitStatus, Sequence[int]]:
     request = Commit(
         0, tuple(commit.collections), tuple(commit.operations), None, commit.is_observed, reads=commit.reads
     )
-    result = await store.transaction.commit(request, reads.provenance)
+    result = await direct.commit(commit) or await store.transaction.commit(request, reads.provenance)
     return result.status, result.versions
 
 

@@ -57,6 +57,16 @@ async def test_concurrent_updates_of_one_document_all_take_effect_inline(five):
     assert (await node.run("RETURN LENGTH(DOCUMENT(notes, 'k0').seen)"))["results"] == [17]
 
 
+async def test_increments_of_one_document_need_no_transaction_and_lose_nothing(five):
+    node, text = five[1], "LET d = DOCUMENT(notes, 'k1') UPDATE d WITH {hits: d.hits + 1} IN notes RETURN NEW.hits"
+    attempts = node.node.gateway.transaction_service.attempts
+    await node.run(text)
+    attempts.clear()
+    assert ((await node.run(text))["results"], attempts.total()) == ([2], 0)
+    results = await asyncio.gather(*[node.run(text) for _ in range(4)])
+    assert sorted([result["results"] for result in results]) == [[3], [4], [5], [6]]
+
+
 async def test_a_new_unique_index_is_enforced(five):
     _, node, database = five
     for n in (10, 11):
