@@ -7,6 +7,8 @@ import re
 import statistics
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
+from itertools import groupby
+from operator import attrgetter
 from typing import Final, NamedTuple
 
 from benchmarks import clusters, process, rounds, servers
@@ -92,9 +94,13 @@ def _summary(
 
 
 def _cost_of_literals(costs: Mapping[str, Comparison]) -> list[Figure]:
-    medians = {name: statistics.median(cost.our_ms) for name, cost in costs.items()}
     return [
-        Figure(f"{other}, of that with bind parameters", medians[other] / medians[name], _UNIT, _at_most(1.15))
+        Figure(
+            f"{other}, of that with bind parameters",
+            paired_ratio(costs[other].our_ms, costs[name].our_ms),
+            _UNIT,
+            _at_most(1.15),
+        )
         for name, other in WITH_LITERALS.items()
         if name in costs and other in costs
     ]
@@ -170,13 +176,15 @@ def compare(
 
     process.wait_until_quiet(*ours.pids, *theirs.pids, timeout_s=120)
     costs, times = {}, _TIMES_EACH if is_concurrent else _TIMES
-    for request in requests:
-        bench.say(request.name)
-        taken = [one_round(request, -at, 1 if is_concurrent else 4) for at in (1, 2)][1:]
-        if taken[0][0] < _SCAN_MS:
-            taken = [one_round(request, seed, times) for seed in range(bench.effort.rounds + 1)][1:]
-        our_ms, their_ms, documents = zip(*taken, strict=True)
-        costs[request.name] = Comparison(our_ms, their_ms, statistics.mean(documents))
+    for _, group in groupby(requests, attrgetter("aql")):  # a request alternates with its variant with literals
+        variants = list(group)
+        bench.say(variants[0].name)
+        taken = [[one_round(one, seed, 1 if is_concurrent else 4) for one in variants] for seed in (-1, -2)]
+        if taken[1][0][0] < _SCAN_MS:
+            taken = [[one_round(one, seed, times) for one in variants] for seed in range(bench.effort.rounds + 1)]
+        for request, *its_rounds in zip(variants, *taken[1:], strict=True):  # the first round warms up
+            our_ms, their_ms, documents = zip(*its_rounds, strict=True)
+            costs[request.name] = Comparison(our_ms, their_ms, statistics.mean(documents))
     return costs
 
 
