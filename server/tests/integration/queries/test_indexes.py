@@ -107,7 +107,8 @@ def test_the_same_index_is_made_once_and_another_one_of_its_name_is_refused(thin
     is_ready(things)
     assert create(things, fields=["tags[*]"])["state"] == "ready"
     create(things, fields=["n"], name="tags", expect="index_exists")
-    create(things, fields=["_key"], expect="invalid_body")
+    create(things, fields=["_rev"], expect="invalid_body")
+    create(things, fields=["_key"], unique=True, expect="invalid_body")
     create(things, fields=[], expect="invalid_body")
     create(things, fields=[f"f{number}" for number in range(17)], expect="invalid_body")
     create(things, fields=["a[*]", "b[*]"], expect="invalid_body")
