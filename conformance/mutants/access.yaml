@@ -851,3 +851,11 @@
   replace: 'Action.READ'
   cases:
   - unit/coordinator/test_transaction_queries.py::test_reads_and_writes_from_a_client_are_authorized[hashed]
+
+- name: foreign-graphs-are-validated
+  about: "A commit tells whether a guess about another tenant's graph is right."
+  file: themis_server/gateway/resolve.py
+  find: 'not self._access.allows(context.principal, "reader", namespace)'
+  replace: 'False'
+  cases:
+  - unit/coordinator/test_transaction_queries.py::test_the_definition_of_a_graph_is_a_read_that_needs_its_namespace[hashed]

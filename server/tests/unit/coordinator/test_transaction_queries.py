@@ -22,10 +22,11 @@ from themis_server.metadata import indexes
 from themis_server.metadata.access import UserRecord
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
 from themis_server.query.store import Store, WritingStore
 from themis_server.query.transactions.overlay_store import OverlayStore
 from themis_server.query.transactions.pending import OpenTransaction
-from themis_server.query.transactions.reads import READS_MAX
+from themis_server.query.transactions.reads import READS_MAX, StatementReads
 from themis_server.query.transactions.recording_store import RecordingStore
 from themis_server.security.rights import Grant, Principal
 from themis_server.shard import snapshot_views
@@ -264,6 +265,16 @@ async def test_reads_and_writes_from_a_client_are_authorized(app, monkeypatch):
     assert not await stranger.commit(), "success would confirm a guess about another tenant's data"
     assert [await reader.reserve(), await stranger.reserve()] == [None, None]
     await refused(reader.query("RETURN 1"), ErrorCode.FORBIDDEN)
+
+
+async def test_the_definition_of_a_graph_is_a_read_that_needs_its_namespace(app, monkeypatch):
+    record = GraphRecord((EdgeDefinition("links", ("items",), ("items",)),), (), 5)
+    await app.graphs.create("app", "web", record, NO_EXTRAS)
+    await (tx := app.tx()).query("FOR v IN OUTBOUND 'items/k0' GRAPH 'web' RETURN 1")
+    tx.reads = [StatementReads([], tx.reads[0].graphs)]
+    assert await tx.commit()
+    monkeypatch.setattr(app.node.gateway.access.records, "mode", "enforced")
+    assert not await tx.commit()
 
 
 @pytest.mark.parametrize(
