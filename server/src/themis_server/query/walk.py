@@ -7,7 +7,7 @@ from typing import TypeVar
 
 import msgspec
 
-from themis_server.query.tree import Node
+from themis_server.query.tree import Literal, Node
 
 NodeT = TypeVar("NodeT", bound=Node)
 
@@ -30,7 +30,8 @@ def nodes(node: Node) -> Iterator[Node]:
     while stack:
         found = stack.pop()
         yield found
-        stack.extend(reversed(list(children(found))))
+        if found.__class__ is not Literal:  # generated queries have long lists of them
+            stack.extend(reversed(list(children(found))))
 
 
 def map_children(node: NodeT, change: Callable[[Node], Node]) -> NodeT:

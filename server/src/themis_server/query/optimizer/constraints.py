@@ -7,7 +7,7 @@ that are equivalent even in their warnings have been reduced to one before (see 
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Container, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from themis_server.indexes.secondary.entries import Field
@@ -48,6 +48,8 @@ from themis_server.query.values.order import compare
 from themis_server.query.walk import nodes
 
 DISJUNCTS_MAX: Final = 64
+"""The most that multiplying disjunctions may give."""
+_OPERANDS_MAX: Final = 256
 KEY: Final = Field(("_key",))
 ID: Final = Field(("_id",))
 REFERENCE: Final = Field(("_id", "reference"))
@@ -113,11 +115,12 @@ def _for_any(element: Variable, array: Node, terms: Conjunction) -> Iterator[Ter
 class PredicateAnalyzer:
     """Derives terms on the given fields of one document."""
 
-    def __init__(self, document: Variable, fields: Container[Field], *, has_subqueries: bool = False) -> None:
+    def __init__(self, document: Variable, fields: Collection[Field], *, has_subqueries: bool = False) -> None:
         """`has_subqueries`: whether the values of terms may have subqueries."""
         self._has_subqueries = has_subqueries
         self._document = document
         self._fields = fields
+        self._has_expressions = any(field.expression for field in fields)
         self._arrays: dict[int, Node] = {}
         """The array of each variable that stands for one of its elements. Their ids are negative."""
         self._element_ids = itertools.count(-1, -1)
@@ -127,7 +130,7 @@ class PredicateAnalyzer:
 
     def implied_by(self, conditions: Iterable[Node]) -> Disjunction:
         """Return what holds for a document that passes all conditions."""
-        return self._all([self._truth(one) for one in conditions if self._document.id in used_variables(one)])
+        return self._all([self._truth(one) for one in conditions if self._uses_document(one)])
 
     def _truth(self, node: Node) -> Disjunction:
         if self._is_independent(node):
@@ -184,6 +187,8 @@ class PredicateAnalyzer:
 
     def _relate(self, left: Node, operator: str, right: Node, *, warns: bool = False) -> Disjunction:
         """Analyze a binary operator, whichever side has the document."""
+        if attribute_path(left, self._document) and self._field(left) is None:
+            return self._unknown()  # most conditions are on other fields, and the right side may be a long list
         if self._is_independent(right) and (operator in MIRRORED or operator in ("IN", "NOT IN", *_PATTERNS)):
             return self._compare(left, operator, right, warns=warns)
         if self._is_independent(left) and operator in MIRRORED:
@@ -348,6 +353,8 @@ class PredicateAnalyzer:
             field = array_field_of(Expansion(of=self._arrays[root.id], each=each), self._document)
         elif isinstance(node, Call) and node.name == "REFERENCE" and self._is_id(node.arguments[0]):
             field = REFERENCE
+        elif not (self._has_expressions or isinstance(node, Attribute | Call)):
+            return None  # naming an expression is costly
         else:
             field = ID if self._is_id(node) else field_of(node, self._document)
         return field if field is not None and field in self._fields else None
@@ -355,8 +362,12 @@ class PredicateAnalyzer:
     def _is_id(self, node: Node) -> bool:
         return attribute_path(node, self._document) == ID.names
 
+    def _uses_document(self, node: Node) -> bool:
+        variables = (one.id for one in nodes(node) if isinstance(one, Variable))
+        return any(one == self._document.id or one in self._arrays for one in variables)
+
     def _is_independent(self, node: Node) -> bool:
-        if any(one == self._document.id or one in self._arrays for one in used_variables(node)):
+        if self._uses_document(node):
             return False
         return is_pure(node) if self._has_subqueries else is_independent(node, self._document)
 
@@ -382,7 +393,7 @@ class PredicateAnalyzer:
     def _all(self, parts: Iterable[Disjunction]) -> Disjunction:
         found: Disjunction = [()]
         for part in parts:
-            if len(found) * len(part) > DISJUNCTS_MAX:
+            if len(found) * len(part) > max(DISJUNCTS_MAX, len(found), len(part)):
                 self.is_exact = False
             else:
                 found = [one + other for one in found for other in part]
@@ -399,4 +410,4 @@ class PredicateAnalyzer:
         for first, *others in equalities.values():
             values = Array(items=tuple([term.value for term in (first, *others)]))
             found.append((first._replace(operator="IN", value=values) if others else first,))
-        return self._unknown() if () in found or len(found) > DISJUNCTS_MAX else found
+        return self._unknown() if () in found or len(found) > _OPERANDS_MAX else found

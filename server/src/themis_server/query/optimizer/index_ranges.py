@@ -27,7 +27,8 @@ from themis_server.query.optimizer.key_lookup import key_term
 from themis_server.query.optimizer.predicates import binary, joined
 from themis_server.query.planner.analysis import is_infallible, used_variables
 from themis_server.query.planner.steps import GeoRange, IndexRange, PartialIndex, Restriction, Scan
-from themis_server.query.tree import Current, Expansion, Node
+from themis_server.query.tree import Attribute, Current, Expansion, Literal, Node
+from themis_server.query.walk import nodes
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 _ELEMENTS_MAX: Final = 4
@@ -36,7 +37,10 @@ _ELEMENTS_MAX: Final = 4
 
 def candidate_ranges(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]:
     """Return the ranges, and unions of ranges, that each contain all matches of a conjunction."""
-    indexes, found = usable_indexes(scan), list[IndexRange | None]()
+    parts = [node for one in conditions for node in nodes(one) if isinstance(node, Attribute | Literal)]
+    mentioned = {node.name if isinstance(node, Attribute) else node.value for node in parts}
+    indexes = [index for index in usable_indexes(scan) if "_key" in index.fields or mentioned & set(index.attributes)]
+    found: list[IndexRange | None] = []
     for index in indexes:
         implied = _implied(scan, conditions, [index])
         found += [_range_in(index, one) for one in (implied, *_other_elements(implied))]
