@@ -378,6 +378,8 @@ class PredicateAnalyzer:
                 return [()] if holds else []
             case Binary(operator, Literal(left), Literal(right)) if operator in _SIGNS:
                 return [()] if compare(left, right) in _SIGNS[operator] else []
+            case Binary(operator, Array(()), Array(())) if operator in _SIGNS:
+                return [()] if 0 in _SIGNS[operator] else []
         is_safe = self._is_independent(node) and is_infallible(node)
         return self._lossy([(Term(None, "", node),)]) if is_safe else self._unknown()
 

@@ -91,13 +91,25 @@ class _Normalizer:
         """Apply the other passes. Aliases are inlined outermost first, because subqueries use them."""
         if not any(isinstance(step, Scan) for step in block.steps):
             return replace(block, steps=self._inner_blocks(block.steps))
-        steps = inline_aliases(match_expressions(block.steps, self._constants), self._uses, self._documents)
+        steps = inline_aliases(
+            match_expressions(self._with_simple_aliases(block.steps), self._constants), self._uses, self._documents
+        )
         steps = match_expressions(
             tuple(filter(None, map(self._simplified, self._inner_blocks(steps)))), self._constants
         )
         if not self._writes_between_rows:
             steps = hoist_bounds(steps, self._variables, is_nested=is_nested)
         return replace(block, steps=match_partial_indexes(add_implied_filters(steps), self._constants))
+
+    def _with_simple_aliases(self, steps: Steps) -> Steps:
+        """Simplify the definitions that filters and sorts use. Others would only add guards."""
+        used = {one for step in steps if isinstance(step, Filter | Sort) for one in used_variables(step)}
+        return tuple(
+            replace(step, value=self._simplifier.value(step.value))
+            if isinstance(step, Compute) and step.variable.id in used
+            else step
+            for step in steps
+        )
 
     def _inner_blocks(self, steps: Steps) -> Steps:
         return tuple([self._with_simple_source(map_children(step, self._subqueries)) for step in steps])
