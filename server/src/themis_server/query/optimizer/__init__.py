@@ -134,7 +134,15 @@ NEED_LOCAL_FILES: Final = frozenset({"sort-by-index", "nearest-first", "search-b
 """Rules whose access paths exist only in the present state, and so not in a snapshot of all shards."""
 
 RULE_NAMES: Final = frozenset(
-    {NORMALIZE, PUSH_DOWN_LIMITS, LARGEST_FIRST, CHOOSE_BY_COST, READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, *[rule.name for rule in RULES]}
+    {
+        NORMALIZE,
+        PUSH_DOWN_LIMITS,
+        LARGEST_FIRST,
+        CHOOSE_BY_COST,
+        READ_USED_ATTRIBUTES,
+        RUN_AT_THE_DATA,
+        *[rule.name for rule in RULES],
+    }
 )
 
 

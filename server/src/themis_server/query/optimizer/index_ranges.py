@@ -37,8 +37,8 @@ _ELEMENTS_MAX: Final = 4
 
 def candidate_ranges(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]:
     """Return the ranges, and unions of ranges, that each contain all matches of a conjunction."""
-    parts = [node for one in conditions for node in nodes(one) if isinstance(node, Attribute | Literal)]
-    mentioned = {node.name if isinstance(node, Attribute) else node.value for node in parts}
+    named = [node for one in conditions for node in nodes(one) if isinstance(node, Attribute | Literal)]
+    mentioned = {node.name if isinstance(node, Attribute) else node.value for node in named}
     indexes = [index for index in usable_indexes(scan) if "_key" in index.fields or mentioned & set(index.attributes)]
     found: list[IndexRange | None] = []
     for index in indexes:
