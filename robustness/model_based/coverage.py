@@ -98,7 +98,7 @@ PATHS: Final = (
     _probe("geo index, nearest first", "query.execution.geo_search:geo_nearest_scan", "nearest_places"),
     _probe("projection pushdown", "query.execution.documents:FieldReader.scan", "scan"),
     _rule("ask-once", "uncorrelated"),
-    _rule("choose-by-cost", "join_three"),
+    _rule("choose-by-cost", "selective_join"),
     _rule("count-by-index", "count_by_index"),
     _rule("count-groups", "grouping"),
     _rule("project-groups", "grouping"),

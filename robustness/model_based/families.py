@@ -38,6 +38,7 @@ SMALL_FAMILIES: Final[Mapping[str, Family]] = {
     "grouping": Family(queries.grouping, _SMALL, 3),
     "running": Family(queries.running, (ITEMS, NOTES)),
     "join": Family(queries.join, (ITEMS, NOTES, NOTES), 4),
+    "selective_join": Family(queries.selective_join, (ITEMS,)),
     "join_three": Family(queries.join_three, (ITEMS, NOTES)),
     "correlated": Family(queries.correlated, (ITEMS, NOTES), 2),
     "uncorrelated": Family(queries.uncorrelated, (ITEMS, NOTES)),

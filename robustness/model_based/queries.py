@@ -232,6 +232,14 @@ def join(build: Builder) -> Query:
     return build.select(body, array_of([field("d", "n"), build.operand("e", LABELS)]))
 
 
+def selective_join(build: Builder) -> Query:
+    """A join on an indexed attribute of the first collection, in which only the second is selective."""
+    path = build.shape.choice(("group", "price", "mixed"))
+    body = [build.scan(), clauses.join(build.database, "e", LABELS.name, [(field("e", path), field("d", path))])]
+    body += [build.few("e", LABELS, 2), *build.filters("d", build.collection, 1)]
+    return build.select(body, array_of([field("d", "n"), field("e", "n")]))
+
+
 def join_three(build: Builder) -> Query:
     """Two joins, on different attributes of both sides, or on what is computed of them."""
     collection, database = build.collection, build.database
