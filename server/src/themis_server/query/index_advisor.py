@@ -18,9 +18,9 @@ from themis_server.query.cost.plan_estimates import ScanEstimate, estimate_scans
 from themis_server.query.indexing.expressions import inputs_of
 from themis_server.query.optimizer import RUN_AT_THE_DATA
 from themis_server.query.optimizer.constraints import scan_conditions
-from themis_server.query.optimizer.index_fields import array_field_of, attribute_path, field_of
+from themis_server.query.optimizer.index_fields import attribute_path, field_of, fields_in
 from themis_server.query.optimizer.index_ranges import range_of
-from themis_server.query.optimizer.predicates import NEGATED, bound_to, operands
+from themis_server.query.optimizer.predicates import bound_to, operands
 from themis_server.query.planner.analysis import conjuncts, used_variables
 from themis_server.query.planner.steps import (
     AggregateCall,
@@ -38,12 +38,14 @@ from themis_server.query.planner.used_indexes import is_full_scan, used_indexes
 from themis_server.query.planning import Statement, build_plan
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Store
-from themis_server.query.tree import Binary, Current, Element, Node, Unary
+from themis_server.query.tree import Attribute, Current, Element, Node
 from themis_server.query.walk import nodes
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 Fields = tuple[str, ...]
 
+_CONDITIONS_MAX: Final = 16
+"""Bounds the work for generated queries."""
 _MATCHES_MIN: Final = 200
 _WASTE_MIN: Final = 4
 """A larger index range counts as a scan if it has this many times the documents that are needed."""
@@ -137,14 +139,16 @@ def _is_wasteful(scan: Scan, following: Sequence[Step], estimate: ScanEstimate |
 def _definitions(scan: Scan, following: Sequence[Step]) -> Iterator[Fields]:
     """Yield an index for a scan as the first of its join, one for its present place, and one for each join partner."""
     conditions = [part for step in following if isinstance(step, Filter) for part in conjuncts(step.condition)]
-    conditions = [one for one in conditions if scan.variable.id in used_variables(one)]
+    conditions = [one for one in conditions if scan.variable.id in used_variables(one)][:_CONDITIONS_MAX]
     own = [one for one in conditions if len(used_variables(one)) == 1]
-    present = [one for one in scan_conditions(tuple(following), 0) if one not in own]
+    present = [one for one in scan_conditions(tuple(following), 0) if one in conditions and one not in own]
     for joined in ([], present, *[[one] for one in conditions if one not in own]):
         if fields := _definition(scan, [*joined, *own], _order(scan, following)):
             yield fields
     for condition in [one for one in conditions if not _ranges(scan, one)]:  # each operand of an OR needs its own
-        yield from filter(None, [_definition(scan, operands(one, "&&"), []) for one in operands(condition, "||")])
+        yield from filter(
+            None, [_definition(scan, operands(one, "&&"), []) for one in operands(condition, "||")[:_CONDITIONS_MAX]]
+        )
 
 
 def _definition(scan: Scan, conditions: Sequence[Node], order: Sequence[str]) -> Fields:
@@ -178,18 +182,13 @@ def _order(scan: Scan, following: Sequence[Step]) -> list[str]:
 
 def _ranges(scan: Scan, condition: Node) -> list[IndexRange]:
     """Return the ranges of a condition in indexes on one field: an attribute if possible, or else an expression."""
-    parts = [one for one in nodes(condition) if not _is_test(one)]
-    found = [read(part, scan.variable) for part in parts for read in (field_of, array_field_of)]
-    members = {(), *[path for one in parts for path in _element_path(one)]}
-    found += [one._replace(inside=path) for one in found if one and one.each for path in sorted(members)]
+    found = list(dict.fromkeys(fields_in(condition, scan.variable)))[:_CONDITIONS_MAX]
+    members = {path for one in nodes(condition) if isinstance(one, Attribute) for path in _element_path(one)}
+    found += [one._replace(inside=path) for one in found if one.each for path in sorted(members)[:_CONDITIONS_MAX]]
     indexes = [_hypothetical((field,)) for field in dict.fromkeys(map(_spelling, found)) if field]
     ranges = [within for index in indexes if (within := range_of(index, scan, [condition])) is not None]
     ranges = [one for one in ranges if not (one.equal and one.index.fields == (KEY,))]
     return [one for one in ranges if not one.index.inputs] or ranges[:1]
-
-
-def _is_test(node: Node) -> bool:
-    return isinstance(node, Binary | Unary) and node.operator in (*NEGATED, "&&", "||", "!")
 
 
 def _element_path(node: Node) -> Iterator[tuple[str, ...]]:

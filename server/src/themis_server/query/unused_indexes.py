@@ -10,7 +10,7 @@ import msgspec
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.query.cost.plan_estimates import ScanEstimate
 from themis_server.query.optimizer.constraints import scan_conditions
-from themis_server.query.optimizer.index_fields import array_field_of, field_of, usable_indexes
+from themis_server.query.optimizer.index_fields import field_of, fields_in, usable_indexes
 from themis_server.query.optimizer.index_ranges import range_of
 from themis_server.query.optimizer.predicates import NEGATED, operands
 from themis_server.query.optimizer.scans import Steps
@@ -42,6 +42,7 @@ class IndexDiagnosis:
         self._conditions = scan_conditions(steps, at)
         self._estimate = estimate
         self._show = show
+        self._fields: dict[int, list[Field]] = {}
         self._chosen = scan.index_range if isinstance(scan.index_range, IndexRange) else None
         self.falls_back = (
             estimate is not None
@@ -153,8 +154,12 @@ class IndexDiagnosis:
 
     def _mentions(self, expressions: Sequence[Node], field: Field) -> Node | None:
         """Return the first expression that reads a field."""
-        read, document = array_field_of if field.each else field_of, self._scan.variable
-        return next((one for one in expressions if any(read(part, document) == field for part in nodes(one))), None)
+        return next((one for one in expressions if field in self._fields_in(one)), None)
+
+    def _fields_in(self, node: Node) -> list[Field]:
+        if id(node) not in self._fields:
+            self._fields[id(node)] = fields_in(node, self._scan.variable)
+        return self._fields[id(node)]
 
 
 def _unusable(index: Index, within: IndexRange) -> str:

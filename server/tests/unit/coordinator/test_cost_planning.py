@@ -105,7 +105,6 @@ async def check(five, text, read_max, **params):
                 "FILTER i.maker == 'm3' RETURN [u.nick, i._key]",
                 30,
             ),
-            (f"{ORDERS_AND_USERS} && u.email == 'e0' LIMIT 5 RETURN o.n", 600),
             (
                 "FOR o IN orders SORT o.at FOR u IN users FILTER u._key == o.user && u.city == 'c7' LIMIT 9 RETURN o.n",
                 30,
@@ -159,6 +158,12 @@ async def test_a_common_join_value_is_told_from_a_rare_one(five):
     text = "FOR u IN users FILTER u.email == @e FOR o IN orders FILTER o.user == u._key && o.at >= @at RETURN o.n"
     await check(five, text, 110, e="e0", at=1150)
     await check(five, text, 15, e="e7", at=750)
+
+
+async def test_a_limit_ends_the_written_order_early_for_a_common_join_value(five):
+    found = await on_one_node(five[0], f"{ORDERS_AND_USERS} && u.email == 'e0' LIMIT 5 RETURN o.user")
+    assert found.rows == ["u0"] * 5
+    assert found.execution.stats.documents_scanned + found.execution.stats.documents_looked_up <= 100
 
 
 async def test_an_unselective_join_starts_as_a_hash_join(five):

@@ -27,6 +27,8 @@ _SELECTIVITY: Final = {"==": 0.1, "IN": 0.1, "!=": 0.9, "<": 0.33, "<=": 0.33, "
 _HITS_MIN: Final = 3
 """Fewer matches in a sample only tell that a predicate is rare."""
 _DISTRIBUTIONS_MAX: Final = 16
+_PREDICATES_MAX: Final = 16
+"""Further filters on one collection are assumed to drop nothing."""
 _SKEW_MIN: Final = 8
 _PEEKED_MAX: Final = 8
 _NULL: Final = Literal(value=None)
@@ -93,7 +95,7 @@ class Estimator:
         return self._rows(scan, [one for one in predicates if one.is_local or one not in step.redundant])
 
     def _rows(self, scan: int, predicates: Sequence[Predicate]) -> float:
-        rows = self._local_rows(scan, tuple([one for one in predicates if one.is_local]))
+        rows = self._local_rows(scan, tuple([one for one in predicates if one.is_local][:_PREDICATES_MAX]))
         by_scans: dict[int, list[Predicate]] = {}
         for one in predicates:
             if not one.is_local:

@@ -8,21 +8,27 @@ from functools import cached_property
 from itertools import count
 from typing import Final, NamedTuple
 
+from msgspec.structs import replace
+
 from themis_server.query.cost.cardinality import Estimator
 from themis_server.query.cost.join_graph import AccessPath, JoinGraph, join_extents
 from themis_server.query.cost.join_search import Demand, JoinChoice, JoinSearch, best_candidate
 from themis_server.query.cost.reordering import has_outer_loop, keeps_order, rewrite_join
 from themis_server.query.cost.sampling import Params
 from themis_server.query.cost.semi_joins import Reduction, reductions
-from themis_server.query.optimizer.required_order import requirement_of
+from themis_server.query.optimizer.index_orderings import ordered_ranges, path_keys
+from themis_server.query.optimizer.index_ranges import range_rank
+from themis_server.query.optimizer.required_order import Requirement, requirement_of
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.optimizer.sort_reduction import use_top_k_sort
 from themis_server.query.plan_templates import NamespaceIndependent
-from themis_server.query.planner.analysis import free_variables, has_writing_subquery
-from themis_server.query.planner.steps import Block, GeoRange, IndexRange, Scan
+from themis_server.query.planner.analysis import free_variables, has_writing_subquery, used_variables
+from themis_server.query.planner.steps import Block, Compute, Filter, GeoRange, Loop, Scan
 from themis_server.query.planner.variables import VariableAllocator
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
+from themis_server.query.tree import Binary, Call, Node
+from themis_server.query.walk import nodes
 
 Choices = tuple[tuple[int, JoinChoice], ...]
 """How a plan differs from the default. Joins are numbered as the optimizer reaches them."""
@@ -125,16 +131,12 @@ class PlanSpace(NamespaceIndependent):
                     steps = rewrite_join(graph, choice, self._variables)
             elif not self._choices and _may_have_alternatives(steps[start:end]):
                 graph = JoinGraph(steps, start, end, is_inline=self._is_inline)
-                demand = self._demand(graph, finish) if self._may_reorder and _may_gain_by_order(graph) else None
+                demand = _demand(graph, finish) if self._may_reorder and _may_gain_by_order(graph) else None
                 if demand is not None or any(_has_rivals(step.paths) for step in graph.written_steps()):
                     self._joins.append(_OpenJoin(number, graph, demand))
         if reduction is not None and reduced in self._choices:
             return reduction.apply(steps, self._choices[reduced].candidates[0], self._variables, finish)
-        if (
-            reduction is not None
-            and not self._choices
-            and (demand := self._demand(JoinGraph(steps, *extents[0]), finish))
-        ):
+        if reduction is not None and not self._choices and (demand := _demand(JoinGraph(steps, *extents[0]), finish)):
             graph = reduction.as_join(steps, is_inline=self._is_inline)
             demand = Demand(keeps_order=False, repeats=demand.repeats, limit=None if demand.is_sorted else demand.limit)
             self._joins.append(_OpenJoin(reduced, graph, demand, is_reduction=True))
@@ -159,27 +161,38 @@ class PlanSpace(NamespaceIndependent):
                 found.append((join.number, choice))
         return tuple(found)
 
-    def _demand(self, graph: JoinGraph, finish: Finish) -> Demand | None:
-        steps, planned = graph.steps, _planned_scans(graph, finish(graph.steps))
-        if any(
-            scan.knn or scan.union_key or scan.fulltext or isinstance(scan.index_range, GeoRange) for scan in planned
-        ):
+
+def _demand(graph: JoinGraph, finish: Finish) -> Demand | None:
+    """Return what a join has to deliver; None if it has an access path that the cost model does not know."""
+    steps, variables = graph.steps, [scan.variable for scan in graph.scans]
+    if any(_may_select_search(node) for step in steps[graph.start : -1] for node in nodes(step)):
+        planned = [step for step in finish(steps) if isinstance(step, Scan) and step.variable in variables]
+        if any(one.knn or one.union_key or one.fulltext or isinstance(one.index_range, GeoRange) for one in planned):
             return None
-        repeats = has_outer_loop(steps, graph.start) or bool(free_variables(Block(steps=steps)))
-        demand = Demand(keeps_order(steps, graph.end), repeats)
-        if (required := requirement_of(use_top_k_sort((*graph.scans, *graph.following), False), 0)) is None:
-            return demand
-        paths = {}
-        for scan in range(len(graph.scans)) if required.keys else ():
-            match _planned_scans(graph, finish(rewrite_join(graph, _starting_with(scan, graph), self._variables))):
-                case [Scan(index_range=IndexRange(limit=int()) as within) as first, *_]:
-                    paths[scan] = AccessPath(first, within, graph.step(scan, 0).predicates)
-        return demand._replace(limit=max(required.limit, 1), is_sorted=bool(required.keys), ordered_paths=paths)
+    repeats = has_outer_loop(steps, graph.start) or bool(free_variables(Block(steps=steps)))
+    demand = Demand(keeps_order(steps, graph.end), repeats)
+    if (required := requirement_of(use_top_k_sort((*graph.scans, *graph.following), False), 0)) is None:
+        return demand
+    # Another loop before the consumer would get the rows only after a sort into the written order.
+    is_direct = not isinstance(next(one for one in graph.following if not isinstance(one, Filter | Compute)), Loop)
+    starts = range(len(graph.scans) if is_direct else 1)
+    paths = {scan: path for scan in starts if (path := _ordered_path(graph, scan, required)) is not None}
+    return demand._replace(limit=max(required.limit, 1), is_sorted=bool(required.keys), ordered_paths=paths)
 
 
-def _planned_scans(graph: JoinGraph, steps: Steps) -> list[Scan]:
-    variables = [scan.variable for scan in graph.scans]
-    return [step for step in steps if isinstance(step, Scan) and step.variable in variables]
+def _may_select_search(node: Node) -> bool:
+    return (isinstance(node, Call) and node.name != "REFERENCE") or (isinstance(node, Binary) and node.operator == "||")
+
+
+def _ordered_path(graph: JoinGraph, number: int, required: Requirement) -> AccessPath | None:
+    scan = graph.scans[number]
+    if not any(scan.variable.id in used_variables(key) for key in required.keys):
+        return None
+    predicates = graph.step(number, 0).predicates
+    conditions = [one.condition for one in predicates]
+    ranges = ordered_ranges(scan, conditions, required) if path_keys(scan, conditions, required) else ()
+    within = max(ranges, key=range_rank, default=None)
+    return None if within is None else AccessPath(scan, replace(within, limit=required.limit), predicates)
 
 
 def _starting_with(first: int, graph: JoinGraph) -> JoinChoice:

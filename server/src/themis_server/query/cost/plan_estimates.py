@@ -42,7 +42,8 @@ class ScanEstimate:
 
     def passing(self, conditions: Sequence[Node] | None = None) -> float:
         """Return how many documents pass some of the conditions after the scan; by default, all."""
-        applied = [one for one in self._step.predicates if conditions is None or one.condition in conditions]
+        wanted = set(map(id, conditions or ()))
+        applied = [one for one in self._step.predicates if conditions is None or id(one.condition) in wanted]
         return self._estimator.fanout(self._number, self._step, applied)
 
     def _path(self, lookup: Node) -> AccessPath:

@@ -8,6 +8,7 @@ from themis_server.indexes.secondary.entries import Field, Index, InvalidField, 
 from themis_server.query import tree
 from themis_server.query.indexing.expressions import OPERATIONS_MAX, field_text, parse_expression
 from themis_server.query.indexing.extractor import field_value
+from themis_server.query.optimizer.predicates import NEGATED
 from themis_server.query.planner.steps import (
     Scan,
     Variable,
@@ -25,7 +26,7 @@ from themis_server.query.tree import (
     Ternary,
     Unary,
 )
-from themis_server.query.walk import map_children
+from themis_server.query.walk import map_children, nodes
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 _INDEXABLE: Final = (Literal, Attribute, tree.Index, Array, Call, Unary, Binary, Ternary)
@@ -82,6 +83,16 @@ def array_field_of(node: Node, document: Variable) -> Field | None:
         node = node.of
     names = attribute_path(node, document)
     return None if names is None or inside is None else Field(names, True, inside)
+
+
+def fields_in(node: Node, document: Variable) -> list[Field]:
+    """Return all fields that the operands of a condition read, outermost first."""
+    parts = [one for one in nodes(node) if not (isinstance(one, Literal | Array | Variable) or _is_test(one))]
+    return [field for part in parts for read in (field_of, array_field_of) if (field := read(part, document))]
+
+
+def _is_test(node: Node) -> bool:
+    return isinstance(node, Binary | Unary) and node.operator in (*NEGATED, "&&", "||", "!")
 
 
 def attribute_path(node: Node, root: Variable | None) -> tuple[str, ...] | None:
