@@ -24,6 +24,7 @@ _RULES: Final = {
     "(reader|writer|admin|operator)": "reader, writer, admin or operator",
     r"(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})": "the name of a namespace, or * for all",
     "all": "the word all",
+    "[^,]+(,[^,]+)*": "names separated by commas",
 }
 
 
