@@ -103,6 +103,8 @@ PATHS: Final = (
     _rule("count-groups", "grouping"),
     _rule("project-groups", "grouping"),
     _rule("count-without-reading", "count"),
+    _rule("distinct-by-index", "skip_scan"),
+    _rule("evaluate-late", "late_let"),
     _rule("filter-before-joining", "join"),
     _rule("filter-early", "join_three"),
     _rule("first-by-index", "top_by_index"),
@@ -117,6 +119,7 @@ PATHS: Final = (
     _rule("nearest-places-first", "nearest_places"),
     _rule("normalize", "by_either_index"),
     _rule("look-up-by-key-or-index", "by_either_index"),
+    _rule("push-down-limits", "limited_subquery"),
     _rule("route-by-index", "by_value", "hashed"),
     _rule("run-at-the-data", "scan", "split"),
     _rule("search-by-words", "text_search"),
@@ -125,7 +128,7 @@ PATHS: Final = (
     _rule("sort-without-constants", "running"),
 )
 OTHER_RULES: Final = frozenset({"change-by-key", "write-directly", "read-used-attributes"})
-"""The first reads nothing. Profiles do not name the second; the probe of projection pushdown shows it."""
+"""The first two apply only to writes. Profiles do not name the third; the probe of projection pushdown shows it."""
 
 _PUTS: Final = (
     *("put", "patch", "batch_put", "transaction", "aql_insert", "aql_update", "aql_replace", "aql_upsert"),

@@ -149,7 +149,7 @@ def covered(build: Builder) -> Query:
 def top_by_index(build: Builder) -> Query:
     """The first rows in the order of an index."""
     collection = build.collection
-    index = build.shape.choice([index for index in _ordered(collection) if "[*]" not in "".join(index.fields)])
+    index = _scalar_index(build)
     equal = build.shape.randrange(len(index.fields)) if build.chance(0.5) else 0
     body = [build.scan(), *_index_filters(build, index, equal, ("==",), bounds_min=0)]
     descending = build.chance(0.5)
@@ -162,10 +162,68 @@ def top_by_index(build: Builder) -> Query:
 
 def all_by_index(build: Builder) -> Query:
     """All rows in the order of an index."""
-    index = build.shape.choice([index for index in _ordered(build.collection) if "[*]" not in "".join(index.fields)])
+    index = _scalar_index(build)
     descending = build.chance(0.5)
     order = [SortKey(field("d", path), descending) for path in index.fields]
     return build.select([build.scan()], build.projection("d", build.collection), order)
+
+
+def merged_ranges(build: Builder) -> Query:
+    """The first rows of several ranges, of one index or of two, each key in either direction."""
+    collection = build.collection
+    if build.chance(0.3):
+        paths: Sequence[str] = ("n",)
+        condition = either(*[build.comparison("d", collection, path, ("==", "IN")) for path in ("text", "big")])
+    else:
+        first, *paths = _scalar_index(build).fields
+        paths, condition = paths or (first,), build.comparison("d", collection, first, ("IN",))
+    order = [SortKey(field("d", path), build.chance(0.5)) for path in paths]
+    return build.select([build.scan(), where(condition)], build.projection("d", collection), order, build.window())
+
+
+def limited_subquery(build: Builder) -> Query:
+    """A subquery of which only the first row, an extreme or the existence matters, once or for each outer row."""
+    index = _scalar_index(build)
+    equal = build.shape.randrange(len(index.fields))
+    if on := [(field("d", path), field("e", path)) for path in index.fields[:equal] if path in LABELS.fields]:
+        outer = [clauses.scan(build.database, "e", LABELS.name)]
+        inner = [clauses.join(build.database, "d", build.collection.name, on)]
+    else:
+        outer, inner = [], [build.scan(), *_index_filters(build, index, equal, ("==", "IN"), bounds_min=0)]
+    inner += build.filters("d", build.collection, 1)
+    value, function = field("d", index.fields[equal]), build.shape.choice(("FIRST", "LENGTH", "MIN", "MAX"))
+    if function == "FIRST":
+        result = call(function, clauses.subquery([*inner, clauses.sort([SortKey(value, build.chance(0.5))])], value))
+    elif function == "LENGTH":
+        length = call(function, clauses.subquery(inner, value))
+        result = compare(length, build.shape.choice(("==", "!=", *_BOUNDS)), literal(build.shape.choice((0, 0, 1, 3))))
+    else:
+        result = call(function, clauses.subquery(inner, value), function=AGGREGATES[function])
+    return build.select(outer, array_of([field("e", "n"), result]) if outer else result, is_exact=False)
+
+
+def skip_scan(build: Builder) -> Query:
+    """The distinct values of an index's first field, alone, with their counts, or with the extremes of the next."""
+    index, kind = _scalar_index(build), build.shape.randrange(3)
+    body = [build.scan(), *_index_filters(build, index, 0, (), bounds_min=0)]
+    first, *others = [field("d", path) for path in index.fields]
+    if kind == 0:
+        return build.select_distinct(body, first)
+    if kind == 1 and others:
+        body.append(clauses.collect({"g": first}, {"t": (build.shape.choice(("MIN", "MAX")), others[0])}))
+    else:
+        body.append(clauses.collect({"g": first}, {}, count_into="t"))
+    result, window = array_of([variable("g"), variable("t")]), build.window() if build.chance(0.5) else None
+    return build.select(body, result, [SortKey(variable("g"))], window, is_exact=False, is_presorted=True)
+
+
+def late_let(build: Builder) -> Query:
+    """A subquery before a SORT and a LIMIT, which only the rows of the page need."""
+    collection, path = build.collection, build.shape.choice(_SELECTIVE)
+    partners = clauses.join(build.database, "e", LABELS.name, [(field("e", path), field("d", path))])
+    keys = clauses.subquery([partners, clauses.sort([SortKey(field("e", "_key"))])], field("e", "_key"))
+    body = [build.scan(), *build.filters("d", collection, 1), clauses.let("s", keys)]
+    return build.select(body, array_of([field("d", "n"), variable("s")]), build.order("d", collection), build.window())
 
 
 def scan(build: Builder) -> Query:
@@ -301,6 +359,10 @@ def _ordered(collection: Collection) -> list[Index]:
 
 def _any_index(build: Builder) -> Index:
     return build.shape.choice(_ordered(build.collection))
+
+
+def _scalar_index(build: Builder) -> Index:
+    return build.shape.choice([index for index in _ordered(build.collection) if "[*]" not in "".join(index.fields)])
 
 
 def _index_filters(
