@@ -343,12 +343,12 @@ class QueryDataService:
         return self.reads.groups_of(request.collection)
 
     async def _page(self, request: ReadPage) -> Page:
-        page = await self.reads.scan_page(request.collection, request.shard, request.after, _PAGE_ITEMS, _PAGE_BYTES)
-        return Page(*page)
+        items = _PAGE_ITEMS // 4 if request.is_short else _PAGE_ITEMS
+        return Page(*await self.reads.scan_page(request.collection, request.shard, request.after, items, _PAGE_BYTES))
 
     async def _gather(self, request: Gather) -> FragmentRows | None:
         assert self._fragments is not None, "only a query with fragments is split"
-        self._fragments.set_time(request.now_ms)
+        self._fragments.configure(request.now_ms, may_end_early=request.may_end_early)
         if request.source is not None:
             return await self._fragments.next_of(request.source)
         if request.task and not self._is_closed:

@@ -29,6 +29,8 @@ from themis_server.shard.read_guard import Consistency, SnapshotRef
 
 _BATCH_ROWS: Final = 20_000
 """Rows per fragment batch, within the byte limit of a batch."""
+_FIRST_ROWS: Final = 24
+"""If a LIMIT may end the query, batches start at this size, which the first page of a scan fills."""
 _IDLE_TTL_MIN_S: Final = 10.0
 """Lets a fragment survive a network hiccup, however short the parent cursor's timeout."""
 _RENEWALS: Final = 4
@@ -149,10 +151,13 @@ class Fragments:
         self._running: list[asyncio.Task[None]] = []
         self._unfinished = len(shards_by_node)
         self._batch_rows = _BATCH_ROWS
+        self._may_end_early = False
+        self._delivered_rows = 0
         self._separate: list[Fragments] = []
 
-    def set_time(self, now_ms: int) -> None:
-        """Give the fragments, before they start, the query's value of `DATE_NOW()`."""
+    def configure(self, now_ms: int, *, may_end_early: bool) -> None:
+        """Give the fragments, before they start, the query's value of `DATE_NOW()`, and whether a LIMIT follows."""
+        self._may_end_early = may_end_early
         self._request = msgspec.structs.replace(self._request, now_ms=now_ms)
 
     def for_task(self, task: bytes, consistency: Consistency) -> Fragments:
@@ -174,6 +179,7 @@ class Fragments:
             for node_id, shards in self._shards_by_node.items():
                 one = Fragments(self._node_id, self._request, {node_id: shards}, self._runner, self._provenance)
                 one._batch_rows = max(_BATCH_ROWS // len(self._shards_by_node), 1)
+                one._may_end_early = self._may_end_early
                 one._start()
                 self._separate.append(one)
         return await self._separate[source].next()
@@ -201,12 +207,19 @@ class Fragments:
         if self._unfinished:
             self._ready.put_nowait(ThemisServerError(ErrorCode.QUERY_STOPPED, "the query has ended"))
 
+    def _next_batch_rows(self) -> int:
+        """Under a LIMIT, the fragments read ahead only in proportion to what the query has taken."""
+        if not self._may_end_early:
+            return self._batch_rows
+        return min(max(2 * self._delivered_rows // len(self._shards_by_node), _FIRST_ROWS), self._batch_rows)
+
     async def _run(self, node_id: str, shards: tuple[int, ...], trace: RoutingTrace, rounds: int) -> None:
         rounds = trace.send(node_id, map(shard_name, shards), rounds)
         cursor: str | None = None
+        batch_rows = self._next_batch_rows()
         try:
             first = await self._begin(
-                node_id, msgspec.structs.replace(self._request, fragment_shards=shards, rows_max=self._batch_rows)
+                node_id, msgspec.structs.replace(self._request, fragment_shards=shards, rows_max=batch_rows)
             )
             for shard_id, version in first.session.items():
                 self._provenance.add(ServedBy(node_id, shard_id, "leader", 0, version))
@@ -225,8 +238,10 @@ class Fragments:
                 rows = FragmentRows(bytes(result.results), warnings, count, node_id, steps, size, lookups)
                 await self._enqueue(rows, cursor)
                 if cursor is not None:
+                    self._delivered_rows += batch_rows
+                    batch_rows = self._next_batch_rows()
                     rounds = trace.send(node_id, (), rounds)
-                    body = await self._runner.next(cursor, None, None, self._request.principal)
+                    body = await self._runner.next(cursor, None, batch_rows, self._request.principal)
             await self._ready.put(None)
         except asyncio.CancelledError:
             if cursor is not None:

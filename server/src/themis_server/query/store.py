@@ -350,7 +350,7 @@ class Store(Protocol):
     has_all_data: bool
     """Whether all index reads reach every shard: in local replicas, or by probes."""
 
-    def gather(self, source: int | None = None) -> Iterator[FragmentRows]:
+    def gather(self, source: int | None = None, *, may_end_early: bool = False) -> Iterator[FragmentRows]:
         """Run the current statement's fragment on every data node, and yield rows as they arrive; or one node's."""
         ...
 

@@ -42,6 +42,8 @@ from themis_server.worker.messages import (
 from themis_server.worker.open_files import OpenColumnFiles
 from themis_server.worker.snapshot import Snapshot
 
+_FIRST_ROWS: Final = 64
+"""Batches grow from this size, as a LIMIT may need only the first."""
 _BATCH_ROWS: Final = 65_536
 """Rows per vectorized batch."""
 _LONG_SCAN_ROWS: Final = 10_000
@@ -183,8 +185,7 @@ class MergedColumns:
         ]
         for shard, (first, end) in columns.shards.items():
             delta = self._delta(shard, first, end, read)
-            for start in range(first, max(end, first + 1), _BATCH_ROWS):
-                stop = min(start + _BATCH_ROWS, end)
+            for start, stop in _batch_bounds(first, end):
                 keep = np.ones(stop - start, np.bool_)
                 for of, passes in passing:
                     keep &= passes[of[start:stop]]
@@ -295,6 +296,14 @@ class MergedColumns:
             exists[at : at + STEP] = [item is not None for item in stored]
             found += read([item for item in stored if item is not None])
         return _Delta(rows[existed] + first, orders[exists], uuids[exists], found)
+
+
+def _batch_bounds(start: int, end: int) -> Iterator[tuple[int, int]]:
+    """Split a shard's rows into at least one batch."""
+    while (stop := start + min(_FIRST_ROWS + 3 * start, _BATCH_ROWS)) < end:
+        yield start, stop
+        start = stop
+    yield start, end
 
 
 def _within(found: IntArray, low: int, high: int) -> slice:

@@ -288,6 +288,7 @@ class ReadPage(msgspec.Struct, array_like=True, frozen=True, tag=12):
     collection: int
     shard: int
     after: bytes | None
+    is_short: bool = False
 
 
 class Page(msgspec.Struct, array_like=True, frozen=True):
@@ -529,6 +530,7 @@ class Gather(msgspec.Struct, array_like=True, frozen=True, tag=30):
     source: int | None = None
     """Get only those of the fragment with this number."""
     now_ms: int = 0
+    may_end_early: bool = False
 
 
 Outcome = (

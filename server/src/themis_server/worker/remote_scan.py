@@ -21,15 +21,15 @@ class RemoteScan:
         self._collection = collection
         self._shards = iter(shards)
         self._in_flight: dict[int, int] = {}
-        self._begin_next_shard()
+        self._begin_next_shard(is_short=True)  # a LIMIT may need no more
 
-    def _begin_next_shard(self) -> None:
+    def _begin_next_shard(self, *, is_short: bool = False) -> None:
         if (shard := next(self._shards, None)) is not None:
-            self._request(shard, None)
+            self._request(shard, None, is_short=is_short)
 
-    def _request(self, shard: int, after: bytes | None) -> None:
-        channel = self._channel
-        self._in_flight[shard] = channel.request(ReadPage(channel.next_number(), self._collection, shard, after))
+    def _request(self, shard: int, after: bytes | None, *, is_short: bool = False) -> None:
+        request = ReadPage(self._channel.next_number(), self._collection, shard, after, is_short)
+        self._in_flight[shard] = self._channel.request(request)
 
     def pages(self, shard: int) -> Iterator[Sequence[Pair]]:
         """Yield a shard's batches of (uuid, stored form)."""

@@ -176,11 +176,12 @@ class NodeStore:
         self._has_snapshot = False
         self._collections: dict[tuple[str, str], Collection | None] = {}
 
-    def gather(self, source: int | None = None) -> Iterator[FragmentRows]:
+    def gather(self, source: int | None = None, *, may_end_early: bool = False) -> Iterator[FragmentRows]:
         """Yield the rows of the query's fragments as they arrive."""
-        while (
-            found := _gathering.decode(self._call(Gather(self._channel.next_number(), None, source, self.now_ms)))
-        ) is not None:
+        while True:
+            request = Gather(self._channel.next_number(), None, source, self.now_ms, may_end_early)
+            if (found := _gathering.decode(self._call(request))) is None:
+                return
             yield found
 
     def gather_task(self, task: bytes) -> Iterator[FragmentRows]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from itertools import permutations
 from random import Random
 
@@ -118,6 +119,26 @@ async def check(five, text, read_max, **params):
 )
 async def test_a_selective_query_reads_in_proportion_to_its_result(five, text, read_max):
     await check(five, text, read_max)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"{ORDERS_AND_USERS} && u.email == 'e0' LIMIT 10 RETURN o.n",
+        f"{ORDERS_AND_USERS} && o.n % 2 == 0 LIMIT 10 RETURN o.n",
+        f"LET r = RAND() {ORDERS_AND_USERS} && u.email == 'e0' && r < 2 LIMIT 10 RETURN o.n",
+        "FOR o IN orders FILTER DOCUMENT('users', o.user).nick == 'n0' LIMIT 10 RETURN o.n",
+        "FOR o IN orders FOR u IN [o.user, o.item] FILTER u == 'u0' LIMIT 10 RETURN o.n",
+    ],
+)
+async def test_a_limit_after_a_join_stops_the_scans_of_other_nodes(five, text):
+    everything = text.replace("LIMIT 10", f"LIMIT {ORDERS}")
+    expected = Counter((await on_one_node(five[0], everything)).rows)
+    result = await five[1][4].run(text)
+    assert len(result["results"]) == 10
+    assert Counter(result["results"]) <= expected
+    assert read(result) <= 350
+    assert Counter((await five[1][4].run(everything, rows_max=ORDERS))["results"]) == expected
 
 
 LOOPS = ["l IN lands", "c IN cities", "u IN users", "o IN orders", "i IN items", "m IN makers"]

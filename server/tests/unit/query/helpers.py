@@ -47,7 +47,7 @@ class ClusterStore(MemoryStore):
         self.statement = Statement("")
         self.spill: SpillSpace | None = None
 
-    def gather(self, source: int | None = None) -> Iterator[FragmentRows]:
+    def gather(self, source: int | None = None, *, may_end_early: bool = False) -> Iterator[FragmentRows]:
         """Run the fragment on each node in turn. Rows are encoded as JSON, as over a network."""
         statement = msgspec.structs.replace(self.statement, is_fragment=True)
         for node in range(self.fragment_count) if source is None else [source]:

@@ -118,7 +118,7 @@ class MemoryStore:
         known = self.indexes.get(name, ())
         self.indexes[name] = (*known, Index(len(known) + 1, fields, sparse, "_".join(fields), is_geo))
 
-    def gather(self, source: int | None = None) -> Iterator[FragmentRows]:
+    def gather(self, source: int | None = None, *, may_end_early: bool = False) -> Iterator[FragmentRows]:
         """Unsupported: there is only one node."""
         raise AssertionError("nobody splits a query for one place")
 

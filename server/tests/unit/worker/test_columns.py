@@ -100,6 +100,14 @@ def test_merged_columns_equal_a_scan_after_any_writes(data: _Data, tmp_path: Pat
             assert (scanned, _exactly(rows)) == (len(expected), _exactly(expected))
 
 
+def test_the_first_batch_is_short(data: _Data, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("themis_server.worker.columns._FIRST_ROWS", 2)
+    view = data.view()
+    columns = MergedColumns(_built(view, tmp_path / "columns", ["a"]), ["a"], [], 7, view)
+    assert next(columns.batches(FieldReader(["a"]).of, [])).scanned == 2
+    assert _exactly(_read(columns, ["a"])[1]) == _exactly(_scanned(view, ["a"]))
+
+
 def test_a_file_is_rebuilt_from_the_old_one_and_the_delta(data: _Data, tmp_path: Path) -> None:
     names = ["a", "b", "c"]
     columns = _built(data.view(), tmp_path / "0", names)

@@ -465,9 +465,10 @@ class BlockWriter:
 
     def _gather(self, step: Gather) -> None:
         decode = self.write.constant(row_decoder(step.kinds))
-        rows = f"gather_rows(run, {decode}, profiler)"
+        arguments = f"run, {decode}, profiler, may_end_early={self.may_end_early()}"
+        rows = f"gather_rows({arguments})"
         if step.order is not None:
-            rows = f"merge_rows(run, {decode}, profiler, {step.order.fields}, descends={step.order.descending})"
+            rows = f"merge_rows({arguments}, keys={step.order.fields}, descends={step.order.descending})"
         self.loop_over([self.local(variable) for variable in step.variables], rows)
 
     def _predicate(self, binding: DocumentBinding, variable: int, name: str, condition: Node) -> str:

@@ -12,6 +12,7 @@ import msgspec
 from themis_server.query.errors import Number
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.run import Run
+from themis_server.query.store import FragmentRows
 from themis_server.query.values.order import sort_key
 
 Rows = Callable[[bytes], Iterable[tuple[Any, ...]]]
@@ -26,23 +27,24 @@ def row_decoder(kinds: Sequence[str]) -> Rows:
     return msgspec.json.Decoder(list[tuple[columns]]).decode  # type: ignore[valid-type]
 
 
-def gather_rows(run: Run, decode: Rows, profiler: Profiler | None) -> Iterable[tuple[Any, ...]]:
+def gather_rows(run: Run, decode: Rows, profiler: Profiler | None, *, may_end_early: bool) -> Iterable[tuple[Any, ...]]:
     """Return the rows of all fragments as they arrive."""
-    return chain.from_iterable(_batches(run, decode, profiler))
+    return chain.from_iterable(_batches(run, decode, profiler, run.store.gather(may_end_early=may_end_early)))
 
 
 def merge_rows(
-    run: Run, decode: Rows, profiler: Profiler | None, keys: int, *, descends: bool
+    run: Run, decode: Rows, profiler: Profiler | None, keys: int, *, descends: bool, may_end_early: bool
 ) -> Iterable[tuple[Any, ...]]:
     """Merge fragments that are sorted by their last `keys` values."""
-    sources = [chain.from_iterable(_batches(run, decode, profiler, one)) for one in range(run.store.fragment_count)]
+    fragments = [run.store.gather(one, may_end_early=may_end_early) for one in range(run.store.fragment_count)]
+    sources = [chain.from_iterable(_batches(run, decode, profiler, one)) for one in fragments]
     return heapq.merge(*sources, key=lambda row: list(map(sort_key, row[-keys:])), reverse=descends)
 
 
 def _batches(
-    run: Run, decode: Rows, profiler: Profiler | None, source: int | None = None
+    run: Run, decode: Rows, profiler: Profiler | None, batches: Iterable[FragmentRows]
 ) -> Iterator[Iterable[tuple[Any, ...]]]:
-    for batch in run.store.gather(source):
+    for batch in batches:
         if profiler is not None:
             profiler.fragments[batch.source] = batch.steps
         run.stats.documents_scanned += batch.documents_scanned

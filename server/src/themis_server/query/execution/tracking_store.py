@@ -407,7 +407,7 @@ class TrackingStore:
 
     # Delegated to the store
 
-    def gather(self, source: int | None = None) -> Iterator[FragmentRows]:
+    def gather(self, source: int | None = None, *, may_end_early: bool = False) -> Iterator[FragmentRows]:
         """Unsupported: reads on other nodes could not be tracked."""
         raise AssertionError("a write query is never split")
 

@@ -344,7 +344,7 @@ class RecordingStore:
         self._on_unvalidated("POINTS()")
         return self._store.points(collection, query)
 
-    def gather(self, source: int | None = None) -> NoReturn:
+    def gather(self, source: int | None = None, *, may_end_early: bool = False) -> NoReturn:
         """Unsupported: reads on other nodes could not be recorded."""
         raise AssertionError("a statement of a transaction is never split")
 
