@@ -19,7 +19,9 @@ from robustness.workloads.callers import result_of, urn_of
 from robustness.workloads.transactions import Method, TransactionClient
 from themis import AsyncThemisClient, AsyncTransaction, ThemisError
 
-_GROUPS: Final = 4
+_WEIGHTS: Final = (1, 10, 2, 1)
+"""Of the groups. A cycle needs concurrent transactions that write where the others read, so one group is hot."""
+_GROUPS: Final = len(_WEIGHTS)
 _WIDTH: Final = 10**10
 """The values of one group."""
 _SERIALS: Final = 10**7
@@ -107,6 +109,7 @@ class PredicateWorkload:
         with self._changes(chance, chance.choice((0, 1, 1, 1, 2))) as changes:
             program: list[_Change | _Read] = [*changes, *[self._draw_read(chance) for _ in range(chance.randint(1, 2))]]
             chance.shuffle(program)
+            program.insert(0, self._draw_read(chance))  # an early read has the most time to become stale
 
             async def attempt(tx: AsyncTransaction) -> None:
                 steps.clear()
@@ -170,14 +173,17 @@ class PredicateWorkload:
         if change.operation == "REMOVE":
             steps.append(WriteRow(change.key, None))
             return {"_key": change.key}
-        group = chance.choice(self._groups)
+        group = self._draw_group(chance)
         value = self._latest = group * _WIDTH + chance.randrange(0, _WIDTH, _SERIALS) + next(self._serials)
         steps.append(WriteRow(change.key, value))
         ends = {"_from": urn_of(self._hubs, _hub_key(group)), "_to": urn_of(self._hubs, _hub_key(group + 1))}
         return {"_key": change.key, "value": value, "unindexed": value, "group": group, **ends}
 
+    def _draw_group(self, chance: Random) -> int:
+        return chance.choices(self._groups, _WEIGHTS)[0]
+
     def _draw_read(self, chance: Random) -> _Read:
-        form, group = chance.choice(FORMS), chance.choice(self._groups)
+        form, group = chance.choice(FORMS), self._draw_group(chance)
         low, high = group * _WIDTH, (group + 1) * _WIDTH
         if form == "value lookup":
             low, high = self._latest, self._latest + 1
