@@ -101,8 +101,10 @@ class Entities:
     async def _read(self, handle: CollectionHandle, uuid: str, consistency: Consistency, routed_by: str = "") -> Found:
         place = handle.collection.id.to_bytes(4) + uuid_to_bytes(uuid)
         key = placement_text(handle.collection.id, uuid)
-        shard_id = self._shards.routing.shard_map_for(consistency).shard_of(key)
-        if routed_by and routed_by != key and shard_id not in consistency.session:
+        shard_map = self._shards.routing.shard_map_for(consistency)
+        shard_id = shard_map.shard_of(key)
+        # After any conversion, `session.since_conversions` gives every shard an entry that the client did not send.
+        if routed_by and routed_by != key and consistency.session.get(shard_id, 0) <= shard_map.min_version:
             consistency = STRONG
         entity = await self._shards.read_one(shard_id, place, consistency)
         if entity.dropped and (replacement := await self._resolver.replacement(handle)) is not None:

@@ -14,7 +14,6 @@ from server.tests.unit.moving import moving
 from themis_server.backup.folder import FolderStorage
 from themis_server.backup.repository import Repository
 from themis_server.errors import ErrorCode
-from themis_server.gateway.context import RequestContext
 from themis_server.gateway.feed.batch import ChangeFilter
 from themis_server.gateway.resolve import QualifiedName
 from themis_server.maintenance.expiry import ExpiryWriter
@@ -98,7 +97,8 @@ async def test_a_tenant_works_through_any_of_five_nodes_while_all_other_shards_a
         assert groups_with_rows(leader) == {2}
 
 
-async def test_a_read_that_was_routed_by_its_uuid_is_not_served_by_a_lagging_follower(cluster):
+@pytest.mark.parametrize("has_converted", [False, True])
+async def test_a_read_that_was_routed_by_its_uuid_is_not_served_by_a_lagging_follower(cluster, has_converted):
     leader, follower, _ = cluster.nodes.values()
     await cluster.move(2, leader)
     key = slot_text(await colocate(leader, 2))
@@ -106,9 +106,13 @@ async def test_a_read_that_was_routed_by_its_uuid_is_not_served_by_a_lagging_fol
     await cluster.until(lambda: follower.driver.views[2].version >= first.version)
     follower.held = True
     await put(leader, 1, b'{"n":2}')
+    if has_converted:
+        shard_map = follower.gateway.routing.shard_map_for(Consistency(Level.EVENTUAL))
+        shard_map.min_version = first.version - 1
+        shard_map.min_versions = dict.fromkeys(shard_map.groups, shard_map.min_version)
 
     async def read(routed_by, session):
-        context = RequestContext(Consistency(Level.EVENTUAL, session=session))
+        context = follower.gateway.context(Consistency(Level.EVENTUAL, session=session))
         return document(await follower.entities.read(context, prefix().text, uuid(1), routed_by))
 
     assert await read(key, {}) == await read(uuid(1), {"shard_002": first.version}) == b'{"n":1}'
