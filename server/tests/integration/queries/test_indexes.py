@@ -101,6 +101,19 @@ def test_a_step_of_a_build_takes_many_small_documents_and_few_with_long_arrays(t
     assert 400 / steps_of("lists", "members[*]") < 12
 
 
+def test_an_unnamed_global_index_is_created_once_beside_a_local_one(fleet: Fleet) -> None:
+    things = Asking(fleet.start())
+    things.ask("INSERT {} INTO things")
+    create(things, fields=["_from"])
+    create(things, fields=["_from"], scope="global", name="from", expect="index_exists")
+    for field in ("_from", "_to") * 2:
+        create(things, fields=[field], scope="global")
+    assert list(states(things)) == ["from", "from_global", "to"]
+
+    things.client.call("dropIndex", index="from", expect=200, **WHERE)
+    assert create(things, fields=["_from"], scope="global")["name"] == "from_global"
+
+
 def test_the_same_index_is_made_once_and_another_one_of_its_name_is_refused(things: Asking) -> None:
     first = create(things, fields=["tags[*]"])
     assert (first["name"], first["sparse"]) == ("tags", False)

@@ -23,6 +23,7 @@ from themis_server.indexes.secondary.entries import (
     parse_field,
     parse_path,
 )
+from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.indexing.evaluation import evaluator_of
 from themis_server.query.indexing.expressions import field_text, inputs_of, parse_expression, parse_syntax, paths_in
@@ -33,6 +34,7 @@ from themis_server.query.walk import nodes
 from themis_server.shard.ttl import TTL
 
 PERSISTENT: Final = "persistent"
+_GLOBAL_SUFFIX: Final = "_global"
 _NAME_MAX: Final = 63
 _HASH_BYTES: Final = 4
 _UNNAMEABLE: Final = re.compile(r"[^A-Za-z0-9_]+")
@@ -61,6 +63,16 @@ class IndexDefinition(NamedTuple):
         parts = filter(None, [*self.fields, self.where])
         digest = blake2b("\0".join(parts).encode(), digest_size=_HASH_BYTES).hexdigest()
         return f"{name[: _NAME_MAX - len(digest) - 1] or 'index'}_{digest}"
+
+
+def global_index_name(default_name: str, existing: Sequence[IndexRecord]) -> str:
+    """Return the name of an unnamed global index: with a suffix if a local one, such as a graph's, has the default.
+
+    A repeated call gets the same name, also after the local index is dropped.
+    """
+    suffixed = default_name[: _NAME_MAX - len(_GLOBAL_SUFFIX)] + _GLOBAL_SUFFIX
+    needs_suffix = any(index.name == (suffixed if index.is_global else default_name) for index in existing)
+    return suffixed if needs_suffix else default_name
 
 
 def apparent_expressions(body: models.IndexCreate) -> set[str]:

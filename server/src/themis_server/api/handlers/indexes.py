@@ -13,7 +13,13 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.api.call import Call
 from themis_server.api.catalog import run_idempotent, time_of
 from themis_server.api.codec import check_count, decode_body
-from themis_server.api.handlers.index_definition import PERSISTENT, IndexDefinition, apparent_expressions, definition_of
+from themis_server.api.handlers.index_definition import (
+    PERSISTENT,
+    IndexDefinition,
+    apparent_expressions,
+    definition_of,
+    global_index_name,
+)
 from themis_server.api.handlers.search_index_options import search_options
 from themis_server.api.problems import item_error
 from themis_server.api.response import Response
@@ -126,13 +132,17 @@ class IndexHandlers:
                 which, pointer = ("unique", "/unique") if is_unique else ("global", "/scope")
                 detail = f"a time series collection cannot have a {which} index: it generates its own documents"
                 raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
-            existing = indexes.find_identical(self._catalog, collection, requested)
+            named = requested
+            if is_global and body.name is msgspec.UNSET:
+                siblings = indexes.indexes_of(self._catalog, collection)
+                named = msgspec.structs.replace(requested, name=global_index_name(requested.name, siblings))
+            existing = indexes.find_identical(self._catalog, collection, named)
 
             def extras(index: IndexRecord) -> TransactionExtras:
                 return record_outcome((202, _encode(_index_model(index, 0.0))))
 
             if existing is None:
-                created = await indexes.create(self._catalog, collection, requested, extras)
+                created = await indexes.create(self._catalog, collection, named, extras)
             elif existing.violation is None:
                 return 202, _encode(*await self._describe(handle, [existing]))
             else:
