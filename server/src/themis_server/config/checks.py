@@ -49,8 +49,8 @@ def warnings(config: Config) -> list[str]:
         )
     if config.http.loopback and not config.http.tls and not config.http.allow_insecure:
         found.append(
-            f"http.host: {config.http.host} is served without TLS or authentication to every user of this machine "
-            "(set http.allow_insecure = true to silence this warning)"
+            f"http.host: {config.http.host} is served without TLS, and to every user of this machine "
+            "unless access is enforced (set http.allow_insecure = true to silence this warning)"
         )
     if not config.raft.fsync:
         found.append("raft.fsync: disabled, a power failure loses acknowledged writes")
