@@ -173,6 +173,7 @@ nav:
       - Placement: internals/placement.md
       - Range moves: internals/moves.md
       - Change images: internals/change-images.md
+      - Large cascades: internals/cascades.md
       - Conversion: internals/conversion.md
       - Query execution: internals/queries.md
       - The planner: internals/planner.md

@@ -6426,6 +6426,10 @@ components:
           type: array
           description: The foreign keys that refer to it; missing if there are none.
           items: {$ref: '#/components/schemas/Referrer'}
+        pending_deletes:
+          type: array
+          description: Its documents that are being deleted in parts because of their cascades; missing if there are none.
+          items: {$ref: '#/components/schemas/PendingDelete'}
     CollectionOptions:
       type: object
       description: The options of a collection.
@@ -6737,6 +6741,15 @@ components:
           items: {type: string, description: The name of an attribute.}
         on_delete: {description: What the delete of a parent does., $ref: '#/components/schemas/OnDelete'}
         validated: {type: boolean, description: Whether all existing documents are known to satisfy it.}
+    PendingDelete:
+      type: object
+      description: An unfinished delete whose cascades exceed one transaction. It is updated every 5 seconds.
+      required: [id, is_checking, documents]
+      properties:
+        id: {type: string, description: The `_id` of the parent.}
+        is_checking: {type: boolean, description: Whether it has written nothing yet and may still be refused.}
+        delay: {type: string, description: Why it makes no progress; missing if it does.}
+        documents: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: How many documents it has checked; after that how many it has deleted or changed.}
     Referrer:
       type: object
       description: A foreign key that refers to a collection.

@@ -30,8 +30,10 @@ class OversizedWrite:
 
     @property
     def may_be_refused(self) -> bool:
-        """False for a statement whose rows succeed one by one, and have no cascades that could tie them together."""
+        """False for a plain delete, and a statement whose rows succeed one by one with no cascades to tie them."""
         draft, rows = Draft(self._database), self._write.source_rows
+        if self._write.request.method == "DELETE":
+            return False
         if self._write.request.path != AQL or any(len(row) > self._database.writes_max for row in rows):
             return True
         return any(draft.commit(row) for row in rows) or bool(draft.actions)

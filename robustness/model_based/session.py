@@ -200,6 +200,8 @@ class Session:
         if response.is_transient and IDEMPOTENCY_KEY in write.request.headers:
             response = self._retry(write.request, final="outcome_unknown")
         if response.is_transient or response.status >= HTTPStatus.BAD_REQUEST:
+            if response.is_transient:
+                wait_for(self._deletes_have_ended, "the end of large deletes", PATIENCE_S)
             found = self._read(oversized.ids)[1]
             if objection := oversized.objection(found, None if response.is_transient else response.body):
                 raise Mismatch(objection, write.request, [response.body, found], write.source_rows)
@@ -213,6 +215,10 @@ class Session:
                 response.body.get("extra", {}).get("stats", {}).get("writes_in_parts")
             )
         self._finish(write, prediction, response, "large ")
+
+    def _deletes_have_ended(self) -> bool:
+        names = sorted({name for key in self.database.foreign_keys for name in key.parents})
+        return not any("pending_deletes" in self.demand(Request("GET", f"{COLLECTIONS}/{one}")).body for one in names)
 
     def _judge_answer(self, write: Write, prediction: Prediction, response: Response) -> None:
         if prediction.violations:

@@ -227,7 +227,7 @@ class Writes:
 
         None means that the manual leaves this open, so the change must not be sent: it has two reasons to fail, or its
         error is one that may be `deferred`, and the later changes would remove the reason. Nor is one sent whose
-        cascades exceed a transaction.
+        cascades exceed a transaction: it takes effect after the later ones.
         """
         key, document = changes[at]
         edit = {f"{self._name}/{key}": document}

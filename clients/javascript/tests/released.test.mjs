@@ -25,7 +25,8 @@ const REPAIR = /; readonly repaired_at\?: string\b|; readonly notes\?: ReadonlyA
 const PLACEMENT =
   /; readonly (placement\?: (string|"\w+" \| "\w+")|placement_key\?: string; readonly shard\?: string)/g;
 const IMAGES = /; readonly (changeImages|change_images)\?: boolean\b/g;
-const LATER = [IMAGES, PLACEMENT, ADDED, HISTORY, REFERRERS, KEYLESS, RECOVERY, REPAIR];
+const DELETES = /; readonly pending_deletes\?: ReadonlyArray<\{.*?\}>/g;
+const LATER = [DELETES, IMAGES, PLACEMENT, ADDED, HISTORY, REFERRERS, KEYLESS, RECOVERY, REPAIR];
 
 test("released methods that are generated have exactly the types that they had", () => {
   const today = surface(program, index, "ThemisClient");

@@ -550,7 +550,8 @@ export const ErrorCode = {
    * checks, or 8 MiB of documents (limits.batch_bytes_max). Nothing was
    * written.
    *
-   * What to do: Split the work into several transactions.
+   * What to do: Split the work into several transactions. Delete a parent with
+   * many children outside a transaction.
    */
   TRANSACTION_TOO_LARGE: "transaction_too_large",
   /**

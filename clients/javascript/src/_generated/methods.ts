@@ -210,6 +210,7 @@ export type {
   OidcClient,
   OidcToken,
   OperationFigures,
+  PendingDelete,
   PlacementStatus,
   Point,
   QueryCollection,

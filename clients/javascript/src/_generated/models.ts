@@ -1104,6 +1104,27 @@ export interface Referrer {
   readonly is_graph: boolean;
 }
 
+/**
+ * An unfinished delete whose cascades exceed one transaction. It is updated
+ * every 5 seconds.
+ */
+export interface PendingDelete {
+  /** The `_id` of the parent. */
+  readonly id: string;
+
+  /** Whether it has written nothing yet and may still be refused. */
+  readonly is_checking: boolean;
+
+  /** Why it makes no progress; missing if it does. */
+  readonly delay?: string;
+
+  /**
+   * How many documents it has checked; after that how many it has deleted or
+   * changed.
+   */
+  readonly documents: number;
+}
+
 /** A collection. */
 export interface Collection {
   /** Its name. */
@@ -1126,6 +1147,12 @@ export interface Collection {
 
   /** The foreign keys that refer to it; missing if there are none. */
   readonly referenced_by?: readonly Referrer[];
+
+  /**
+   * Its documents that are being deleted in parts because of their cascades;
+   * missing if there are none.
+   */
+  readonly pending_deletes?: readonly PendingDelete[];
 }
 
 /**

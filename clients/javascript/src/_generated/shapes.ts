@@ -99,6 +99,7 @@ import type {
   OidcToken,
   OperationFigures,
   PackedTokenTable,
+  PendingDelete,
   PlacementStatus,
   Point,
   PointsAppended,
@@ -364,6 +365,13 @@ export const isReferrer: Shape<Referrer> = record<Referrer>({
   is_graph: flag,
 });
 
+export const isPendingDelete: Shape<PendingDelete> = record<PendingDelete>({
+  id: text,
+  is_checking: flag,
+  delay: optional(text),
+  documents: integer,
+});
+
 export const isCollection: Shape<Collection> = record<Collection>({
   name: text,
   namespace: text,
@@ -372,6 +380,7 @@ export const isCollection: Shape<Collection> = record<Collection>({
   options: isCollectionOptions,
   created_at: text,
   referenced_by: optional(list(isReferrer)),
+  pending_deletes: optional(list(isPendingDelete)),
 });
 
 export const isCollectionList: Shape<CollectionList> = record<CollectionList>({

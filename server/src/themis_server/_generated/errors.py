@@ -1114,7 +1114,7 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         title="Transaction too large",
         meaning="The transaction exceeds `limit`, which is 10,000 writes, 10,000 checks, or 8 MiB of documents (limits.batch_bytes_max). Nothing was written.",
         cause="Too much work in one transaction. Writes that constraints add, such as cascading deletes, count too.",
-        remedy="Split the work into several transactions.",
+        remedy="Split the work into several transactions. Delete a parent with many children outside a transaction.",
         retryable="no",
     ),
     ErrorCode.DOCUMENT_TOO_LARGE: ErrorInfo(
@@ -1375,7 +1375,7 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         status=504,
         title="Outcome unknown",
         meaning="The write was accepted but not confirmed in time. It may have been applied, may be applied later, or never.",
-        cause="A leader failure during the write, a stalled disk, or an unresponsive majority.",
+        cause="A leader failure during the write, a stalled disk, an unresponsive majority, or a large cascading delete that is still running.",
         remedy="Retry with the same Idempotency-Key; without a key, read the entity to find out.",
         retryable="with_key",
     ),

@@ -130,7 +130,12 @@ def _describe(catalog: Catalog, namespaces: list[str], collections: Iterable[Col
         CollectionDefinition(
             one.namespace,
             one.name,
-            replace(one.record, converted=None, change_log=None),
+            replace(
+                one.record,
+                converted=None,
+                change_log=None,
+                cascades=tuple([delete.for_backup() for delete in one.record.cascades if delete.is_decided]),
+            ),
             catalog.indexes[one.id].record if one.id in catalog.indexes else IndexesRecord(),
             one.schema.record if one.schema is not None and one.schema.is_enforced else None,
         )

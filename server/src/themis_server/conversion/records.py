@@ -70,6 +70,8 @@ class ConversionRecords:
         for collection in self._catalog.collections.get(name, {}).values():
             if collection.record.staged_for:
                 raise conflict(f"{name}/{collection.name} is an unfinished restore; finish or drop it first")
+            if cascades := collection.record.cascades:
+                raise conflict(f"{name}/{cascades[0].id} is being deleted with its children; wait for it")
             for index in indexes.indexes_of(self._catalog, collection):
                 if index.failure is None and not index.is_built:
                     raise conflict(f"the index {index.name} of {name}/{collection.name} is being built; wait for it")

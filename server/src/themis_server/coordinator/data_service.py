@@ -193,6 +193,7 @@ class QueryDataService:
         """What its writes have added to its time limit."""
         self._writing = asyncio.Lock()
         self.transaction = QueryTransaction(services.gateway, services.writer, reads.context)
+        self.transaction.on_cascade = self._earn_time
         self._held: HeldLocks | None = None
         self._is_closed = False
         self._children: AsyncIterator[list[Child]] | None = None

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Final
 
 import msgspec
@@ -65,6 +65,8 @@ class QueryTransaction:
         self.is_in_doubt = False
         """Whether a commit is under way, or its outcome is unknown."""
         self.is_committed = False
+        self.on_cascade: Callable[[int], None] = lambda documents: None
+        """Told of the progress of a large delete that the query waits for."""
 
     def limits(self, row_bytes_max: int) -> TransactionLimits | None:
         """Return what one transaction may hold; None if some node's release has no transactions."""
@@ -172,7 +174,23 @@ class QueryTransaction:
         items = await self._items(request)
         if request.is_observed and self._misses_defaults(items):
             return CommitResult(CommitStatus.SCHEMA_CHANGED)
-        return _result(await self._run(request, items, provenance))
+        report = await self._run(request, items, provenance)
+        match report.results:
+            case [ThemisServerError() as error] if request.is_part and not (request.is_dry_run or self._is_closed):
+                self.is_in_doubt = True
+                try:
+                    result = await self._gateway.cascades.delete(items[0], error, provenance, self._keeps_waiting)
+                finally:
+                    self.is_in_doubt = False
+                if result is None:
+                    return CommitResult(CommitStatus.CONFLICT)
+                report = report._replace(results=[result])
+        return _result(report)
+
+    def _keeps_waiting(self, documents: int) -> bool:
+        if not self._is_closed:
+            self.on_cascade(documents)
+        return not self._is_closed
 
     async def _dry_run(self, request: Commit, provenance: Provenance) -> CommitResult:
         """Return how a commit would end. A collection that does not exist yet has no documents and no constraints."""

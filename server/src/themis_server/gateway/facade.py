@@ -31,6 +31,9 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.snapshots.pinned import PinnedSnapshots
 from themis_server.gateway.statistics import StatisticsService
+from themis_server.gateway.transactions.cascades.guard import CascadeGuard
+from themis_server.gateway.transactions.cascades.job import JobContext
+from themis_server.gateway.transactions.cascades.manager import CascadeManager
 from themis_server.gateway.transactions.change_images import ChangeImageConstraint
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
 from themis_server.gateway.transactions.dropped_indexes import DroppedIndexConstraint
@@ -45,6 +48,7 @@ from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.unique.aliases import AliasFinder
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
 from themis_server.gateway.write import WritePath
+from themis_server.metadata.cascades import CascadeRecords
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 
@@ -80,7 +84,8 @@ class Gateway:
         commands = CommandBuilder(clock, limits)
         self.transaction_service = service = TransactionService(retrier, router, shards, commands, quotas, clock)
         foreign_keys = ForeignKeyConstraint(catalog_sync, shards, limits.document_bytes_max)
-        service.constraints.append(foreign_keys)
+        cascades = CascadeRecords(catalog_sync.catalog)
+        service.constraints += [CascadeGuard(catalog_sync, cascades), foreign_keys]
         self.references = ReferenceValidator(catalog_sync.catalog, router, shards, service, clock)
         self.transactions = Transactions(resolver, service, foreign_keys, shards.routing.me)
         self.pending_writes = PendingWrites(resolver, service, foreign_keys, commands)
@@ -93,6 +98,9 @@ class Gateway:
         writer = BatchWriter(resolver, router, self.writes, service, self.records)
         self.batches = Batches(resolver, router, shards, writer, clock, response_bytes_max=response_bytes_max)
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
+        jobs = JobContext(catalog_sync, cascades, service, self.constraint_inspector, clock)
+        self.cascades = CascadeManager(jobs, router, self.records, self.scanner)
+        service.delete_in_parts = self.cascades.delete
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)
         self.pinned_snapshots = PinnedSnapshots(self.snapshots, shards.routing, catalog_sync, clock)
         self.change_logs = ChangeLogs(catalog_sync, shards, service.fence)

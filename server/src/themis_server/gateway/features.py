@@ -32,6 +32,7 @@ class Feature(Enum):
     SNAPSHOTS = "snapshot reads and backups", "0.4"
     RECORDS = "queries with an Idempotency-Key or the option exclusive", "0.4"
     FOREIGN_KEYS = "foreign keys and graphs with integrity", "0.4"
+    LARGE_CASCADES = "deletes whose cascades exceed one transaction", "0.5"
     TRANSACTIONS = "transactions", "0.4"
     PROBES = "index reads with one request to each node", "0.5"
     TRANSACTION_MODES = "modes of transactions", "0.5"

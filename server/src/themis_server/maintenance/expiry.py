@@ -7,9 +7,11 @@ from typing import Final
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action
+from themis_server.gateway.transactions.cascades.manager import CascadeError
 from themis_server.gateway.write import EntityWrite, WriteOptions
 from themis_server.metadata.catalog import Collection
 from themis_server.observability.log import get_logger
@@ -18,7 +20,9 @@ from themis_server.security.rights import SYSTEM
 from themis_server.statemachine.command import WriteOp
 
 _OVERSIZED_PAUSE_S: Final = 300.0
-"""A delete whose cascade is too large fails only after much work, so it is not tried in every sweep."""
+"""A delete with a large cascade is refused only after much work, so it is not tried in every sweep."""
+_WAIT_S: Final = 3.0
+"""After this long the sweep goes on, and leaves large deletes to the background."""
 
 _log: Final = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
@@ -36,7 +40,7 @@ class ExpiryWriter:
     async def delete(self, collection: Collection, versions: Mapping[bytes, int]) -> int:
         """Delete documents, by uuid, that still have these versions. Return how many deletes were refused for good."""
         gateway = self._gateway
-        context = gateway.context(principal=SYSTEM)
+        context = RequestContext(deadline_s=gateway.deadline_in(_WAIT_S), principal=SYSTEM)
         handle = gateway.resolver.resolve_cached(context, collection.prefix.text, Action.WRITE)
         if handle is None or handle.collection.id != collection.id:
             return 0
@@ -47,7 +51,8 @@ class ExpiryWriter:
         options = WriteOptions(independent=True)
         results = await gateway.writes.write(handle, deletes, options, Provenance(gateway.routing.me))
         for uuid, result in zip(due, results, strict=True):
-            if isinstance(result, ThemisServerError) and result.code == ErrorCode.TRANSACTION_TOO_LARGE:
+            is_too_large = isinstance(result, ThemisServerError) and result.code == ErrorCode.TRANSACTION_TOO_LARGE
+            if is_too_large or isinstance(result, CascadeError):
                 self._oversized[collection.id, uuid] = now_s + _OVERSIZED_PAUSE_S
         # After a transient error the next sweep finds the document again.
         refusals = [one for one in results if isinstance(one, ThemisServerError) and not one.retryable(with_key=True)]

@@ -119,6 +119,30 @@ class ChangeLog(msgspec.Struct, frozen=True, omit_defaults=True):
     """The id of the recovery plan after which it replaced an earlier log."""
 
 
+class CascadeRecord(msgspec.Struct, frozen=True, omit_defaults=True):
+    """An unfinished delete of a document whose cascades exceed one transaction."""
+
+    uuid: bytes
+    id: str
+    version: int
+    """That of the document when its delete was requested. It identifies the delete to retries."""
+    started_ms: int
+    expect: tuple[int, ...] | None = None
+    """The precondition of the request."""
+    owner: str = ""
+    """The node that runs it; empty after a restore."""
+    is_decided: bool = False
+    """Whether it has passed its checks, and so must be finished."""
+    documents: int = 0
+    delay: str = ""
+    """Why it makes no progress."""
+    renewals: int = 0
+
+    def for_backup(self) -> CascadeRecord:
+        """Return it without what changes while it runs."""
+        return msgspec.structs.replace(self, owner="", documents=0, delay="", renewals=0)
+
+
 class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """A collection as stored."""
 
@@ -134,6 +158,7 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """While a conversion fills it: the id of the original. No name resolves to it yet."""
     converted: ConversionHistory | None = None
     change_log: ChangeLog | None = None
+    cascades: tuple[CascadeRecord, ...] = ()
 
 
 class Uniqueness(StrEnum):

@@ -361,6 +361,7 @@ def build_services(components: Components) -> Services:
     }
     jobs: dict[str, Callable[[], Awaitable[None]]] = {
         "foreign-key-validation": gateway.references.run,
+        "cascades": gateway.cascades.run,
         **resharding.jobs,
         "conversions": conversions.runner.run,
         **access.jobs,

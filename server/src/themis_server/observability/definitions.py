@@ -201,6 +201,12 @@ INTENTS_RECOVERED: Final = MetricSpec(
     Kind.COUNTER,
     "Write intents that this node resolved because their coordinator failed or was slow.",
 )
+CASCADES_RUNNING: Final = MetricSpec(
+    "themis_cascading_deletes", Kind.GAUGE, "Deletes that this node runs in parts because of their cascades."
+)
+CASCADE_WRITES: Final = MetricSpec(
+    "themis_cascading_delete_writes_total", Kind.COUNTER, "Children that deletes in parts have deleted or set to null."
+)
 SNAPSHOTS_OPEN: Final = MetricSpec(
     "themis_read_snapshots", Kind.GAUGE, "Open snapshots of snapshot reads and backups that this node keeps a view for."
 )

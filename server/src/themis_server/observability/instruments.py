@@ -119,6 +119,8 @@ class Instruments:
         self.transactions: Final = counter(definitions.TRANSACTIONS)
         self.write_intents: Final = gauge(definitions.WRITE_INTENTS).labels()
         self.intents_recovered: Final = counter(definitions.INTENTS_RECOVERED).labels()
+        self.cascades_running: Final = gauge(definitions.CASCADES_RUNNING).labels()
+        self.cascade_writes: Final = counter(definitions.CASCADE_WRITES).labels()
         self.snapshots_open: Final = gauge(definitions.SNAPSHOTS_OPEN).labels()
         self.snapshot_hold_seconds: Final = histogram(definitions.SNAPSHOT_HOLD).labels()
         self.cutover_seconds: Final = histogram(definitions.CUTOVER_HOLD).labels()

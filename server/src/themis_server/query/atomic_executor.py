@@ -22,6 +22,7 @@ from themis_server.query.execution.write_buffer import (
     PREFIXES,
     DocumentId,
     Findings,
+    NotAtomic,
     WriteBuffer,
     WriteId,
     needs_revisions,
@@ -213,7 +214,10 @@ class AtomicExecutor:
                 buffer.stale.update([documents[position] for position in result.changed])
                 raise Conflict
             case CommitStatus.TOO_LARGE:
-                raise too_large("exceeds the limits of a transaction with its defaults, cascades and unique values")
+                reason = "exceeds the limits of a transaction with its defaults, cascades and unique values"
+                raise NotAtomic(
+                    Number.RESOURCE_LIMIT, reason, "write fewer documents at a time, or drop the option atomic"
+                )
             case CommitStatus.SCHEMA_CHANGED:
                 self._findings.has_new_schema, self._findings.completed = True, {}
             case CommitStatus.REFUSED:

@@ -293,7 +293,10 @@ _COVERED = {
     "NamespaceRecord": "options created_ms quota slot conversion",
     "Quota": "stored_bytes collections requests_per_s concurrent_queries",
     "NamespaceOptions": "auto_create_collections",
-    "CollectionRecord": "id model options created_ms points_expired_ms staged_for replaces converted change_log",
+    "CollectionRecord": (
+        "id model options created_ms points_expired_ms staged_for replaces converted change_log cascades"
+    ),
+    "CascadeRecord": "uuid id version started_ms expect owner is_decided documents delay renewals",
     # A backup leaves these three out; see unit/conversion.
     "Conversion": "state slot started_ms ended_ms entities error min_version obsolete",
     "ConversionHistory": "first_id min_version former",

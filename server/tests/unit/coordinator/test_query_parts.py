@@ -161,7 +161,7 @@ async def test_parts_give_the_result_of_one_transaction(text, tmp_path, monkeypa
         ("FOR j IN jobs REMOVE j IN jobs COLLECT AGGREGATE n = SUM(j.n) INSERT {n} INTO done", "not row by row"),
         ("FOR j IN jobs REMOVE j IN jobs FOR i IN 1..(j.n == 1 ? 9 : 1) INSERT {} INTO done", "one source row"),
         ("FOR j IN jobs UPDATE j WITH {n: j.n % 14 + 1} IN jobs", "14 interdependent source rows"),
-        ("FOR k IN ['j14', 'j1'] REMOVE k IN jobs", "jobs/j1 cascades to more than 6"),
+        ("FOR k IN ['j14', 'j1'] REMOVE k IN jobs INSERT OLD INTO done", "jobs/j1 cascades beyond one transaction"),
     ],
 )
 async def test_a_query_that_cannot_be_divided_is_refused_before_it_writes(text, reason, monkeypatch):
@@ -191,15 +191,24 @@ async def test_a_violation_too_large_for_a_dry_run_has_the_members_of_any_other(
         assert staged.value.refusal.fields == whole.value.refusal.fields
 
 
-async def test_a_cascade_is_refused_only_beyond_its_depth(monkeypatch):
+async def test_a_cascade_beyond_the_depth_of_a_transaction_is_refused_only_with_other_writes(monkeypatch):
     async with database(CASCADE) as db:
         monkeypatch.setattr(violations, "CASCADE_DEPTH_MAX", 2)
-        with pytest.raises(RefusedWriteError, match="more than 2 levels"):
-            await db.query("FOR k IN ['j14', 'j1'] REMOVE k IN jobs")
+        with pytest.raises(RefusedWriteError, match="cascades beyond one transaction"):
+            await db.query("FOR k IN ['j14', 'j1'] REMOVE k IN jobs INSERT OLD INTO done")
         assert len(await db.rows("jobs")) == JOBS
         monkeypatch.setattr(transaction, "WRITES_MAX", 7)
         await db.query("FOR k IN ['j2', 'j3'] REMOVE k IN jobs", writes_max=7)
         assert list(await db.rows("jobs")) == ["j1"]
+
+
+@pytest.mark.parametrize("limit", [(violations, "CASCADE_DEPTH_MAX", 2), (transaction, "WRITES_MAX", FEW)])
+async def test_a_removal_whose_cascade_exceeds_a_transaction_comes_after_that_of_its_descendant(limit, monkeypatch):
+    async with database(CASCADE) as db:
+        monkeypatch.setattr(*limit)
+        text = "FOR k IN ['j1', 'j14'] REMOVE k IN jobs RETURN OLD.n"
+        output = await db.query(text, writes_max=transaction.WRITES_MAX)
+        assert (output.rows, output.execution.stats.writes_executed, await db.rows("jobs")) == ([1, 14], 2, {})
 
 
 async def test_a_ring_of_references_that_are_set_to_null_is_moved_as_it_was():

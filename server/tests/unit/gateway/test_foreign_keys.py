@@ -200,23 +200,23 @@ async def test_self_references_and_cycles_cascade_once(shop):
     await shop.delete("a/own")
 
 
-async def test_a_deep_cascade_works_up_to_its_limit(shop):
+async def test_a_deep_cascade_fits_a_transaction_up_to_its_limit(shop):
     depth = violations.CASCADE_DEPTH_MAX
     await shop.define("posts", foreign_key("parent", "posts", CASCADE))
     assert not await shop.batch({f"posts/{n}": {"parent": n - 1 if n else None} for n in range(depth + 2)})
-    assert (await refused(shop.delete("posts/0"), ErrorCode.TRANSACTION_TOO_LARGE)).fields["limit"] == depth
-    await shop.delete("posts/1")
+    assert (await refused(shop.transact({"posts/0": None}), ErrorCode.TRANSACTION_TOO_LARGE)).fields["limit"] == depth
+    await shop.transact({"posts/1": None})
     assert list(await shop.rows("posts")) == ["0"]
 
 
 @pytest.mark.slow
-async def test_a_wide_cascade_works_up_to_the_limit_of_writes(shop):
+async def test_a_wide_cascade_fits_a_transaction_up_to_the_limit_of_writes(shop):
     await orders_of_customers(shop, CASCADE)
     await shop.batch({f"orders/{uuid(n + 1)}": {"customer": "bob"} for n in range(transaction.WRITES_MAX)})
-    error = await refused(shop.delete("customers/bob"), ErrorCode.TRANSACTION_TOO_LARGE)
+    error = await refused(shop.transact({"customers/bob": None}), ErrorCode.TRANSACTION_TOO_LARGE)
     assert "cascades" in error.detail
     await shop.delete(f"orders/{uuid(1)}")
-    await shop.delete("customers/bob")
+    await shop.transact({"customers/bob": None})
     assert list(await shop.rows("orders")) == ["o1"]
 
 
@@ -236,11 +236,10 @@ async def test_a_batch_whose_cascades_are_too_large_together_is_split_and_replay
     await shop.batch({customer: {} for customer in customers})
     await shop.batch({f"orders/{name}-{n}": {"customer": name} for name, size in sizes.items() for n in range(size)})
     monkeypatch.setattr(transaction, "WRITES_MAX", 20)
-    expected = {"customers/c2": ErrorCode.TRANSACTION_TOO_LARGE}
-    assert await shop.batch(dict.fromkeys(customers), "key") == expected
-    assert len(await shop.rows("orders")) == 30
-    await shop.put("customers/c0")
-    assert await shop.batch(dict.fromkeys(customers), "key") == expected
+    assert not await shop.batch(dict.fromkeys(customers), "key")
+    assert not await shop.rows("orders")
+    await shop.batch({"customers/c0": {}, "customers/c2": {}})
+    assert not await shop.batch(dict.fromkeys(customers), "key")
     assert sorted(await shop.rows("customers")) == ["c0", "c2"]
 
 
@@ -319,8 +318,10 @@ async def test_expiry_pauses_a_parent_whose_cascade_is_too_large(shop, monkeypat
     customers = await shop.collection("customers")
     monkeypatch.setattr(transaction, "WRITES_MAX", 2)
     await shop.put("orders/o2", customer="ann")
+    await shop.define("bills", foreign_key("order", "orders"))
+    await shop.put("bills/b", order="o2")
     assert await writer.delete(customers, versions) == 1
-    await shop.delete("orders/o2")
+    await shop.delete("bills/b")
     await writer.delete(customers, versions)
     assert list(await shop.rows("customers")) == ["ann"]
     shop.node.clock.advance(301)

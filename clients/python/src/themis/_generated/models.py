@@ -163,6 +163,7 @@ __all__ = [
     "OperationFigures",
     "PackedTokenTable",
     "PasswordChange",
+    "PendingDelete",
     "PlacedShard",
     "Placement",
     "PlacementSetting",
@@ -909,6 +910,22 @@ class Referrer(msgspec.Struct, kw_only=True, frozen=True):
     """Whether it is an end of the edges of a graph with integrity."""
 
 
+class PendingDelete(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """An unfinished delete whose cascades exceed one transaction. It is updated every 5 seconds."""
+
+    id: str
+    """The `_id` of the parent."""
+
+    is_checking: bool
+    """Whether it has written nothing yet and may still be refused."""
+
+    delay: str | None = None
+    """Why it makes no progress; missing if it does."""
+
+    documents: int
+    """How many documents it has checked; after that how many it has deleted or changed."""
+
+
 class Collection(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A collection."""
 
@@ -932,6 +949,9 @@ class Collection(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     referenced_by: list[Referrer] | None = None
     """The foreign keys that refer to it; missing if there are none."""
+
+    pending_deletes: list[PendingDelete] | None = None
+    """Its documents that are being deleted in parts because of their cascades; missing if there are none."""
 
 
 class CollectionOptionsChange(

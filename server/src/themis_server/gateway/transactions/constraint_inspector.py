@@ -10,6 +10,7 @@ from typing import Final
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.retry import Retrier
 from themis_server.gateway.shards import Shards
@@ -53,12 +54,13 @@ class ConstraintInspector:
         with suppress(ThemisServerError):  # then this node's catalog is the best there is
             await self._catalog_sync.confirm_all()
         keys, found = self._catalog.foreign_keys, []
+        has_large = is_enabled(Feature.LARGE_CASCADES, self._shards.routing.topology.current)
         for number in collections:
             collection = self._catalog.by_id.get(number)
             fields = [] if collection is None else list(map(constraint_fields, collection.constraining_indexes))
             fields += [key.fields for key in keys.by_child.get(number, ())]
             is_parent, is_recursive = number in keys.by_parent, self._is_recursive(number)
-            found.append(Constraints(tuple(fields), is_parent, is_recursive, violations.CASCADE_DEPTH_MAX))
+            found.append(Constraints(tuple(fields), is_parent, is_recursive, violations.CASCADE_DEPTH_MAX, has_large))
         return found
 
     def _is_recursive(self, collection: int) -> bool:
@@ -89,9 +91,9 @@ class ConstraintInspector:
             before, after = index.values_of(old) or {}, index.values_of(new) or {}
             needs.released.extend([self._aliases.canonical(*one) for one in before.items() if one[0] not in after])
             added += [(needs, claim, value) for claim, value in after.items() if claim not in before]
-        aliases = await self._aliases.find({claim: value for _, claim, value in added}, self._read)
+        aliases = await self._aliases.find({claim: value for _, claim, value in added}, self.read)
         claims = list({alias for _, claim, _ in added for alias in aliases.get(claim, (claim,))})
-        holders = dict(zip(claims, map(holder_of, await self._read(claims)), strict=True))
+        holders = dict(zip(claims, map(holder_of, await self.read(claims)), strict=True))
         prefix, fields = index.collection.id.to_bytes(4), constraint_fields(index.index.index)
         for needs, claim, value in added:
             holder = next(filter(None, map(holders.get, aliases.get(claim, (claim,)))), None)
@@ -110,7 +112,7 @@ class ConstraintInspector:
                 needs.references.append(ParentReference(key.fields, b"", False, {"constraint": key.name}))
             elif reference is not None and reference.values != (_reference(key, old) or _INVALID).values:
                 references.append((needs, reference))
-        parents = await self._read([reference.parent for *_, reference in references])
+        parents = await self.read([reference.parent for *_, reference in references])
         for (needs, reference), stored in zip(references, parents, strict=True):
             exists = stored is not None and key.matches(reference, values.name_of(stored), values.document_of(stored))
             members = {"constraint": key.name, "parent": reference.id}
@@ -129,7 +131,7 @@ class ConstraintInspector:
         keys = catalog.foreign_keys
         wanted = [parent for parent in removed if int.from_bytes(parent[:4]) in keys.by_parent]
         by_key: dict[ForeignKey, dict[bytes, RowChange]] = {}
-        for parent, stored in zip(wanted, await self._read(wanted), strict=True):
+        for parent, stored in zip(wanted, await self.read(wanted), strict=True):
             collection = catalog.by_id.get(int.from_bytes(parent[:4]))
             if stored is not None and collection is not None:
                 removal = RowChange(collection, parent[4:], values.name_of(stored), values.document_of(stored), None, 0)
@@ -159,11 +161,11 @@ class ConstraintInspector:
                 reference.id,
                 key.name,
             )
-            for entity_key, stored in zip(entity_keys, await self._read(entity_keys), strict=True)
+            for entity_key, stored in zip(entity_keys, await self.read(entity_keys), strict=True)
             if stored is not None and (reference := key.valid_reference(values.document_of(stored)))
         ]
 
-    async def _read(self, entity_keys: Sequence[bytes]) -> list[bytes | None]:
+    async def read(self, entity_keys: Sequence[bytes]) -> list[bytes | None]:
         """Read as a transaction does. It takes no locks, so there is nothing to release."""
 
         async def attempt(table_epoch: int) -> list[bytes | None]:
@@ -174,7 +176,7 @@ class ConstraintInspector:
         except ThemisServerError as error:
             if error.code != ErrorCode.TRANSACTION_TOO_LARGE or not (half := len(entity_keys) // 2):
                 raise
-        return await self._read(entity_keys[:half]) + await self._read(entity_keys[half:])
+        return await self.read(entity_keys[:half]) + await self.read(entity_keys[half:])
 
 
 def _reference(key: ForeignKey, document: Document | None) -> Reference | None:

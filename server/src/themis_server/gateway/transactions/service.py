@@ -97,6 +97,12 @@ class Options(NamedTuple):
     reads: ReadSet | None = None
     """What queries have read. Without items a conflict is raised; otherwise it is the failure of the first."""
     reservation: bytes = b""
+    is_cascade_step: bool = False
+    """It is part of a large delete, so it may write what that has made read-only (see `cascades.guard`)."""
+
+
+DeleteInParts = Callable[[Item, ThemisServerError, Provenance], Awaitable[Applied | ThemisServerError | None]]
+"""See `cascades.manager.CascadeManager.delete`."""
 
 
 class Report(NamedTuple):
@@ -180,6 +186,7 @@ class TransactionService:
         self.constraints: list[Constraint] = []
         """In the order in which they are enforced."""
         self._environment = Environment(router, shards, self.driver, commands, self.constraints)
+        self.delete_in_parts: DeleteInParts | None = None
         self.attempts = Counter[str]()
         """How many attempts have ended with each of `ATTEMPT_RESULTS`."""
 
@@ -280,16 +287,14 @@ class TransactionService:
         if transaction.reads is not None and transaction.reads.changed:
             transaction.reject(0, read_conflict(transaction.reads.changed))
         elif positions:
-            transaction.is_independent = options.independent
+            transaction.is_independent, transaction.is_cascade_step = options.independent, options.is_cascade_step
             transaction.updates, transaction.placeholders = options.updates, options.placeholders
             await transaction.lock(attempts.contended)
             if options.write_steps is None:
                 await transaction.write([items[at] for at in positions], positions)
             else:
                 await options.write_steps(transaction, items)
-            for constraint in self.constraints:
-                if transaction.changes and not transaction.failures:
-                    await constraint.enforce(transaction)
+            await self.enforce(transaction)
         if options.cascades_max is not None and (
             len(transaction.changes.keys() - {item.entity_key for item in items}) > options.cascades_max
         ):
@@ -332,6 +337,12 @@ class TransactionService:
         if replayed and options.identity is not None:
             return Report([], True, recorded.value, outcomes)
         return Report(_results(items, outcomes, recorded, transaction, replayed=replayed), replayed, recorded.value)
+
+    async def enforce(self, transaction: Transaction) -> None:
+        """Apply the constraints to the buffered writes, until one of them rejects any."""
+        for constraint in self.constraints:
+            if transaction.changes and not transaction.failures:
+                await constraint.enforce(transaction)
 
     async def _record_failures(self, transaction: Transaction, request: _Request, provenance: Provenance) -> None:
         """Make the failures of an attempt final. One that follows from stale reads is joined by the conflict."""
@@ -423,7 +434,23 @@ class TransactionService:
                     raise outcome_unknown(f"only some of the writes may have been applied: {error.detail}") from None
                 for at, result in zip(half, repeated, strict=True):
                     results[at] = result
+        elif large and options.independent:
+            return [await self._delete_large(items[0], results[0], options, provenance)]
         return results
+
+    async def _delete_large(
+        self, item: Item, result: Applied | ThemisServerError, options: Options, provenance: Provenance
+    ) -> Applied | ThemisServerError:
+        """Go on in parts with a delete that is too large by itself. A repeated request derives the same keys."""
+        context, key = item.handle.context, options.idempotency_key
+        while isinstance(result, ThemisServerError) and self.delete_in_parts is not None:
+            if (final := await self.delete_in_parts(item, result, provenance)) is not None:
+                return final
+            if self._now_s() > context.deadline_s:
+                return _contention()
+            key = key and f"{key}\nagain"
+            (result,) = (await self.run(context, [item], options._replace(idempotency_key=key), provenance)).results
+        return result
 
     def _chunks(self, items: Sequence[Item], *, atomic: bool) -> list[list[Item]]:
         """Split items, in order, into transactions that write no entity twice."""

@@ -189,6 +189,8 @@ class Transaction:
         self.reads: ReadSet | None = None
         """What its queries have read. If that has changed, the first item fails with transaction_conflict."""
         self.reservation = b""
+        self.is_cascade_step = False
+        """See `Options.is_cascade_step`."""
         self.takes_locks = True
         """False for an attempt that only computes what writes would do."""
 

@@ -80,7 +80,8 @@ class Committer:
         documents_max, bytes_max = min(PART_WRITES_MAX, limits.writes_max), min(PART_BYTES_MAX, limits.bytes_max)
         part, documents, size = list[Unit](), 0, 0
         for unit in units:
-            if part and (max(documents + unit.documents, len(part)) > documents_max or size + unit.size > bytes_max):
+            is_full = max(documents + unit.documents, len(part)) > documents_max or size + unit.size > bytes_max
+            if part and (is_full or unit.is_large or part[-1].is_large):
                 yield part
                 part, documents, size = [], 0, 0
             part.append(unit)
@@ -127,7 +128,8 @@ class Committer:
             if not (documents := self._by_document(units)):
                 return
             # Another writer may have made the document of a later part a child of one that this part removes.
-            cascades_max = self._schedule.cascades(units) if context.may_cascade_to_own else None
+            is_bounded = context.may_cascade_to_own and not units[0].is_large
+            cascades_max = self._schedule.cascades(units) if is_bounded else None
             result = context.store.commit_part(
                 context.collections, self._operations(documents), cascades_max=cascades_max
             )

@@ -64,6 +64,10 @@ class Dependencies:
         self.blocked: set[int] = set()
         """Writes that need another evaluation, such as a removal whose child has changed since it was read."""
         self.cascaded_writes, self.cascaded_bytes = [Vector(context.spill).pad(len(staged)) for _ in range(2)]
+        self.large: set[int] = set()
+        """The removals whose cascades exceed one transaction. Each must be a part of its own."""
+        self._is_cut_short = False
+        self._children_seen = 0
         self.oversized: IndivisibleError | None = None
         self._violations: dict[int, Violation] = {}
         self._restricted_by: dict[int, Child] = {}
@@ -131,14 +135,12 @@ class Dependencies:
             constraints = context.constraints[number]
             removals = (write for write in changed[number] if constraints.is_parent and not staged.size[write])
             while level := {prefix + staged.writes[one].change.uuid: one for one in islice(removals, INSPECTED_MAX)}:
-                for _ in range(constraints.cascade_depth_max + 1):
-                    if not (level := self._next_level(level, restricting)):
-                        break
-                else:
-                    self._oversize(
-                        next(iter(level.values())), f"through more than {constraints.cascade_depth_max} levels"
-                    )
-                if self.oversized is not None:
+                depth = 0
+                while level := self._next_level(level, restricting):
+                    depth += 1
+                    for removal in set(level.values()) if depth > constraints.cascade_depth_max else ():
+                        self._mark_large(removal, f"through more than {constraints.cascade_depth_max} levels")
+                if self._is_cut_short:
                     return
         for removal, child in restricting:
             if (other := self._cascaded.get(child.key)) == ABSENT:
@@ -147,15 +149,23 @@ class Dependencies:
             else:
                 self._order(removal, other)
 
-    def _oversize(self, removal: int, extent: str) -> None:
-        self.oversized = IndivisibleError(f"the removal of {self._staged.describe(removal)} cascades {extent}")
+    def _mark_large(self, removal: int, extent: str) -> None:
+        staged = self._staged
+        self.large.add(removal)
+        if not self._context.constraints[staged.collection[removal]].has_large_deletes:
+            self.oversized = IndivisibleError(f"the removal of {staged.describe(removal)} cascades {extent}")
+        # The store checks a large removal itself, so the rest of its cascade matters only to other writes.
+        self._is_cut_short = self.oversized is not None or (len(staged) == 1 and not staged.stale)
 
     def _next_level(self, level: dict[bytes, int], restricting: list[tuple[int, Child]]) -> dict[bytes, int]:
         """Given removed documents, each with the write that causes that, return those that go with them."""
         context, parents, below = self._context, iter(level), dict[bytes, int]()
+        limits = context.limits
         while some := list(islice(parents, INSPECTED_MAX)):
             for child in context.store.children(some, [one.id for one in context.collections]):
                 removal = level[child.parent]
+                self._children_seen += 1
+                context.on_progress(len(self._staged) + self._children_seen)
                 if self._is_detached(child, removal):
                     continue
                 if child.on_delete == "restrict":
@@ -169,10 +179,13 @@ class Dependencies:
                     self._spare_source(child, removal)
                 else:  # what lies below has been attributed to the other removal
                     self._order(removal, other)
-                if self.cascaded_writes[removal] > context.limits.writes_max:
-                    self._oversize(removal, f"to more than {context.limits.writes_max:,} documents")
+                if removal not in self.large and (
+                    self.cascaded_writes[removal] >= limits.writes_max
+                    or self.cascaded_bytes[removal] > limits.bytes_max
+                ):
+                    self._mark_large(removal, "to more than one transaction holds")
+                if self._is_cut_short:
                     return {}
-            context.on_progress(len(self._staged) + len(self._cascaded))
         return below
 
     def _spare_source(self, child: Child, removal: int) -> None:

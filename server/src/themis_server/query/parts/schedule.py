@@ -28,6 +28,8 @@ class Unit(NamedTuple):
     writes: Sequence[int]
     documents: int
     size: int
+    is_large: bool
+    """Whether it has a removal whose cascades exceed one transaction."""
 
 
 class Schedule:
@@ -78,7 +80,13 @@ class Schedule:
 
     def _check(self, unit: Unit) -> None:
         limits = self._staged.context.limits
-        if unit.documents <= limits.writes_max and unit.size <= limits.bytes_max:
+        if unit.is_large and len(unit.writes) > 1:
+            removal = self._staged.describe(min(self._dependencies.large.intersection(unit.writes)))
+            raise IndivisibleError(
+                f"the removal of {removal} cascades beyond one transaction, so it needs a statement without other "
+                "writes that must commit with it"
+            )
+        if unit.is_large or (unit.documents <= limits.writes_max and unit.size <= limits.bytes_max):
             return
         rows = "one source row" if len(unit.sources) == 1 else f"{len(unit.sources):,} interdependent source rows"
         raise IndivisibleError(
@@ -97,7 +105,7 @@ class Schedule:
             if write not in replaced:
                 documents += 1 + dependencies.cascaded_writes[write]
                 size += staged.size[write] + dependencies.cascaded_bytes[write]
-        return Unit(sources, writes, documents, size)
+        return Unit(sources, writes, documents, size, not dependencies.large.isdisjoint(writes))
 
     def cascades(self, units: Sequence[Unit]) -> int:
         """Return to how many documents the removals of units are expected to cascade."""

@@ -128,13 +128,15 @@ class _Enforcement:
     async def run(self) -> None:
         transaction = self._transaction
         if deleted := self._deleted_parents([one for one in transaction.changes if one not in transaction.cascaded]):
+            committed = zip(deleted.values(), await transaction.read(list(deleted)), strict=True)
             try:
                 await self._delete(deleted)
             except ThemisServerError as error:
                 if error.code != ErrorCode.TRANSACTION_TOO_LARGE:
                     raise
-                for parent in islice(deleted.values(), None if transaction.is_independent else 1):
-                    transaction.reject(parent.origin, violations.with_cascades(error))
+                for parent, stored in islice(committed, None if transaction.is_independent else 1):
+                    version = values.version_of(stored or b"")
+                    transaction.reject(parent.origin, violations.with_cascades(error, version=version))
         # After a failure, a parent that looks deleted may stay.
         if not transaction.failures:
             await self._check_new_references()

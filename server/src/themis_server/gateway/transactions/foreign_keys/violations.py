@@ -11,6 +11,7 @@ from themis_server.metadata.foreign_keys import ForeignKey
 
 CASCADE_DEPTH_MAX: Final = 100
 """Each level takes several round trips, during which the locks are held."""
+DELETE_ALONE: Final = "delete the parent outside a transaction"
 DELETED: Final = "is deleted by the same transaction"
 
 
@@ -42,7 +43,7 @@ def check_depth(depth: int) -> None:
         raise too_large(f"cascades through more than {CASCADE_DEPTH_MAX} levels", CASCADE_DEPTH_MAX)
 
 
-def with_cascades(error: ThemisServerError) -> ThemisServerError:
-    """Reword a transaction_too_large that is due to cascades."""
-    detail = f"with the cascades of its deletes, {error.detail}, or delete children first"
-    return ThemisServerError(error.code, detail, **error.fields)
+def with_cascades(error: ThemisServerError, **fields: int) -> ThemisServerError:
+    """Reword a transaction_too_large that is due to cascades. With the parent's `version` it can go on in parts."""
+    detail = f"with the cascades of its deletes, {error.detail}, delete children first, or {DELETE_ALONE}"
+    return ThemisServerError(error.code, detail, **error.fields, **fields)

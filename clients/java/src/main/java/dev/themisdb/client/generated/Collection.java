@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param options its options
  * @param createdAt when it was created (RFC 3339)
  * @param referencedBy the foreign keys that refer to it; missing if there are none; null if absent
+ * @param pendingDeletes its documents that are being deleted in parts because of their cascades;
+ *     missing if there are none; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -36,7 +38,8 @@ public record Collection(
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
         Instant createdAt,
-    @JsonProperty("referenced_by") @Nullable List<Referrer> referencedBy) {
+    @JsonProperty("referenced_by") @Nullable List<Referrer> referencedBy,
+    @JsonProperty("pending_deletes") @Nullable List<PendingDelete> pendingDeletes) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -48,6 +51,8 @@ public record Collection(
    * @param createdAt when it was created (RFC 3339)
    * @param referencedBy the foreign keys that refer to it; missing if there are none; null if
    *     absent
+   * @param pendingDeletes its documents that are being deleted in parts because of their cascades;
+   *     missing if there are none; null if absent
    */
   public Collection {
     Objects.requireNonNull(name, "name");
@@ -56,6 +61,7 @@ public record Collection(
     Objects.requireNonNull(options, "options");
     Objects.requireNonNull(createdAt, "created_at");
     referencedBy = referencedBy == null ? null : List.copyOf(referencedBy);
+    pendingDeletes = pendingDeletes == null ? null : List.copyOf(pendingDeletes);
   }
 
   /**
@@ -75,6 +81,29 @@ public record Collection(
       long id,
       CollectionOptions options,
       Instant createdAt) {
-    this(name, namespace, model, id, options, createdAt, null);
+    this(name, namespace, model, id, options, createdAt, null, null);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param name its name
+   * @param namespace the namespace it is in
+   * @param model its model, fixed when it was created
+   * @param id a number that is unique in the cluster and never reused
+   * @param options its options
+   * @param createdAt when it was created (RFC 3339)
+   * @param referencedBy the foreign keys that refer to it; missing if there are none; null if
+   *     absent
+   */
+  public Collection(
+      String name,
+      String namespace,
+      String model,
+      long id,
+      CollectionOptions options,
+      Instant createdAt,
+      @Nullable List<Referrer> referencedBy) {
+    this(name, namespace, model, id, options, createdAt, referencedBy, null);
   }
 }

@@ -608,7 +608,8 @@ public enum ErrorCode {
    * 413: The transaction exceeds {@code limit}, which is 10,000 writes, 10,000 checks, or 8 MiB of
    * documents (limits.batch_bytes_max). Nothing was written.
    *
-   * <p>What to do: Split the work into several transactions.
+   * <p>What to do: Split the work into several transactions. Delete a parent with many children
+   * outside a transaction.
    */
   TRANSACTION_TOO_LARGE("transaction_too_large", 413, "Transaction too large", Retryable.NO, false),
 

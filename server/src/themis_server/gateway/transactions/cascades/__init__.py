@@ -1,0 +1,13 @@
+"""Deletes a parent, the *root*, whose cascades exceed one transaction. See docs/internals/cascades.md.
+
+Invariants: every commit keeps all constraints; nothing is written before the decision is in the catalog; from then on
+the root and its descendants can only be deleted.
+
+    manager      starts, joins and resumes deletes
+    job          one delete, from its fence to the removal of its record
+    guard        the constraint that makes the root and its descendants read-only
+    traversal    visits the descendants, children first
+    preflight    the visitor that finds what would refuse the delete
+    deleter      the visitor that writes
+    ancestry     finds the ancestor with which a document is deleted
+"""
