@@ -87,6 +87,9 @@ export async function send<M extends Method, P extends Path<M>>(
   } catch (error) {
     if (!(error instanceof NoResponseError) && problemOf(error)?.code !== "outcome_unknown") throw error;
     unsettled = write;
+    // A large cascade reports its progress.
+    const problem = problemOf(error);
+    if (problem?.parent) throw new OutcomeUnknownError(problem.detail, { cause: error });
     throw new OutcomeUnknownError(
       "This may have been saved: the node did not confirm it. Try again; it will not be applied twice.",
       {

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Callable
 from contextlib import closing
 
@@ -68,7 +69,7 @@ async def restore(
     before_chunk: Callable[[], None] = lambda: None,
     notes: list[str] | None = None,
 ) -> int:
-    """Restore a backup without indexes, or resume that; return how many chunks were sent."""
+    """Restore a backup, or resume that, building no indexes; return how many chunks were sent."""
     plan, chunks, _ = plan_restore(repository, id_of(manifest), selection)
     restorer, sent = Restorer(node.gateway, node.changes, node.store, node.clock), 0
     status = await restorer.advance(plan, overwrite=overwrite, is_first=True)
@@ -78,6 +79,7 @@ async def restore(
                 before_chunk()
                 await restorer.load(plan.id, position, number, repository.read(*files[number]))
                 sent += 1
+        await asyncio.sleep(0)  # the caller may be building indexes
         status = await restorer.advance(plan, overwrite=overwrite)
     if notes is not None:
         notes += status.notes

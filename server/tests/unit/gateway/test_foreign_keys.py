@@ -247,8 +247,8 @@ async def test_a_broken_chain_in_a_batch_fails_in_one_attempt(shop):
     await shop.define("posts", foreign_key("parent", "posts"))
     chain = {f"posts/{n}": {"parent": n - 1} for n in range(1, 200)}
     attempts = []
-    enforce = shop.node.gateway.transaction_service.constraints[0].enforce
-    shop.node.gateway.transaction_service.constraints[0].enforce = lambda one: attempts.append(one) or enforce(one)
+    enforce = shop.node.gateway.transaction_service.constraints[1].enforce
+    shop.node.gateway.transaction_service.constraints[1].enforce = lambda one: attempts.append(one) or enforce(one)
     assert await shop.batch(chain) == dict.fromkeys(chain, VIOLATION)
     assert not await shop.batch({**chain, "posts/0": {}, "posts/200": {"parent": 199}})
     assert await shop.batch(dict.fromkeys(chain)) == dict.fromkeys(chain, VIOLATION)
@@ -258,7 +258,7 @@ async def test_a_broken_chain_in_a_batch_fails_in_one_attempt(shop):
 async def test_a_violation_that_follows_from_a_stale_read_is_reported_as_the_conflict(shop):
     await orders_of_customers(shop)
     seen = await shop.put("orders/o1", customer="bob")
-    keys = shop.node.gateway.transaction_service.constraints[0]
+    keys = shop.node.gateway.transaction_service.constraints[1]
 
     async def overtaken(attempt):
         del keys.enforce

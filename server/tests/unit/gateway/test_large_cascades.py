@@ -209,8 +209,11 @@ async def test_it_finishes_after_the_restore_of_a_backup_taken_meanwhile(db, tmp
     await delete
     monkeypatch.setattr(manager, "TAKEOVER_S", 0)
     async with InProcess() as node:
-        await restore(node, repository, manifest)
-        await (copy := Database(node)).build_indexes()
+        copy, restoring = Database(node), asyncio.create_task(restore(node, repository, manifest))
+        while not restoring.done():
+            await copy.build_indexes()
+            await asyncio.sleep(0)
+        await restoring
         assert "a" in await copy.rows("trips")
         await node.gateway.cascades.resume()
         await finished(node)

@@ -39,8 +39,12 @@ export async function write(path: Address, typed: string, over: Version | null):
   return version;
 }
 
+/** Long enough for a large cascade to report its progress. */
+const REMOVE_DEADLINE_MS = 35_000;
+
 export async function remove(path: Address, version: Version): Promise<void> {
-  await send("delete", `${ENTITIES}/{key}`, { path, header: { "If-Match": version.etag }, once: true });
+  const header = { "If-Match": version.etag };
+  await send("delete", `${ENTITIES}/{key}`, { path, header, once: true, deadlineMs: REMOVE_DEADLINE_MS });
 }
 
 /** A proxy that compresses makes `W/"7"` or `"7-gzip"` of it. */
