@@ -19,6 +19,7 @@ from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.cascades import manager
 from themis_server.gateway.transactions.cascades.job import CascadeJob
 from themis_server.query.errors import RefusedWriteError
+from themis_server.shard.schema_validation import SchemaScanner
 from themis_server.statemachine.command import WriteOp
 from tools.matrices import sample
 
@@ -210,9 +211,12 @@ async def test_it_finishes_after_the_restore_of_a_backup_taken_meanwhile(db, tmp
     monkeypatch.setattr(manager, "TAKEOVER_S", 0)
     async with InProcess() as node:
         copy, restoring = Database(node), asyncio.create_task(restore(node, repository, manifest))
+        schemas = SchemaScanner(node.replicas, node.catalog)
         while not restoring.done():
+            await schemas.run_once(0)
             await copy.build_indexes()
             await asyncio.sleep(0)
+        schemas.cancel()
         await restoring
         assert "a" in await copy.rows("trips")
         await node.gateway.cascades.resume()
