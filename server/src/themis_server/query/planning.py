@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from copy import copy
+from functools import partial
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -253,8 +254,8 @@ def _build_plan(statement: Statement, run: Run, choices: Choices, default: Plan 
                 "use consistency=strong, or a transaction without read_only",
             )
         enabled -= NEED_LOCAL_FILES
-    optimizer = Optimizer(enabled)
-    if NORMALIZE in enabled and (normalized := normalize(block, ConstantEvaluator(parameters))) is not block:
+    optimizer, constants = Optimizer(enabled), ConstantEvaluator(parameters)
+    if NORMALIZE in enabled and (normalized := normalize(block, constants)) is not block:
         optimizer.applied.append(NORMALIZE)
         block = normalized
     if PUSH_DOWN_LIMITS in enabled and (limited := push_down_limits(block, parameters)) != block:
@@ -271,7 +272,7 @@ def _build_plan(statement: Statement, run: Run, choices: Choices, default: Plan 
             optimizer.applied.append(LARGEST_FIRST)
             block = ordered
     space = PlanSpace(block, choices, is_inline=statement.is_inline, may_reorder=not statement.is_fragment)
-    block = optimizer.optimize(block, space.visit if enabled >= COSTED_RULES else None)
+    block = optimizer.optimize(block, partial(space.visit, constants) if enabled >= COSTED_RULES else None)
     # A write query must track the version of everything it reads, so it is not split.
     splits = (
         store.fragment_count > 1

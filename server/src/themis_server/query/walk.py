@@ -31,7 +31,11 @@ def nodes(node: Node) -> Iterator[Node]:
         found = stack.pop()
         yield found
         if found.__class__ is not Literal:  # generated queries have long lists of them
-            stack.extend(reversed(list(children(found))))
+            for value in msgspec.structs.astuple(found)[::-1]:  # as `children`, inlined: planning is mostly this loop
+                if isinstance(value, Node):
+                    stack.append(value)
+                elif isinstance(value, tuple):
+                    stack += [member for member in value[::-1] if isinstance(member, Node)]
 
 
 def map_children(node: NodeT, change: Callable[[Node], Node]) -> NodeT:

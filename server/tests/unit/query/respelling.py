@@ -226,6 +226,20 @@ class Speller:
             self.relate(row, operator, self.value(list(values))),
         )
 
+    def exists(self, loop: str) -> str:
+        """A loop over the documents `e` has a row."""
+
+        def named(value: str) -> str:
+            return self.pick(value, self._let(value))
+
+        rows, count = named(f"({loop} RETURN e)"), named(f"({loop} COLLECT WITH COUNT INTO c RETURN c)[0]")
+        return self.condition(
+            f"{named(f'LENGTH({rows})')} > {self.constant(0)}",
+            f"{named(f'FIRST({rows})')} != null",
+            f"{count} >= {self.constant(1)}",
+            named(f"{rows} != []"),
+        )
+
     def keys(self, *keys: str) -> str:
         return self.pick(self.among("_key", list(keys)), self.among("_id", [f"things/{key}" for key in keys]))
 
@@ -281,7 +295,10 @@ SHAPES = {
     ),
     "recent": Shape(lambda s: s.relate(s.path("time"), ">", f"DATE_NOW() - {s.value(1000)}")),
     "subquery": Shape(lambda s: s.relate(s.path("n"), "==", "FIRST(FOR o IN owners FILTER o._key == 'o7' RETURN o.n)")),
-    "document": Shape(lambda s: s.condition(f"{s.path('n')} == DOCUMENT({s.value('owners/o7')}).n")),
+    "document": Shape(lambda s: s.relate(s.path("n"), "==", f"DOCUMENT({s.value('owners/o7')}).n")),
+    "arithmetic": Shape(lambda s: s.relate(f"({s.value(800)} - {s.path('n')} * 2)", "<", s.value(10))),
+    "search": Shape(lambda s: s.condition(f"{s.value(7)} IN WORDS({s.path('n')}, 'identity')")),
+    "semi-join": Shape(lambda s: s.exists(f"FOR e IN things FILTER e.rank == d.n && e.name == {s.constant('s007')}")),
     "transitive": Shape(
         lambda _: "true",
         lambda s: f"FOR o IN owners FILTER o._key == {s.path('owner')} && o._key == {s.value('o7')} RETURN d._key",
@@ -356,6 +373,8 @@ def any_condition(s: Speller, depth: int = 2) -> str:
         lambda: s.between(path, x, y),
         lambda: s.among(path, [x, y]),
         lambda: s.truthy(path),
+        lambda: s.condition(f"WORDS({field}, 'identity') {quantifier} {relation} {value}"),
+        lambda: s.relate(f"({field} {s.pick(*'+-*/')} {s.pick(value, 2, -1)})", operator, s.pick(s.value(y), 1)),
         lambda: s.pick(s.prefix, s.string_prefix)(path, text),
         lambda: s.contains(s.pick("c", "c[*].sku"), x),
         lambda: s.pick(s.contains_any, s.contains_all)("c", [x, y]),

@@ -158,7 +158,7 @@ class BlockWriter:
 
     def _step(self, step: Step) -> None:
         write = self.write
-        if isinstance(step, Sort | Limit | Collect | Result):
+        if isinstance(step, Limit | Collect | Result) or (isinstance(step, Sort) and not step.is_incremental):
             emit_deductions(self, step)
         match step:
             case Scan():
@@ -494,12 +494,15 @@ class BlockWriter:
         keys = [key.value for key in step.keys]
         self.read(*keys)
         columns = [self.write.value(key) for key in keys]
-        if self._incremental_sort:
-            sort, names, self._incremental_sort = self._incremental_sort, self.live_names(), ""
-            self.write.function.line(f"yield ({''.join([f'{column}, ' for column in (*columns, *names)])})")
-            self.loop_over([*["_"] * len(columns), *names], f"{sort}.sort({self._next_function()})")
-            return
         ordering = f"({''.join([f'{key.descending}, ' for key in step.keys])})"
+        if self._incremental_sort or step.is_incremental:
+            batch = f"{self.demands.popitem()[0]}.batch, " if step.is_incremental else ""
+            sort, names, self._incremental_sort = self._incremental_sort, self.live_names(), ""
+            self.write.function.line(f"yield {batch}({''.join([f'{column}, ' for column in (*columns, *names)])})")
+            rows = self._next_function()
+            rows = f"sort_batches(run, {rows}, {ordering})" if batch else f"{sort}.sort({rows})"
+            self.loop_over([*["_"] * len(columns), *names], rows)
+            return
         trimming = []
         if (limit := self._count_before_sort() if step.limit is None else step.limit) is not None:
             ordering += f", {limit}"

@@ -20,6 +20,7 @@ from themis_server.query.optimizer.index_orderings import ordered_ranges, path_k
 from themis_server.query.optimizer.index_ranges import range_rank
 from themis_server.query.optimizer.required_order import Requirement, requirement_of
 from themis_server.query.optimizer.scans import Steps
+from themis_server.query.optimizer.simplification import Constants
 from themis_server.query.optimizer.sort_reduction import use_top_k_sort
 from themis_server.query.plan_templates import NamespaceIndependent
 from themis_server.query.planner.analysis import free_variables, has_writing_subquery, used_variables
@@ -119,11 +120,11 @@ class PlanSpace(NamespaceIndependent):
         """Whether statistics could select another plan."""
         return bool(self._joins)
 
-    def visit(self, steps: Steps, finish: Finish) -> Steps:
+    def visit(self, constants: Constants, steps: Steps, finish: Finish) -> Steps:
         """Rewrite or examine the joins of a block whose predicates have been pushed down."""
         extents, reduced = list(join_extents(steps)), next(self._numbers)
         is_single = bool(extents) and sum([isinstance(step, Scan) for step in steps[: extents[0][1]]]) == 1
-        reduction = self._reduction(steps) if is_single and self._may_reorder else None
+        reduction = self._reduction(steps, constants) if is_single and self._may_reorder else None
         for (start, end), number in zip(reversed(extents), self._numbers, strict=False):
             if number in self._choices:
                 graph, choice = JoinGraph(steps, start, end), self._choices[number]
@@ -142,8 +143,8 @@ class PlanSpace(NamespaceIndependent):
             self._joins.append(_OpenJoin(reduced, graph, demand, is_reduction=True))
         return steps
 
-    def _reduction(self, steps: Steps) -> Reduction | None:
-        for reduction in reductions(steps):
+    def _reduction(self, steps: Steps, constants: Constants) -> Reduction | None:
+        for reduction in reductions(steps, constants):
             graph = reduction.as_join(steps, is_inline=self._is_inline)
             is_by_key = any(not path.indexes for path in graph.step(0, 0).paths)
             if _may_have_alternatives(graph.steps) and not is_by_key and not _is_only_start(graph):

@@ -11,29 +11,28 @@ others, so it changes no row.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
-from itertools import takewhile
-from typing import NamedTuple
+from itertools import dropwhile, takewhile
+from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
 from themis_server.query.cost.join_graph import JoinGraph
 from themis_server.query.cost.reordering import position_of
 from themis_server.query.cost.sampling import can_evaluate
-from themis_server.query.guards import ConstantEvaluator
 from themis_server.query.optimizer.constraints import scan_conditions
 from themis_server.query.optimizer.index_fields import attribute_path
 from themis_server.query.optimizer.predicates import binary, substituted
 from themis_server.query.optimizer.scans import Steps, following_conditions
+from themis_server.query.optimizer.simplification import Constants
 from themis_server.query.planner.analysis import is_pure, used_variables
-from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.steps import (
+    AggregateCall,
     Block,
     Collect,
     Compute,
     Filter,
     Loop,
     OrderKey,
-    Parameter,
     Result,
     Scan,
     Sort,
@@ -43,9 +42,12 @@ from themis_server.query.planner.steps import (
     Variable,
 )
 from themis_server.query.planner.variables import VariableAllocator
-from themis_server.query.tree import Array, Binary, Current, Element, Expansion, Match, Node
+from themis_server.query.tree import Array, Binary, Current, Element, Expansion, Literal, Match, Node
 from themis_server.query.values.casts import to_bool
 from themis_server.query.walk import nodes
+
+_NODES_MAX: Final = 64
+"""Larger definitions are not followed, so that a chain of them cannot grow exponentially."""
 
 
 class Reduction(NamedTuple):
@@ -91,19 +93,21 @@ class Reduction(NamedTuple):
         return (*steps[: self.at], let, replace(scan, candidate=chosen), *filters, *sort, *steps[end:])
 
 
-def reductions(steps: Steps) -> Iterator[Reduction]:
+def reductions(steps: Steps, constants: Constants) -> Iterator[Reduction]:
     """Yield the ways to narrow the first loop of a block."""
     at = next((at for at, step in enumerate(steps) if isinstance(step, Loop)), 0)
     if not isinstance(outer := steps[at], Scan) or outer.is_volatile:
         return
     following = tuple(takewhile(_commutes_with_filters, steps[at + 1 :]))
     arrays = [one for one in following if isinstance(one, Unnest) and attribute_path(one.source, outer.variable)]
-    subqueries = {
-        one.variable: one.value for one in following if isinstance(one, Compute) and isinstance(one.value, Subplan)
-    }
+    definitions: dict[Variable, _IfEmpty] = {}
     for position, step in enumerate(following):
-        if isinstance(step, Filter) and (block := _required_rows(step.condition, subqueries)) is not None:
-            yield from _through(block.steps, at, outer.variable, None)
+        if isinstance(step, Compute) and (found := _if_empty(step.value, definitions)):
+            definitions[step.variable] = found
+        elif isinstance(step, Filter) and (found := _if_empty(step.condition, definitions)):
+            possible = list(_through(found.subquery.steps, at, outer.variable, None))
+            if possible and constants.decide(found.value, to_bool) is False:
+                yield from possible
         for loop in arrays:
             yield from _through(following[position:], at, loop.variable, loop)
 
@@ -112,20 +116,36 @@ def _commutes_with_filters(step: Step) -> bool:
     return isinstance(step, Filter | Compute | Unnest | Scan | Sort) and is_pure(step)
 
 
-def _required_rows(condition: Node, subqueries: Mapping[Variable, Subplan]) -> Block | None:
-    """Return the subquery of a condition that is false if the first loop of that has no rows."""
-    uses = (
-        one for one in nodes(condition) if isinstance(one, Subplan) or (isinstance(one, Variable) and one in subqueries)
-    )
-    if (use := next(uses, None)) is None:
-        return None
-    block, if_empty = (
-        (subqueries[use] if isinstance(use, Variable) else use).block,
-        substituted(condition, use, Array(())),
-    )
-    if any(isinstance(one, Parameter | Collect) for one in (*nodes(if_empty), *block.steps)):
-        return None
-    return block if ConstantEvaluator(Parameters({})).decide(if_empty, to_bool) is False else None
+class _IfEmpty(NamedTuple):
+    """What an expression amounts to if the first loop of a subquery has no rows."""
+
+    subquery: Block
+    value: Node
+
+
+def _if_empty(node: Node, definitions: Mapping[Variable, _IfEmpty]) -> _IfEmpty | None:
+    """Assume that of the first subquery that an expression uses, directly or through LETs."""
+    for use in nodes(node):
+        if isinstance(use, Subplan):
+            found = _empty_result(use.block)
+        elif isinstance(use, Variable) and use in definitions:
+            found = definitions[use]
+        else:
+            continue
+        if found is None or len(list(nodes(found.value))) > _NODES_MAX:
+            return None
+        return found._replace(value=substituted(node, use, found.value))
+    return None
+
+
+def _empty_result(block: Block) -> _IfEmpty | None:
+    """Only a COLLECT without groups makes a row out of none."""
+    match tuple(dropwhile(lambda step: not isinstance(step, Collect) or step.groups, block.steps)):
+        case ():
+            return _IfEmpty(block, Array(()))
+        case (Collect(_, (AggregateCall(count, "COUNT" | "LENGTH"),), None), Result(value)):
+            return _IfEmpty(block, Array((substituted(value, count, Literal(0)),)))
+    return None
 
 
 def _through(inner_steps: Steps, at: int, row: Variable, elements: Unnest | None) -> Iterator[Reduction]:

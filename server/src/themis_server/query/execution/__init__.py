@@ -17,6 +17,7 @@ numeric_strings   the warning for numbers stored as strings
 rows              sorting and subquery caching
 row_buffer        the input of a blocking operator
 sorted_runs       external merge sort of packed rows
+arithmetic_bounds solves a comparison of a linear function for the field
 incremental_sort  a sort that streams from an index
 distinct          duplicate elimination
 grouping          hash and sort aggregation for COLLECT

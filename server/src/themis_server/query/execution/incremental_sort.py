@@ -29,6 +29,14 @@ The index then gives only the first rows: this fraction of the collection.
 """
 
 
+def sort_batches(run: Run, rows: Iterable[tuple[int, Row]], descending: tuple[bool, ...]) -> Iterator[Row]:
+    """Sort the rows of an ordered scan, which come with their `Demand.batch`, by their leading columns."""
+    for _, batch in groupby(rows, itemgetter(0)):
+        buffer = RowBuffer(run, descending, warns=True)
+        buffer.extend(map(itemgetter(1), batch))
+        yield from buffer
+
+
 class IncrementalSort:
     """The scan and the sort of one execution. `sort` must get one row for each document of `scan`, without delay."""
 

@@ -8,6 +8,7 @@ from typing import Any, Final, NamedTuple
 
 from themis_server.indexes.secondary.entries import Index, IndexCondition, Span, exact_spans, spans
 from themis_server.indexes.secondary.key_encoding import BYTES_MAX
+from themis_server.query.execution.arithmetic_bounds import MAGNITUDE_MAX, solve
 from themis_server.query.values.casts import to_string
 from themis_server.query.values.order import sort_key
 from themis_server.query.values.patterns import InvalidPattern, compile_regex
@@ -89,7 +90,17 @@ def _allowed(operator: str, value: Any, warns: bool) -> Sequence[Interval]:
             if len(prefixes) > INTERVALS_MAX or any([one.__class__ is not str for one in prefixes]):
                 return _EVERYTHING
             return _union(map(_strings_from, prefixes))
+        case "ARITHMETIC":
+            return _EVERYTHING if (solution := solve(*value)) is None else _cast_between(*solution)
     return _matching(operator, to_string(value))
+
+
+def _cast_between(low: float, high: float) -> Sequence[Interval]:
+    """Return the values that arithmetic may treat as numbers in an interval: also any string, array or object."""
+    low, high = [min(max(end, -MAGNITUDE_MAX), MAGNITUDE_MAX) for end in (low, high)]
+    points = [_point(value) for value in (None, False, True) if low <= bool(value) <= high]
+    beyond = (Bound(True, is_open=True), Bound(-MAGNITUDE_MAX)), (Bound(MAGNITUDE_MAX), None)
+    return _union([*points, (Bound(low), Bound(high)), *beyond])
 
 
 def _matching(operator: str, pattern: str) -> Sequence[Interval]:

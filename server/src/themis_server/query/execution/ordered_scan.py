@@ -46,10 +46,12 @@ _ROUTED_TIES_MAX: Final = 200
 class Demand:
     """How many more rows the consumer needs of one ordered scan. It travels with them, as joins may delay them."""
 
-    __slots__ = ("_groups", "rows")
+    __slots__ = ("_groups", "batch", "rows")
 
     def __init__(self, rows: int) -> None:
         self.rows = rows
+        self.batch = 0
+        """Numbers the batch that is being read. No row of a later one sorts before its rows."""
         self._groups: set[Any] = set()
 
     def count_group(self, key: list[Any]) -> None:
@@ -126,6 +128,7 @@ class _OrderedScan:
                 batch = aggregates.complete(batch)
             if batch is None:
                 break
+            demand.batch += 1
             for page in count_lookups(run, paged(batch)):
                 yield read([pair for pair in page if pair[0] not in seen] if seen else page)
                 seen.update([uuid for uuid, _ in page])
@@ -136,6 +139,7 @@ class _OrderedScan:
         else:
             return
         scanner.skipped = 0
+        demand.batch += 1
         pages = scanner.pages([self._lookups, *self._alternatives])
         run.report_change(FULL_SCAN_OF_REST if pages is None else "gave up the ordered scan")
         for page in pages or scan_pages(run, scanner.collection):

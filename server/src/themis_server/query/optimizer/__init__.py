@@ -3,7 +3,8 @@
 `RULES` are applied once each, in order, to every block, innermost first. `planning` applies join ordering before them
 and fragmentation after them. The examples in the rules' docstrings are EXPLAIN output, checked by a test.
 
-    normalization        brings a plan into canonical form before all else, with the next five
+    normalization        brings a plan into canonical form before all else, with the next six
+    expansion_pushdown   merges array expansions into the subqueries that they expand
     subquery_flattening  merges subqueries into the loops over them
     alias_inlining       replaces variables by their definitions
     simplification       decides constant conditions, and reduces equivalent expressions to one form

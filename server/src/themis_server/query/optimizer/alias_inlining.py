@@ -9,11 +9,12 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from themis_server.query.optimizer.bound_hoisting import as_if_hoisted
 from themis_server.query.optimizer.index_fields import field_of
 from themis_server.query.optimizer.index_ranges import constrains_indexed_field, indexed_fields
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.optimizer.simplification import Simplifier, has_raw_endpoint, is_path, members_of
-from themis_server.query.planner.analysis import is_infallible, is_pure, used_variables
+from themis_server.query.planner.analysis import has_writing_subquery, is_infallible, is_pure, used_variables
 from themis_server.query.planner.steps import Block, Collect, Compute, Filter, Modify, Scan, Sort, Step, Variable
 from themis_server.query.store import Collection
 from themis_server.query.tree import Attribute, Call, Expansion, Literal, Match, Node
@@ -53,6 +54,8 @@ class _Inliner:
     def step(self, step: Step) -> Step:
         if self._renamed:
             step = map_children(step, self._rename)
+        if has_writing_subquery(step):
+            self._scan = None
         match step:
             case Compute(variable, Variable() as other):
                 self._renamed[variable] = other
@@ -99,7 +102,7 @@ class _Inliner:
         """Whether a definition is worth evaluating again, and would be for no further rows."""
         if (scan := self._scan) is None or number not in self._local:
             return False
-        if is_filter and (is_infallible(value) or constrains_indexed_field(scan, value)):
+        if is_filter and (is_infallible(value) or constrains_indexed_field(scan, as_if_hoisted(value))):
             return True
         return field_of(value, scan.variable) in indexed_fields(scan)
 
@@ -123,4 +126,4 @@ def _is_inlinable(value: Node, *, is_moved: bool) -> bool:
     parts = list(islice(nodes(value), _NODES_MAX + 1))
     if len(parts) > _NODES_MAX or (not is_moved and any(isinstance(one, Block) for one in parts)):
         return False
-    return is_pure(value) and not has_raw_endpoint(value)
+    return is_pure(as_if_hoisted(value)) and not has_raw_endpoint(value)

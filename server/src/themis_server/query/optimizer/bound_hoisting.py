@@ -35,6 +35,12 @@ def hoist_bounds(steps: Steps, variables: VariableAllocator, *, is_nested: bool)
     return steps if found == placed else found
 
 
+def as_if_hoisted(node: Node) -> Node:
+    """For analysis, replace the calls that can be hoisted by pure expressions of the same arguments."""
+    found = map_children(node, as_if_hoisted)
+    return Call("CONCAT", found.arguments) if isinstance(found, Call) and found.name in _STABLE else found
+
+
 def _hoisted(scan: Scan, body: list[Step], variables: VariableAllocator) -> list[Step]:
     varying, needed = {scan.variable.id}, set[int]()
     invariant: list[Compute] = []
@@ -57,7 +63,8 @@ def _hoisted(scan: Scan, body: list[Step], variables: VariableAllocator) -> list
         if definition.variable.id in needed:
             moved.insert(0, definition)
             needed |= used_variables(definition)
-    return [*moved, scan, *[step for step in body if step not in moved]]
+    gone = set(map(id, moved))
+    return [*moved, scan, *[step for step in body if id(step) not in gone]]
 
 
 def _extracted(node: Node, varying: set[int], found: list[Compute], variables: VariableAllocator) -> Node:

@@ -7,10 +7,13 @@ that are equivalent even in their warnings have been reduced to one before (see 
 from __future__ import annotations
 
 import itertools
+from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
+from themis_server.indexes.fulltext.analyzers import IDENTITY
 from themis_server.indexes.secondary.entries import Field
+from themis_server.query.execution.arithmetic_bounds import OPERATIONS_MAX
 from themis_server.query.execution.intervals import INTERVALS_MAX
 from themis_server.query.optimizer.index_fields import array_field_of, attribute_path, field_of
 from themis_server.query.optimizer.predicates import (
@@ -50,6 +53,7 @@ from themis_server.query.walk import nodes
 DISJUNCTS_MAX: Final = 64
 """The most that multiplying disjunctions may give."""
 _OPERANDS_MAX: Final = 256
+_SIMILAR_TERMS_MAX: Final = 16
 KEY: Final = Field(("_key",))
 ID: Final = Field(("_id",))
 REFERENCE: Final = Field(("_id", "reference"))
@@ -99,6 +103,16 @@ def is_independent(node: Node, document: Variable) -> bool:
         and is_pure(node)
         and not any(isinstance(one, Subplan) for one in nodes(node))
     )
+
+
+def without_surplus(terms: Iterable[Term]) -> Conjunction:
+    """Keep only the first few terms with the same field and operator, since each is copied into every disjunct."""
+    counts, kept = Counter[tuple[Field | None, str]](), []
+    for term in terms:
+        counts[term[:2]] += 1
+        if term.field is None or counts[term[:2]] <= _SIMILAR_TERMS_MAX:
+            kept.append(term)
+    return tuple(kept)
 
 
 def _for_any(element: Variable, array: Node, terms: Conjunction) -> Iterator[Term]:
@@ -217,6 +231,10 @@ class PredicateAnalyzer:
                 return self._cases(Ternary(first, None, default), compare_case)
             case Call("NOT_NULL", (first, default)):
                 return self._cases(Ternary(binary(first, "!=", NULL), first, default), compare_case)
+            case Binary("+" | "-" | "*" | "/") | Unary("-") if operator[0] in "<>" or (
+                operator == "==" and not used_variables(value)  # a join is left to a hash table
+            ):
+                return self._lossy(self._compare_arithmetic(subject, operator, value))
             case Array() if items := items_of(subject):
                 return self._compare_row(items, operator, value)
             case Call("LENGTH", (array,)) if operator in MIRRORED:
@@ -236,6 +254,24 @@ class PredicateAnalyzer:
                 return self._compare(text, operator, value)
             case Call() if operator == "==":
                 return self._lossy(self._call_equals(subject, value))
+        return self._unknown()
+
+    def _compare_arithmetic(self, subject: Node, operator: str, value: Node) -> Disjunction:
+        """Analyze the comparison of a linear function of a field, which is inverted once its operands are known."""
+        operations: list[Node] = []
+        for _ in range(OPERATIONS_MAX):
+            match subject:
+                case Unary("-", inner):
+                    operation: tuple[Node, Node] = Literal("from"), _ZERO
+                case Binary("+" | "-" | "*" | "/" as name, inner, operand) if self._is_independent(operand):
+                    operation = Literal(name), operand
+                case Binary("+" | "-" | "*" as name, operand, inner) if self._is_independent(operand):
+                    operation = Literal("from" if name == "-" else name), operand
+                case _:
+                    break
+            operations.append(Array(operation))
+            if self._field(subject := inner) is not None:
+                return self._compare(subject, "ARITHMETIC", Array((Literal(operator), value, *operations)))
         return self._unknown()
 
     def _call_equals(self, subject: Call, value: Node) -> Disjunction:
@@ -317,6 +353,9 @@ class PredicateAnalyzer:
                 return self._any(map(analyze, items)) if self._steps <= _STEPS_MAX else self._unknown()
             case Binary("||", of, Array(())) | Ternary(of, None, Array(())) | Call("NOT_NULL", (of, Array(()))):
                 return self._exists(of, analyze)
+            case Call("WORDS", (of, Literal(analyzer))) if analyzer == IDENTITY:  # the value itself, unless an array
+                arrays = [] if self._field(of) in (KEY, ID) else self._relate(of, ">=", Array(()))
+                return self._lossy(self._any([analyze(of), arrays]))
             case Expansion(of, 1, where, None, None, returns, each):
 
                 def expanded(one: Node) -> Disjunction:
@@ -393,13 +432,23 @@ class PredicateAnalyzer:
         return found
 
     def _all(self, parts: Iterable[Disjunction]) -> Disjunction:
-        found: Disjunction = [()]
+        factors, size = list[Disjunction](), 1
         for part in parts:
-            if len(found) * len(part) > max(DISJUNCTS_MAX, len(found), len(part)):
+            if size * len(part) > max(DISJUNCTS_MAX, size, len(part)):
                 self.is_exact = False
             else:
+                factors.append(part)
+                size *= len(part)
+        found: Disjunction = [()]
+        for is_single, group in itertools.groupby(factors if size else [[]], lambda part: len(part) == 1):
+            for part in [self._merged(group)] if is_single else group:
                 found = [one + other for one in found for other in part]
         return found
+
+    def _merged(self, parts: Iterable[Disjunction]) -> Disjunction:
+        terms = [term for (only,) in parts for term in only]
+        kept = without_surplus(terms)
+        return [kept] if len(kept) == len(terms) else self._lossy([kept])
 
     def _any(self, parts: Iterable[Disjunction]) -> Disjunction:
         found: Disjunction = []

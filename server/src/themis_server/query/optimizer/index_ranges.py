@@ -21,6 +21,7 @@ from themis_server.query.optimizer.constraints import (
     Disjunction,
     PredicateAnalyzer,
     Term,
+    without_surplus,
 )
 from themis_server.query.optimizer.index_fields import usable_indexes
 from themis_server.query.optimizer.key_lookup import key_term
@@ -33,6 +34,8 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 
 _ELEMENTS_MAX: Final = 4
 """Of the elements that an array must have, this many are candidates."""
+_UNIONS_MAX: Final = 4
+"""Of the disjunctions that need several indexes, this many are candidates. Each is compared with all conditions."""
 
 
 def candidate_ranges(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]:
@@ -46,9 +49,10 @@ def candidate_ranges(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]
         found += [_range_in(index, one) for one in (implied, *_other_elements(implied))]
     if len(indexes) > 1:
         parts = [_implied(scan, [condition], indexes) for condition in conditions]
-        shared = tuple([term for part in parts if len(part) == 1 for term in part[0]])
+        shared = without_surplus([term for part in parts if len(part) == 1 for term in part[0]])
         unions = [best_union(indexes, part, shared) for part in parts if len(part) > 1]
-        found += [union for union in unions if union and any(one.index != union.index for one in union.union)]
+        mixed = [union for union in unions if union and any(one.index != union.index for one in union.union)]
+        found += sorted(mixed, key=range_rank, reverse=True)[:_UNIONS_MAX]
     narrowed = {one.index for one in found if one is not None}
     unused = [one for one in scan.partial_indexes if one.definition in set(scan.collection.indexes) - narrowed]
     return list(dict.fromkeys(filter(None, [*found, *[_partial_range(one, scan, conditions) for one in unused]])))

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from themis_server.query.optimizer.alias_inlining import inline_aliases
 from themis_server.query.optimizer.bound_hoisting import hoist_bounds
 from themis_server.query.optimizer.computed_indexes import match_expressions, match_partial_indexes
+from themis_server.query.optimizer.expansion_pushdown import push_down_expansions
 from themis_server.query.optimizer.implied_filters import add_implied_filters
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.optimizer.simplification import Constants, Simplifier
@@ -61,8 +62,9 @@ def normalize(plan: Block, constants: Constants) -> Block:
     parts = list(nodes(plan))
     if not any(isinstance(one, Scan) for one in parts):
         return plan
-    normalizer = _Normalizer(plan, parts, constants)
-    found = normalizer.block(normalizer.flattened(plan, is_nested=False), is_nested=False)
+    found = push_down_expansions(plan, parts)
+    normalizer = _Normalizer(found, parts if found is plan else list(nodes(found)), constants)
+    found = normalizer.block(normalizer.flattened(found, is_nested=False), is_nested=False)
     return plan if found == plan else found
 
 

@@ -71,7 +71,9 @@ def select_ordered_index(steps: Steps, is_nested: bool) -> Steps:
         if not isinstance(step := steps[at], Scan) or not _is_open(step):
             continue
         tried = _with_sort_at_limit(steps, at)
-        if (required := requirement_of(tried, at)) is None:
+        if (required := requirement_of(tried, at)) is None and step.order is None:
+            tried, required = _with_incremental_sort(steps, at)
+        if required is None:
             continue
         if (found := _ordered_range(step, scan_conditions(steps, at), required)) is not None:
             if found.ordering is not None and (offset := _skippable(tried, at, step, found)):
@@ -105,6 +107,19 @@ def _with_sort_at_limit(steps: Steps, at: int) -> Steps:
     return steps
 
 
+def _with_incremental_sort(steps: Steps, at: int) -> tuple[Steps, Requirement | None]:
+    """Let the sort after the first loop stream, if a LIMIT comes later. That only gives the size of the first batch."""
+    start = consumer_position(steps, at)
+    sort = steps[start]
+    if isinstance(sort, Sort) and sum([isinstance(one, Loop) for one in steps[:start]]) == 1:
+        match steps[consumer_position(steps, start)]:
+            case Limit(offset, int(count), False) if count and all(map(only_reads, steps)):
+                before, after = steps[:start], steps[start + 1 :]
+                required = requirement_of((*before, replace(sort, limit=offset + count), *after), at)
+                return (*before, replace(sort, is_incremental=True), *after), required
+    return steps, None
+
+
 def _may_run_early(step: Step) -> bool:
     """Whether a few rows beyond the LIMIT can neither fail in a step nor multiply without bounds."""
     if isinstance(step, Scan) and not (step.key or step.index_range or step.build_keys):
@@ -130,7 +145,9 @@ def _skippable(steps: Steps, at: int, scan: Scan, within: IndexRange) -> int:
     """Return the offset of a sorted page, if it is large and each entry of a range is one of its rows."""
     start, end = at + 1 + len(list(following_conditions(steps, at))), consumer_position(steps, at)
     match steps[end : end + 2], within.ordering:
-        case (Sort(), Limit(offset, count)), Ordering(descending=(_, *_)) if count and offset >= OFFSET_MIN:
+        case (Sort(is_incremental=False), Limit(offset, count)), Ordering(descending=(_, *_)) if (
+            count and offset >= OFFSET_MIN
+        ):
             only_lets = all(isinstance(step, Compute) for step in (*steps[:at], *steps[start:end]))
             if only_lets and all(map(only_reads, steps)) and is_exact(within, scan_conditions(steps, at), scan):
                 return offset

@@ -12,7 +12,7 @@ from themis_server.query.planner.analysis import (
 )
 from themis_server.query.planner.steps import Compute, Filter, GraphSearch, Scan, Sort, Step, Unnest
 
-_COMMUTING = (Compute, Unnest, Filter, Scan, GraphSearch, Sort)
+_COMMUTING = (Compute, Unnest, Scan, GraphSearch, Sort)
 """Steps that commute with a filter."""
 
 
@@ -36,25 +36,23 @@ def push_down_predicates(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step
 
     Does not apply to impure conjuncts. Nothing moves past LIMIT, COLLECT, WINDOW, a write or a writing subquery.
     """
-    placed: list[Step] = []
+    groups: list[list[Step]] = [[]]  # after the first, each is a step and the filters that follow it
+    defined_in: dict[int, int] = {}
+    barrier = 0
     for step in steps:
         if not isinstance(step, Filter):
-            placed.append(step)
+            defined_in.update(dict.fromkeys(defined_variables(step), len(groups)))
+            if not isinstance(step, _COMMUTING) or has_writing_subquery(step):
+                barrier = len(groups)
+            groups.append([step])
             continue
         for condition in conjuncts(step.condition):
-            at = len(placed)
+            at, part = len(groups) - 1, Filter(condition=condition, at=step.at)
             if is_pure(condition):
-                used = used_variables(condition)
                 # Access method selection and fragmentation need the scan to stay first.
                 top = int(not is_nested and isinstance(steps[0], Scan) and is_constant(condition))
-                while at > top and _commutes(placed[at - 1], used):
-                    at -= 1
-                # Stay after the existing filters, which may guard this one.
-                while at < len(placed) and isinstance(placed[at], Filter):
-                    at += 1
-            placed.insert(at, Filter(condition=condition, at=step.at))
-    return tuple(placed)
-
-
-def _commutes(step: Step, used: frozenset[int]) -> bool:
-    return isinstance(step, _COMMUTING) and not used & defined_variables(step) and not has_writing_subquery(step)
+                at = max(top, barrier, *[defined_in.get(one, 0) for one in used_variables(condition)])
+            elif has_writing_subquery(part):
+                barrier = at
+            groups[at].append(part)  # after the existing filters, which may guard this one
+    return tuple([step for group in groups for step in group])

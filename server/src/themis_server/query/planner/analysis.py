@@ -145,11 +145,12 @@ def is_uncorrelated(block: Block) -> bool:
 
 def conjuncts(node: Node) -> Iterator[Node]:
     """Yield the conjuncts of a condition: its operands when split at `&&`."""
-    if isinstance(node, Binary) and node.operator == "&&":
-        yield from conjuncts(node.left)
-        yield from conjuncts(node.right)
-    else:
-        yield node
+    pending = [node]
+    while pending:
+        if isinstance(one := pending.pop(), Binary) and one.operator == "&&":
+            pending += one.right, one.left
+        else:
+            yield one
 
 
 def single_attribute(condition: Node, variable: int) -> str | None:

@@ -66,7 +66,7 @@ class Restriction(Node, frozen=True):
     """A condition other than equality on an index field (see `execution.intervals`).
 
     The operator is a comparison, `NOT IN` or `STARTS_WITH`; or one that casts the field to a string: `PREFIX`, `LIKE`,
-    `ILIKE` (which ignores case) or `=~`.
+    `ILIKE` (which ignores case) or `=~`. With `ARITHMETIC`, the value has the arguments of `arithmetic_bounds.solve`.
     """
 
     operator: str
@@ -327,6 +327,8 @@ class Sort(Step, frozen=True):
     limit: int | None = None
     needs_last: bool = False
     """Whether only its last row is used."""
+    is_incremental: bool = False
+    """Whether it sorts each batch of the ordered scan before it on its own, so that a later LIMIT can end that scan."""
 
 
 class Limit(Step, frozen=True):

@@ -52,6 +52,23 @@ def test_the_full_count_comes_from_index_entries(shop, text):
     assert read <= 20
 
 
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"{pages.PAID} {pages.NEWEST} FOR t IN o.tags LIMIT 10 RETURN [o.n, t]",
+        f"{pages.PAID} {pages.NEWEST} FOR t IN (o.n < 1900 ? 'no array' : o.tags) LIMIT 2, 5 RETURN o.n",
+        f"RETURN ({pages.ALL} {pages.NEWEST} FOR t IN o.tags LIMIT 10 RETURN o.n)",
+        f"RETURN MAX(({pages.ALL} RETURN o)[*].at)",
+        f"RETURN ({pages.ALL} RETURN o)[* FILTER CURRENT.at == 7].n",
+        f"LET at = 7 LET found = ({pages.ALL} RETURN {{t: o.at}}) RETURN found[* FILTER CURRENT.t == at]",
+        f"RETURN ({pages.ALL} {pages.NEWEST} RETURN o)[* FILTER CURRENT.status == 'new' LIMIT 3].n",
+        f"{pages.ALL} SEARCH o.at == 7 RETURN o.n",
+    ],
+)
+def test_array_loops_and_expansions_hide_no_index(shop, text):
+    test_an_everyday_query_reads_few_documents(shop, text, 60)
+
+
 def test_a_cached_plan_follows_the_parameters_of_a_slice(shop):
     text = "RETURN SLICE(FOR o IN orders SORT o.at RETURN o.n, @page * @size, @size)"
     for page, size in [(0, 3), (4, 5), (-1, 4), (0, -1990), (1, 2.5), (0, None)]:
@@ -81,6 +98,10 @@ _FILTERS = [
 _SHAPES = [
     *["$scan $sort $limit RETURN d.n"] * 5,
     "$scan $limit RETURN d.n",
+    "$scan $sort FOR t IN TO_ARRAY(d.tags) FILTER t > @x $limit RETURN [d.n, t]",
+    "FOR v IN [1, 2] RETURN ($scan LET m = d.n % 9 $sort FOR i IN 0..m FILTER i > 6 $limit RETURN [d.n, i, v])",
+    "RETURN ($scan $sort RETURN d)[* FILTER CURRENT.a != @x $limit RETURN [CURRENT.n]][0]",
+    "LET r = ($scan $sort $limit RETURN d) FOR v IN [1, 2] RETURN r[* FILTER CURRENT.b > @x].n",
     "$scan FOR e IN things FILTER e._key == d.next && e.n % 3 > 0 $sort $limit RETURN [d.n, e.n]",
     "$scan $sort LET e = DOCUMENT('things', d.next) FILTER e.n % 2 $limit RETURN [d.n, e.n]",
     "FOR v IN [@x, @y, @x] $scan FILTER d.c == v FILTER DOCUMENT('things', d.next).n % 3 $sort $limit RETURN [v, d.n]",
