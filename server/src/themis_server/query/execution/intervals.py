@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Sequence
 from typing import Any, Final, NamedTuple
 
+from themis_server._generated.names import looks_like_uuid
 from themis_server.indexes.secondary.entries import Index, IndexCondition, Span, exact_spans, spans
 from themis_server.indexes.secondary.key_encoding import BYTES_MAX
 from themis_server.query.execution.arithmetic_bounds import MAGNITUDE_MAX, solve
@@ -13,9 +14,11 @@ from themis_server.query.values.casts import to_string
 from themis_server.query.values.order import sort_key
 from themis_server.query.values.patterns import InvalidPattern, compile_regex
 from themis_server.query.values.prefixes import case_variants, like_prefix, regex_prefix, successor
+from themis_server.storage.references import UUID_CHARACTERS, canonical_reference
 
 INTERVALS_MAX: Final = 64
 """A restriction that needs more intervals is left to the filter."""
+_UUID_CASES_MAX: Final = 8
 _NUMBER_START: Final = re.compile(r"-|-?\d+\.?\d*(?:e-?\d*)?", re.ASCII)
 
 
@@ -38,9 +41,11 @@ _AFTER_ALL: Final = ((sort_key({})[0] + 1,), False)
 
 
 def lookups(
-    index: Index, equal: Sequence[Sequence[Any]], restrictions: Iterable[tuple[str, Any, bool]]
+    index: Index, equal: Sequence[Sequence[Any]], restrictions: Sequence[tuple[str, Any, bool]]
 ) -> list[Lookup]:
     """Return disjoint lookups, at least one, for the (operator, value, warns) of some `Restriction`s."""
+    if not equal and any([operator == "REFERENCE" and not _references(value) for operator, value, _ in restrictions]):
+        return [unusable_lookup(index)]  # a join would read the whole index for each row
     return [(index, equal, low, high) for low, high in intervals(restrictions)] or [empty_lookup(index)]
 
 
@@ -90,9 +95,24 @@ def _allowed(operator: str, value: Any, warns: bool) -> Sequence[Interval]:
             if len(prefixes) > INTERVALS_MAX or any([one.__class__ is not str for one in prefixes]):
                 return _EVERYTHING
             return _union(map(_strings_from, prefixes))
+        case "REFERENCE":
+            return _references(value) or _EVERYTHING
         case "ARITHMETIC":
             return _EVERYTHING if (solution := solve(*value)) is None else _cast_between(*solution)
     return _matching(operator, to_string(value))
+
+
+def _references(value: Any) -> Sequence[Interval] | None:
+    """Return the values that may name the same document; None without its name, which a UUID does not reveal."""
+    if value.__class__ is not str:
+        return None if value.__class__ is list else [_point(value)]
+    collection, _, key = value.partition("/")
+    if value.startswith("urn:") or looks_like_uuid(key):
+        return None
+    prefixes = ["urn:"]
+    if canonical := canonical_reference(value, ""):
+        prefixes += [f"{collection}/{one}" for one in case_variants(canonical[-UUID_CHARACTERS:], _UUID_CASES_MAX)]
+    return _union([_point(value), *map(_strings_from, prefixes)])
 
 
 def _cast_between(low: float, high: float) -> Sequence[Interval]:

@@ -278,6 +278,8 @@ class PredicateAnalyzer:
         match subject.name, subject.arguments:
             case "LEFT" | "TO_STRING", (text, *_):
                 return self._compare(text, "PREFIX", value)
+            case "REFERENCE", (text,) if self._field(text) and isinstance(value, Call) and value.name == "REFERENCE":
+                return self._compare(text, "REFERENCE", value.arguments[0])
             case "SUBSTRING", (text, offset, *_):
                 return self._any([self._relate(offset, "!=", _ZERO), self._compare(text, "PREFIX", value)])
             case ("FIND_FIRST", (text, prefix)) | ("CONTAINS", (text, prefix, Literal(True))):

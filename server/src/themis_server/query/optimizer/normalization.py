@@ -105,6 +105,9 @@ class _Normalizer:
 
     def _with_simple_aliases(self, steps: Steps) -> Steps:
         """Simplify the definitions that filters and sorts use. Others would only add guards."""
+        for step in steps:
+            if isinstance(step, Compute) and isinstance(step.value, Variable) and step.value.id in self._documents:
+                self._documents[step.variable.id] = self._documents[step.value.id]
         used = {one for step in steps if isinstance(step, Filter | Sort) for one in used_variables(step)}
         return tuple(
             replace(step, value=self._simplifier.value(step.value))

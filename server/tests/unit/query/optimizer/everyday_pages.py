@@ -42,6 +42,7 @@ TWO_USERS = "FOR u IN users SORT u.name LIMIT 2"
 
 # Each with the most documents that it may read, and the most rounds that it may take inline on five nodes.
 QUERIES = [
+    (f"{PAID} {NEWEST} FOR t IN o.tags LIMIT 10 RETURN [o.n, t]", 60, 3),
     (f"LET since = 5 {ALL} FILTER o.at > since {PAGE} RETURN o.n", 20, 1),
     (f"{ALL} LET t = o.at SORT t LET m = o.n * 2 LIMIT 10 RETURN m", 20, 1),
     (f"{ALL} {NEWEST} LIMIT 30, 10 RETURN o.n", 50, 1),

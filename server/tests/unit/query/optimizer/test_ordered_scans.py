@@ -55,7 +55,6 @@ def test_the_full_count_comes_from_index_entries(shop, text):
 @pytest.mark.parametrize(
     "text",
     [
-        f"{pages.PAID} {pages.NEWEST} FOR t IN o.tags LIMIT 10 RETURN [o.n, t]",
         f"{pages.PAID} {pages.NEWEST} FOR t IN (o.n < 1900 ? 'no array' : o.tags) LIMIT 2, 5 RETURN o.n",
         f"RETURN ({pages.ALL} {pages.NEWEST} FOR t IN o.tags LIMIT 10 RETURN o.n)",
         f"RETURN MAX(({pages.ALL} RETURN o)[*].at)",
