@@ -41,7 +41,7 @@ BRIEF = [
 ]
 LONGER = [
     "FOR d IN people FILTER d.name == 'Alice' && @key != 1 RETURN d.name",
-    "FOR d IN items FILTER d.n + 0 == 7 && @key != 1 RETURN d.n",
+    "FOR d IN items FILTER ABS(d.n) == 7 && @key != 1 RETURN d.n",
     "RETURN @key =~ '^a'",
     "RETURN LENGTH(REPEAT(@key, 3))",
 ]
