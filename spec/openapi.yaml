@@ -644,7 +644,7 @@ paths:
       description: |
         Other transactions need no begin. With `read_only`, the token names a snapshot, which any node can read until it
         has been idle for 45 s. With `retry`, the request waits its turn and reserves what the last attempt used: other
-        writers then wait for the commit or rollback, for at most 5 s. Only a writer of a namespace reserves its data.
+        writers then wait for the commit or rollback, for at most 9 s. Only a writer of a namespace reserves its data.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: transaction

@@ -48,6 +48,7 @@ from themis_server.query.transactions.reads import StatementReads
 _LOCK_WRITES_AFTER: Final = 2
 """Conflicts, after which the written and the contended documents are locked. A large query locks after the first."""
 _LOCK_READS_AFTER: Final = 3
+_VIOLATIONS: Final = ("unique_violation", "foreign_key_violation")
 encode_rows: Final = msgspec.json.Encoder(decimal_format="number").encode
 decode_rows: Final = msgspec.json.Decoder(list[msgspec.Raw]).decode
 
@@ -92,6 +93,7 @@ class AtomicExecutor:
         self._findings = findings
         self._suspected: dict[WriteId, Refusal] = {}
         self._conflicts = 0
+        self._has_stale_skips = False
         self._holds_locks = False
 
     def execute(self, evaluate: Callable[[], list[Any]], find_offenders: Callable[[], bool]) -> list[msgspec.Raw]:
@@ -110,15 +112,33 @@ class AtomicExecutor:
             while True:
                 began_s, buffer = time.monotonic(), self._begin()
                 try:
+                    if self._has_stale_skips:  # not by a refused commit, which would end the reservation
+                        self._has_stale_skips = False
+                        while self._find_skips(find_offenders):
+                            pass
+                        buffer = self._begin()
                     rows = self._attempt(evaluate, buffer, find_offenders)
                     if rows is not None:
                         return rows
                 except Conflict:
                     self._conflicts += 1
                     self._findings.has_conflicted = True
+                    self._forget_skips()
                 self._prepare_retry(buffer, time.monotonic() - began_s)
         finally:
+            self._forget_skips()
             self._unlock()
+
+    def _find_skips(self, find_offenders: Callable[[], bool]) -> bool:
+        if self._run.recorder is not None:
+            self._run.recorder.keeps_reads = True
+        return find_offenders()
+
+    def _forget_skips(self) -> None:
+        """Validated skips hold only as long as the reads that led to them."""
+        if (recorder := self._run.recorder) is not None and recorder.keeps_reads:
+            recorder.keeps_reads, self._has_stale_skips = False, True
+            self._findings.forget_violations()
 
     def _begin(self) -> WriteBuffer:
         run, store, writes = self._run, self._store, self._writes
@@ -177,6 +197,11 @@ class AtomicExecutor:
                 raise Conflict from None  # the error may be an effect of inconsistent reads
             raise
         written = buffer.written
+        if self._run.recorder is not None and any(one.code in _VIOLATIONS for one in self._findings.refusals.values()):
+            self._run.notify(
+                Number.NOT_IMPLEMENTED,
+                "the commit did not check that all rows skipped by ignoreErrors would still fail",
+            )
         if not written and self._journal is None and not self._reads():
             return decode_rows(json)
         if written and not buffer.validates_reads:
@@ -221,7 +246,7 @@ class AtomicExecutor:
             case CommitStatus.SCHEMA_CHANGED:
                 self._findings.has_new_schema, self._findings.completed = True, {}
             case CommitStatus.REFUSED:
-                if not (self._writes.ignores_errors and find_offenders()):
+                if not (self._writes.ignores_errors and self._find_skips(find_offenders)):
                     self._record_refusals(
                         buffer, {buffer.last_write(documents[at]): one for at, one in result.refusals.items()}
                     )
@@ -239,8 +264,12 @@ class AtomicExecutor:
         return recorder.validator.commit(*commit, is_observed=buffer.is_observed, reads=recorder.reads())
 
     def _record_refusals(self, buffer: WriteBuffer, refusals: dict[WriteId, Refusal]) -> None:
-        """An UPSERT may have missed a concurrent insert, so its violation counts only if it recurs on newer data."""
-        if self._writes.has_upsert:
+        """Record the violations that `find_offenders` does not explain.
+
+        They count only if they recur on newer data when an UPSERT may have missed a concurrent insert, or when skips
+        are validated and the cause may have gone.
+        """
+        if self._writes.has_upsert or (self._writes.ignores_errors and self._run.recorder is not None):
             suspected, self._suspected = self._suspected, refusals
             refusals = {write: refusal for write, refusal in refusals.items() if suspected.get(write) == refusal}
         if refusals and not self._writes.ignores_errors:

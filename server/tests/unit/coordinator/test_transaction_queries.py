@@ -239,6 +239,15 @@ async def test_a_reservation_holds_writers_back_until_its_transaction_commits(ap
     await writer
 
 
+@pytest.mark.parametrize(("duration_ms", "lease_ms"), [(10, 280), (6000, 8000), (60_000, 9000)])
+async def test_a_reservation_outlasts_its_function_but_not_the_patience_of_writers(app, duration_ms, lease_ms):
+    await (lost := app.tx()).query(DAY, **await app.bookings())
+    token = await lost.reserve(duration_ms=duration_ms)
+    views = [one.view for node in app.cluster.nodes.values() for one in node.replicas.by_group.values()]
+    assert {one.lease_ms for view in views for one in view.intents if one.transaction == token.id} == {lease_ms}
+    await lost.gateway.reservations.release(token)
+
+
 async def test_an_abandoned_reservation_expires(app):
     c, lost = await app.bookings(), app.tx()
     await lost.query(DAY, **c)
@@ -330,3 +339,26 @@ async def test_reads_stay_valid_while_their_documents_move(app):
     await app.put(f"{c['@c']}/new", day=2)
     assert not await tx.commit()
     assert len((await tx.node.run(DAY, c, consistency=await tx.gateway.pinned_snapshots.use(ref)))["results"]) == 43
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "FOR b IN @@c FILTER b.day == @day RETURN HASH(b)",
+        "FOR b IN @@c FILTER b.day == @day SORT b.hour LIMIT 1 RETURN b._rev > '5'",
+        "FOR b IN @@c FILTER b._key == CONCAT(@day, '-10') INSERT {tag: MD5(b._rev)} INTO audit",
+        "REMOVE CONCAT(@day, '-10') IN @@c RETURN TO_NUMBER(OLD._rev) + 1",
+    ],
+)
+async def test_computing_with_the_revision_of_an_earlier_write_is_refused(app, text):
+    c = await app.bookings()
+    tx = app.tx(4).write(f"{c['@c']}/2-10", {"day": 2, "hour": 10})
+    await tx.query(text, day=1, **c)
+    assert "_rev" in (await refused(tx.query(text, day=2, **c), ErrorCode.QUERY_UNSUPPORTED)).detail
+
+
+async def test_an_uncommitted_document_can_be_hashed_without_its_revision(app):
+    c, text = await app.bookings(), "FOR b IN @@c SORT b._key RETURN [HASH(UNSET(b, '_rev')), HASH(KEEP(b, 'day'))]"
+    rows = await (tx := app.tx().write(f"{c['@c']}/new", {"day": 2})).query(text, **c)
+    assert await tx.commit()
+    assert rows == await app.plain(text, c)

@@ -27,10 +27,10 @@ from themis_server.storage.placement import entity_placement
 
 WHOLE_COLLECTIONS_AFTER: Final = 5
 """Conflicts, after which the transaction evidently reads other documents each time."""
-LEASE_MAX_MS: Final = 5000
-"""Half as long as a blocked write waits."""
-_LEASE_MIN_MS: Final = 250
-_LEASE_FACTOR: Final = 3
+LEASE_MAX_MS: Final = 9000
+"""Shorter than a blocked write waits, so that an abandoned reservation fails none."""
+_MARGIN_MAX_MS: Final = 2000
+_MARGIN_MIN_MS: Final = 250
 _WAIT_S: Final = 10.0
 
 
@@ -62,7 +62,7 @@ class Reservations:
                 key = handle.collection.id.to_bytes(4) + uuid_to_bytes(uuid)
                 reads.collections[handle.collection.id], reads.versions[key] = handle.collection, 0
                 written += [key] if is_written else []
-        lease_ms = min(_LEASE_MIN_MS + _LEASE_FACTOR * duration_ms, LEASE_MAX_MS)
+        lease_ms = min(duration_ms + min(_MARGIN_MIN_MS + 2 * duration_ms, _MARGIN_MAX_MS), LEASE_MAX_MS)
         return await self.reserve(context, reads, written, conflicts, lease_ms)
 
     async def reserve(

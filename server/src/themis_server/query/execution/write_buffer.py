@@ -84,6 +84,10 @@ class Findings:
         self.completed: dict[WriteId, bytes] = {}
         """Documents with the defaults of their schema. They are reused, because generated values would differ."""
 
+    def forget_violations(self) -> None:
+        """Skip no row until it is found to violate a constraint again."""
+        self.violations, self.refusals = KnownViolations(), {}
+
     def refuse(self, write: WriteId, document: bytes | None, refusal: Refusal, collection: Collection) -> None:
         """Record a refused write. If the error names the fields, only the rows that set them need be skipped."""
         self.refusals[write] = refusal

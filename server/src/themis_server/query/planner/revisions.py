@@ -62,16 +62,20 @@ class _Taint(IntEnum):
     """Anywhere."""
 
 
-def computes_with_revisions(block: Block) -> bool:
-    """Whether an unoptimized plan may derive a value from a new revision, other than by copying it."""
-    analysis = _Analysis(block)
+def computes_with_revisions(block: Block, *, reads_uncommitted: bool = False) -> bool:
+    """Whether an unoptimized plan may derive a value from a new revision, other than by copying it.
+
+    With `reads_uncommitted`, any document that it reads may have one, from an earlier write of its transaction.
+    """
+    analysis = _Analysis(block, reads_uncommitted=reads_uncommitted)
     analysis.taint(block)
     return analysis.computes
 
 
 class _Analysis:
-    def __init__(self, block: Block) -> None:
+    def __init__(self, block: Block, *, reads_uncommitted: bool) -> None:
         self.computes = False
+        self._reads_uncommitted = reads_uncommitted
         self._outermost = set(map(id, block.steps))
         self._variables: dict[int, _Taint] = {}
         self._element = _Taint.NONE
@@ -122,8 +126,8 @@ class _Analysis:
                 return _Taint.NONE
             case Modify():  # a collection has one operation, so only a repeated one finds its own revisions
                 is_first = node.kind == "remove" or (node.kind in ("update", "replace") and id(node) in self._outermost)
-                documents = (node.new,) if is_first else (node.old, node.new)
-            case Scan(is_volatile=True):
+                documents = (node.new,) if is_first and not self._reads_uncommitted else (node.old, node.new)
+            case Scan() if node.is_volatile or self._reads_uncommitted:
                 documents = (node.variable,)
             case GraphSearch():
                 documents = node.variables
@@ -142,7 +146,7 @@ class _Analysis:
 
     def _call(self, name: str, node: Node) -> _Taint:
         arguments = self._operands(node)
-        if name in _TESTS or not arguments:
+        if name in _TESTS or not arguments or (arguments is _Taint.DOCUMENTS and _drops_revision(name, node)):
             return _Taint.NONE
         if name in _DIGESTS or (arguments is _Taint.REVISION and name not in _COPYING):
             return self._consume(_Taint.REVISION)
@@ -155,6 +159,14 @@ class _Analysis:
         """Record a computation that depends on the exact value of its operand."""
         self.computes |= taint is _Taint.REVISION
         return _Taint.NONE
+
+
+def _drops_revision(function: str, call: Node) -> bool:
+    """Whether a function of documents returns nothing of their `_rev`."""
+    names = [one.value if isinstance(one, Literal) else None for one in children(call)][1:]
+    if function == "KEEP":
+        return all([isinstance(name, str) and name != "_rev" for name in names])
+    return function == "UNSET" and "_rev" in names
 
 
 def _nested(taint: _Taint) -> _Taint:

@@ -58,6 +58,8 @@ class WriteSummary(NamedTuple):
     has_upsert: bool
     ignores_errors: bool
     computes_with_revisions: bool
+    computes_with_read_revisions: bool
+    """The same if the documents that it reads are uncommitted too."""
 
 
 def summarize_writes(block: Block) -> WriteSummary:
@@ -71,6 +73,7 @@ def summarize_writes(block: Block) -> WriteSummary:
         any([change.kind == "upsert" for change in changes]),
         any([change.options.ignore_errors for change in changes]),
         any([change.kind != "remove" for change in changes]) and computes_with_revisions(block),
+        computes_with_revisions(block, reads_uncommitted=True),
     )
 
 

@@ -36,6 +36,8 @@ class OverlayStore:
 
     def __init__(self, store: RecordingStore, transaction: OpenTransaction, version: int) -> None:
         """All uncommitted documents get the placeholder `version`."""
+        self.has_shown_uncommitted = False
+        """Whether a read has returned an uncommitted document."""
         self._store = store
         self._transaction = transaction
         self._version = version
@@ -95,6 +97,20 @@ class OverlayStore:
             self._overlays[name] = Overlay(collection.namespace, self._images(collection, list(written)))
         return self._overlays.get(name)
 
+    def _merged(self, pages: Iterable[Sequence[Pair]], overlay: Overlay, own: dict[bytes, bytes]) -> _Pages:
+        """Yield pages with the matching uncommitted documents, `own`: each in place of its committed one, or last."""
+        self.has_shown_uncommitted |= bool(own)
+        for page in pages:
+            if kept := [
+                (uuid, own.pop(uuid, stored)) for uuid, stored in page if uuid in own or uuid not in overlay.images
+            ]:
+                yield kept
+        yield from paged(own.items())
+
+    def _shown(self, batch: list[Pair], overlay: Overlay) -> list[Pair]:
+        self.has_shown_uncommitted |= any([uuid in overlay.images for uuid, _ in batch])
+        return batch
+
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
         """Find a collection, or one that the commit will create."""
         found, pending = self._store.collection(name, namespace), self._pending.get((namespace or self.namespace, name))
@@ -109,6 +125,7 @@ class OverlayStore:
         if not (written := self._written(collection)):
             return self._store.fetch(collection, uuids)
         found = self._images(collection, [uuid for uuid in uuids if uuid in written])
+        self.has_shown_uncommitted |= any(found.values())
         if collection.id != _UNCREATED and (others := [uuid for uuid in uuids if uuid not in written]):
             found.update(zip(others, self._store.fetch(collection, others), strict=True))
         return list(map(found.get, uuids))
@@ -122,7 +139,7 @@ class OverlayStore:
         pages = iter(()) if collection.id == _UNCREATED else self._store.scan(collection)
         if (overlay := self._overlay(collection)) is None:
             return pages
-        return _merged(pages, overlay, {uuid: stored for uuid, stored in overlay.images.items() if stored})
+        return self._merged(pages, overlay, {uuid: stored for uuid, stored in overlay.images.items() if stored})
 
     def scan_values(self, collection: Collection) -> Iterator[Sequence[bytes]]:
         """Scan the stored values only."""
@@ -145,7 +162,7 @@ class OverlayStore:
             return pages
         indexes = {index.number: index for index in collection.indexes}
         own = [pair for number, spans in ranges for pair in overlay.index_scan(indexes[number], spans)]
-        return _merged(pages, overlay, dict(own))
+        return self._merged(pages, overlay, dict(own))
 
     def index_scan(
         self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
@@ -170,14 +187,15 @@ class OverlayStore:
             return self._store.ordered_index_scan(collection, ranges, order)
         if order.ties.skips or (batches := self._store.ordered_index_scan(collection, ranges, order)) is None:
             return None
-        return overlay.merge_ordered(collection.indexes, ranges, order, batches)
+        merged = overlay.merge_ordered(collection.indexes, ranges, order, batches)
+        return (None if batch is None else self._shown(list(batch), overlay) for batch in merged)
 
     def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
         """Read a unique value."""
         found = self._store.routed_lookup(collection, lookup)
         if found is None or (overlay := self._overlay(collection)) is None:
             return found
-        pages = _merged([found.pairs], overlay, dict(overlay.index_scan(lookup.route.index, lookup.spans)))
+        pages = self._merged([found.pairs], overlay, dict(overlay.index_scan(lookup.route.index, lookup.spans)))
         return RoutedMatches([pair for page in pages for pair in page])
 
     # Access paths that have only committed documents
@@ -203,13 +221,3 @@ class OverlayStore:
     ) -> Iterator[Iterable[Pair]] | None:
         """Read the entities that match a full-text query."""
         return None if self._written(collection) else self._store.fulltext_search(collection, query, formula, weights)
-
-
-def _merged(pages: Iterable[Sequence[Pair]], overlay: Overlay, own: dict[bytes, bytes]) -> _Pages:
-    """Yield pages with the matching uncommitted documents, `own`: each in place of its committed one, or last."""
-    for page in pages:
-        if kept := [
-            (uuid, own.pop(uuid, stored)) for uuid, stored in page if uuid in own or uuid not in overlay.images
-        ]:
-            yield kept
-    yield from paged(own.items())

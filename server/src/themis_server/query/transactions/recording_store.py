@@ -8,11 +8,14 @@ write at all, and any access path may serve it.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import groupby
 from typing import Final, NoReturn, Protocol
 
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span, Ties
 from themis_server.indexes.secondary.range_reads import IndexSpan, Measure, RangeRead, disjoint
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
+from themis_server.query.constraints import Child, Requirements
+from themis_server.query.execution.writer import Conflict
 from themis_server.query.store import (
     Collection,
     Columns,
@@ -92,6 +95,8 @@ class RecordingStore:
         self.validator = validator
         self.is_planning = True
         """While set, counts only guide the optimizer."""
+        self.keeps_reads = False
+        """While set, an evaluation depends on the earlier ones, which have found the rows for it to skip."""
         self._store = store
         self._earlier_reads = read_count
         self._on_unvalidated = on_unvalidated
@@ -101,16 +106,8 @@ class RecordingStore:
         self._absent: set[tuple[str, str]] = set()
         self._graphs: dict[str, Graph] = {}
         self.namespace, self.has_all_data = store.namespace, store.has_all_data
-        self.apply_schema, self.constraints, self.requirements = (
-            store.apply_schema,
-            store.constraints,
-            store.requirements,
-        )
-        self.children, self.extend_time_limit, self.swap_record = (
-            store.children,
-            store.extend_time_limit,
-            store.swap_record,
-        )
+        self.apply_schema, self.constraints = store.apply_schema, store.constraints
+        self.extend_time_limit, self.swap_record = store.extend_time_limit, store.swap_record
         self.write, self.commit, self.commit_part = store.write, store.commit, store.commit_part
         self.lock, self.unlock, self.lock_documents = store.lock, store.unlock, store.lock_documents
 
@@ -127,7 +124,7 @@ class RecordingStore:
 
     def begin_evaluation(self) -> None:
         """Forget the reads of the last evaluation, apart from those of the catalog, on which the plan relies."""
-        self.is_planning, self._logs = False, {}
+        self.is_planning, self._logs = False, self._logs if self.keeps_reads else {}
         if any([self._store.collection(name, namespace) for namespace, name in self._absent]):
             self._absent.clear()
             raise RestartError
@@ -310,6 +307,38 @@ class RecordingStore:
             log.add_documents(found.pairs)
             self._check_budget()
         return found
+
+    # Constraints. The commit enforces them for the rows that are written, but knows nothing of the skipped ones.
+
+    def requirements(
+        self, collection: Collection, changes: Sequence[tuple[bytes | None, bytes | None]]
+    ) -> Sequence[Requirements]:
+        """Return what constraints require of changes. The holders of their values and missing parents are reads."""
+        recorded = set[bytes]()
+        while True:  # a version proves a violation only if it was read first
+            found = self._store.requirements(collection, changes)
+            causes = {claim.holder for needs in found for claim in needs.claims}
+            causes |= {one.parent for needs in found for one in needs.references if not one.exists}
+            if not (keys := sorted(filter(None, causes - recorded))):
+                return found
+            recorded |= causes
+            for prefix, some in groupby(keys, lambda key: key[:4]):
+                self.fetch(self._collection_of(prefix), [key[4:] for key in some])
+
+    def children(self, parents: Sequence[bytes], written: Sequence[int]) -> Iterator[Child]:
+        """Yield the children of documents. They have no versions, so their collections are escalated."""
+        for child in self._store.children(parents, written):
+            if (collection := self._collection_of(child.key)).id not in self._escalated:
+                self._escalate(collection.id)
+            yield child
+
+    def _collection_of(self, entity_key: bytes) -> Collection:
+        if (number := int.from_bytes(entity_key[:4])) not in self._collections:
+            names = [one.name for one in self._store.collections() if one.id == number]
+            if not names or (found := self._store.collection(names[0])) is None or found.id != number:
+                raise Conflict  # it was dropped meanwhile
+            self._collections[number] = found
+        return self._collections[number]
 
     # Access paths without versions. Until a collection is escalated, the caller falls back on one of the above.
 

@@ -26,6 +26,7 @@ from themis_server.query.transactions.overlay_store import OverlayStore
 from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.query.transactions.recording_store import RecordingStore, Validator
 
+_NO_REVISION: Final = 'a document has no _rev until its transaction commits; drop it with UNSET(document, "_rev")'
 _encode: Final = msgspec.json.Encoder().encode
 
 
@@ -98,6 +99,8 @@ def evaluate_statement(plan: Plan, run: Run, transaction: OpenTransaction, evalu
         run.begin_evaluation()
         json = encode_rows(evaluate())
     if isinstance(store, OverlayStore):
+        if store.has_shown_uncommitted and plan.writes.computes_with_read_revisions:
+            raise UnsupportedError(_NO_REVISION)
         writes = [*_defaulted_writes(store, transaction), *writes]
     reads = b'"reads":"%b",' % found.token() if (found := recorder.reads()) else b""
     run.effects = b'{%b"read_count":%d,"writes":[%b]}' % (reads, recorder.read_count, b",".join(writes))
@@ -119,9 +122,7 @@ def _stage(plan: Plan, run: Run, prefix: int, evaluate: Callable[[], list[Any]])
         if why.number is Number.RESOURCE_LIMIT:
             detail = f"the statement {why.reason}, which a transaction cannot; {why.remedy}"
             raise RefusedWriteError(Refusal("transaction_too_large", detail, {})) from None
-        raise UnsupportedError(
-            'a document has no _rev until its transaction commits; drop it with UNSET(document, "_rev")'
-        ) from None
+        raise UnsupportedError(_NO_REVISION) from None
 
 
 def _refuse_ignored_constraints(plan: Plan, store: WritingStore) -> None:

@@ -1,0 +1,49 @@
+"""In an atomic statement, a row that `ignoreErrors` skips must violate its constraint at the commit."""
+
+from itertools import count
+
+import pytest
+
+from server.tests.unit.coordinator.database import Database, is_commit
+from server.tests.unit.gateway.references import RESTRICT, foreign_key
+from server.tests.unit.inprocess import InProcess
+from themis_server.worker.write_messages import RequirementsRequest
+
+TAKEN_VALUE = "INSERT {n: 1} INTO children"
+MISSING_PARENT = "INSERT {n: 2, up: 'q'} INTO children"
+RESTRICTED = "REMOVE 'p' IN parents"
+
+
+def is_inspection(request) -> bool:
+    return isinstance(request, RequirementsRequest)
+
+
+@pytest.mark.parametrize(
+    ("write", "moment", "concurrent", "written"),
+    [
+        (TAKEN_VALUE, (is_commit, 2), {"children/c": None}, 1),
+        (TAKEN_VALUE, (is_commit, 2), {"children/c": {"n": 1}}, 0),
+        (TAKEN_VALUE, (is_inspection, 1), {"children/c": None}, 1),
+        (MISSING_PARENT, (is_commit, 2), {"parents/q": {}}, 1),
+        (MISSING_PARENT, (is_commit, 2), {"parents/r": {}}, 0),
+        (RESTRICTED, (is_commit, 3), {"children/c": None}, 1),
+        (RESTRICTED, (is_commit, 3), {"children/d": {"n": 5}}, 0),
+    ],
+)
+async def test_a_row_is_written_if_the_cause_of_its_violation_goes_first(write, moment, concurrent, written):
+    (matches, nth), seen = moment, count(1)
+    async with InProcess() as node:
+        db = Database(node)
+        await db.unique("children", "n")
+        await db.define("children", foreign_key("up", "parents", RESTRICT))
+        await db.transact({"parents/p": {}, "children/c": {"n": 1, "up": "p"}, "log/first": {}})
+
+        async def interfere(request):
+            if matches(request) and next(seen) == nth:
+                await db.transact(concurrent)
+
+        text = f"LET done = ({write} OPTIONS {{ignoreErrors: true}} RETURN 1) INSERT {{}} INTO log RETURN LENGTH(done)"
+        output = await db.query(text, on_request=interfere, atomic=True, validates_reads=True)
+
+        assert next(seen) > nth
+        assert (output.rows, output.warnings, len(await db.rows("log"))) == ([written], [], 2)
