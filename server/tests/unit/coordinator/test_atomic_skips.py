@@ -7,6 +7,8 @@ import pytest
 from server.tests.unit.coordinator.database import Database, is_commit
 from server.tests.unit.gateway.references import RESTRICT, foreign_key
 from server.tests.unit.inprocess import InProcess
+from themis_server.query.transactions import recording_store
+from themis_server.query.transactions.reads import READS_MAX
 from themis_server.worker.write_messages import RequirementsRequest
 
 TAKEN_VALUE = "INSERT {n: 1} INTO children"
@@ -47,3 +49,18 @@ async def test_a_row_is_written_if_the_cause_of_its_violation_goes_first(write, 
 
         assert next(seen) > nth
         assert (output.rows, output.warnings, len(await db.rows("log"))) == ([written], [], 2)
+
+
+@pytest.mark.parametrize("reads_max", [5, READS_MAX])
+async def test_the_first_row_with_a_free_value_and_a_parent_is_written(monkeypatch, reads_max):
+    monkeypatch.setattr(recording_store, "READS_MAX", reads_max)
+    async with InProcess() as node:
+        db = Database(node)
+        await db.unique("children", "n")
+        await db.define("children", foreign_key("up", "parents", RESTRICT))
+        await db.transact({"parents/p0": {}} | {f"children/c{n}": {"n": n} for n in range(8)})
+        text = "FOR i IN 0..59 INSERT {n: i % 11, up: CONCAT('p', i % 2)} INTO children OPTIONS {ignoreErrors: true}"
+
+        output = await db.query(f"{text} RETURN i", atomic=True, validates_reads=True)
+
+        assert (output.rows, output.warnings) == ([8, 10, 20], [])

@@ -239,10 +239,12 @@ async def test_a_reservation_holds_writers_back_until_its_transaction_commits(ap
     await writer
 
 
-@pytest.mark.parametrize(("duration_ms", "lease_ms"), [(10, 280), (6000, 8000), (60_000, 9000)])
-async def test_a_reservation_outlasts_its_function_but_not_the_patience_of_writers(app, duration_ms, lease_ms):
+@pytest.mark.parametrize(
+    ("conflicts", "took_ms", "lease_ms"), [(2, 10, 280), (7, 10, 1120), (2, 6000, 8000), (99, 60_000, 9000)]
+)
+async def test_a_reservation_outlasts_its_function_but_not_the_patience_of_writers(app, conflicts, took_ms, lease_ms):
     await (lost := app.tx()).query(DAY, **await app.bookings())
-    token = await lost.reserve(duration_ms=duration_ms)
+    token = await lost.reserve(conflicts, took_ms)
     views = [one.view for node in app.cluster.nodes.values() for one in node.replicas.by_group.values()]
     assert {one.lease_ms for view in views for one in view.intents if one.transaction == token.id} == {lease_ms}
     await lost.gateway.reservations.release(token)

@@ -62,8 +62,7 @@ class Reservations:
                 key = handle.collection.id.to_bytes(4) + uuid_to_bytes(uuid)
                 reads.collections[handle.collection.id], reads.versions[key] = handle.collection, 0
                 written += [key] if is_written else []
-        lease_ms = min(duration_ms + min(_MARGIN_MIN_MS + 2 * duration_ms, _MARGIN_MAX_MS), LEASE_MAX_MS)
-        return await self.reserve(context, reads, written, conflicts, lease_ms)
+        return await self.reserve(context, reads, written, conflicts, _lease_ms(duration_ms, conflicts))
 
     async def reserve(
         self, context: RequestContext, reads: ReadSet, written: Iterable[bytes], conflicts: int, lease_ms: int
@@ -118,6 +117,12 @@ class Reservations:
         """Start to release a reservation. If that fails, its lease runs out."""
         groups = sorted(token.groups.intersection(self._topology.groups.values()))
         return asyncio.shield(self._driver.send_soon(dict.fromkeys(groups, Resolve(token.id))))
+
+
+def _lease_ms(duration_ms: int, conflicts: int) -> int:
+    """A conflict despite reserving whole collections suggests that the function has become slower than its lease."""
+    doublings = min(max(conflicts - WHOLE_COLLECTIONS_AFTER, 0), LEASE_MAX_MS.bit_length())
+    return min((duration_ms + min(_MARGIN_MIN_MS + 2 * duration_ms, _MARGIN_MAX_MS)) << doublings, LEASE_MAX_MS)
 
 
 def _is_prepared(reply: Reply) -> bool:
