@@ -121,8 +121,20 @@ class LockQueue:
         # A transaction with locks here goes ahead, as the queue may be waiting for it.
         if waiter.takes_locks and not any(intent.transaction == waiter.transaction for intent in intents):
             for other in self._waiters:
-                if other.priority < waiter.priority and waiter.competes_with(other):
+                if other.priority < waiter.priority and (waiter.competes_with(other) or self._overtakes(waiter, other)):
                     yield other.priority
+
+    def _overtakes(self, reader: _Waiter, writer: _Waiter) -> bool:
+        """Whether new range locks may prolong a wait for range locks, which are shared and so might never all end.
+
+        This goes by whole collections, so it must not pass on the long wait for a reservation.
+        """
+        if not writer.holders or isinstance(reader.command, Mutate) or reader.command.write_set.reads is None:
+            return False
+        read = {collection for collection, _ in reader.command.write_set.reads.ranges}
+        return any(int.from_bytes(key[:4]) in read for key in writer.locks.exclusive) and not any(
+            intent.is_reservation and intent.transaction in writer.holders for intent in self._view.intents
+        )
 
     def _patience_s(self, waiter: _Waiter) -> float:
         if not waiter.holds_locks:

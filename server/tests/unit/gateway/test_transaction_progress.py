@@ -2,6 +2,7 @@
 
 import asyncio
 import itertools
+from types import SimpleNamespace
 
 import orjson
 import pytest
@@ -11,6 +12,7 @@ from server.tests.unit.inprocess import InProcess, refused, urn
 from server.tests.unit.inprocess_cluster import InProcessCluster, document, get, put
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.transactions import attempts
 from themis_server.gateway.transactions.transaction import WRITES_MAX
 from themis_server.statemachine.command import Commit, Prepare, Push
 from themis_server.storage import values
@@ -92,3 +94,24 @@ async def test_a_commit_that_may_still_arrive_is_never_reported_as_having_had_no
         await put(caller, 1)
         await serve(*held[0])
         assert document(await get(caller, 1)) == b'{"late":1}'
+
+
+@pytest.mark.parametrize(("locks_ranges", "windows_ms"), [(False, [1, 2, 4, 8, 16]), (True, [1, 300, 600, 1200, 2000])])
+async def test_with_range_locks_the_backoff_leaves_room_for_a_whole_attempt(locks_ranges, windows_ms, monkeypatch):
+    async with InProcess() as node:
+        service, slept_ms = node.gateway.transaction_service, []
+
+        async def sleep(seconds):
+            slept_ms.append(round(seconds * 1000))
+
+        async def attempt(_):
+            node.clock.advance(0.3)
+            if len(slept_ms) < len(windows_ms):
+                raise ThemisServerError(ErrorCode.LOCK_TIMEOUT, "locked")
+
+        monkeypatch.setattr(attempts, "asyncio", SimpleNamespace(sleep=sleep))
+        monkeypatch.setattr(service.driver.random, "random", lambda: 1)
+        first = service.begin(BACKGROUND, bytes(16))
+        loop = attempts.Attempts(first, service.driver, node.clock.monotonic_s, 10, locks_ranges=locks_ranges)
+        await loop.run(attempt, lambda _: asyncio.sleep(0))
+        assert slept_ms == windows_ms

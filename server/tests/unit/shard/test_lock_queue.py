@@ -7,10 +7,12 @@ import pytest
 from server.tests.unit.statemachine.harness import MachineHarness, put
 from themis_server.clock import ManualClock
 from themis_server.errors import ErrorCode
+from themis_server.indexes.secondary.range_reads import Measure, RangeRead
 from themis_server.shard.apply_notifier import ApplyNotifier
 from themis_server.shard.lock_queue import LockQueue
 from themis_server.statemachine.command import Commit, Locked, Mutate, Prepare, Resolve, StepStatus, WriteSet
 from themis_server.statemachine.intents import Locks
+from themis_server.statemachine.read_checks import ReadChecks
 
 NOW_US = ManualClock().unix_ms() * 1000
 
@@ -155,3 +157,23 @@ async def test_an_apply_costs_one_comparison_for_each_waiter_on_a_hot_entity(mon
     assert len(comparisons) == len(waiting)
     await leader.advance(1)
     assert all(task.exception() for task in waiting)
+
+
+def scan(started_us, collection, *, reserves=False):
+    reads = ReadChecks({}, [(collection, RangeRead(Measure.COUNT, 0))])
+    checks = WriteSet((), 100, 100, 0, 0, reads, tx(started_us) if reserves else b"")
+    return Prepare(tx(started_us), 1, 2, tx(started_us), 1000, checks)
+
+
+@pytest.mark.parametrize("reserves", [False, True])
+async def test_range_locks_queue_behind_an_older_writer_unless_it_waits_for_a_reservation(reserves):
+    leader, collection = Leader(), put(1).collection
+    assert (await leader.apply(scan(5, collection, reserves=reserves))).status == StepStatus.PREPARED
+    writer = await leader.enqueue(prepare(1, 1))
+
+    assert leader.queue.must_queue(scan(6, collection)) != reserves
+    assert not leader.queue.must_queue(scan(6, collection + 1))
+    assert not leader.queue.must_queue(scan(0, collection))
+
+    await leader.apply(Resolve(tx(5)))
+    assert writer.result().status == StepStatus.PREPARED

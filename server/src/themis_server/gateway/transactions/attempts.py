@@ -17,6 +17,8 @@ LEASE_MS: Final = 1000
 LEASE_MAX_MS: Final = 16_000
 _BACKOFF_MIN_S: Final = 0.001
 _BACKOFF_MAX_S: Final = 0.05
+_RANGE_BACKOFF_ATTEMPTS: Final = 32
+_RANGE_BACKOFF_MAX_S: Final = 2.0
 _MS_PER_S: Final = 1000
 
 
@@ -30,7 +32,15 @@ Problem = Retry | ItemsFailedError | ThemisServerError
 class Attempts:
     """Later attempts keep the age of the first, lock the entities that it lost, and get a longer lease if needed."""
 
-    def __init__(self, first: Transaction, driver: Driver, now_s: Callable[[], float], retry_s: float) -> None:
+    def __init__(
+        self,
+        first: Transaction,
+        driver: Driver,
+        now_s: Callable[[], float],
+        retry_s: float,
+        *,
+        locks_ranges: bool = False,
+    ) -> None:
         """No attempt should begin after `retry_s`, or after the deadline of the request."""
         self.current = first
         self.contended: set[bytes] = set()
@@ -41,6 +51,7 @@ class Attempts:
         self._deadline_s = min(first.context.deadline_s, self._began_s + retry_s)
         self._lease_ms = first.coordinator.lease_ms
         self._backoff_s = _BACKOFF_MIN_S
+        self._locks_ranges = locks_ranges
 
     @property
     def is_out_of_time(self) -> bool:
@@ -80,5 +91,10 @@ class Attempts:
             # Not for other aborts: readers wait out the lease of an intent that is left behind.
             if problem.was_aborted and self._now_s() >= self._began_s + self._lease_ms / _MS_PER_S:
                 self._lease_ms = min(2 * self._lease_ms, LEASE_MAX_MS)
+        took_s = self._now_s() - self._began_s
         await asyncio.sleep(self._backoff_s * self._driver.random.random())
-        self._backoff_s = min(2 * self._backoff_s, _BACKOFF_MAX_S)
+        if self._locks_ranges:  # rivals block each other in every shard, until one has a whole attempt to itself
+            longest_s = min(_RANGE_BACKOFF_ATTEMPTS * took_s, _RANGE_BACKOFF_MAX_S)
+            self._backoff_s = min(max(2 * self._backoff_s, took_s), max(longest_s, _BACKOFF_MAX_S))
+        else:
+            self._backoff_s = min(2 * self._backoff_s, _BACKOFF_MAX_S)

@@ -236,7 +236,9 @@ class TransactionService:
             ThemisServerError: nothing was written, or (outcome_unknown) everything may have been.
         """
         request = _Request(items, options)
-        attempts = Attempts(begun or self.begin(context, request.anchor), self.driver, self._now_s, _RETRY_S)
+        first = begun or self.begin(context, request.anchor)
+        locks_ranges = options.reads is not None and bool(options.reads.ranges)
+        attempts = Attempts(first, self.driver, self._now_s, _RETRY_S, locks_ranges=locks_ranges)
         sizes = ((handle.collection.id, size_of_write(one.op, one.document, one.name)) for handle, one in items)
 
         async def attempt(_: Transaction) -> Report:
