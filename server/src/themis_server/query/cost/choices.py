@@ -17,7 +17,7 @@ from themis_server.query.cost.reordering import has_outer_loop, keeps_order, rew
 from themis_server.query.cost.sampling import Params
 from themis_server.query.cost.semi_joins import Reduction, reductions
 from themis_server.query.optimizer.index_orderings import ordered_ranges, path_keys
-from themis_server.query.optimizer.index_ranges import range_rank
+from themis_server.query.optimizer.index_ranges import is_exact, range_rank
 from themis_server.query.optimizer.required_order import Requirement, requirement_of
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.optimizer.simplification import Constants
@@ -51,7 +51,7 @@ class _OpenJoin(NamedTuple):
     def depends_on_skew(self) -> bool:
         """Whether another start could be better for a common join value: a second filter, or stopping early."""
         if (demand := self.demand) is not None and demand.limit and (demand.ordered_paths or not demand.is_sorted):
-            return True
+            return not demand.last_stops_early
         return len({one.scans for one in self.graph.predicates if one.is_local}) > 1
 
     def choose(self, estimator: Estimator) -> JoinChoice | None:
@@ -178,7 +178,16 @@ def _demand(graph: JoinGraph, finish: Finish) -> Demand | None:
     is_direct = not isinstance(next(one for one in graph.following if not isinstance(one, Filter | Compute)), Loop)
     starts = range(len(graph.scans) if is_direct else 1)
     paths = {scan: path for scan in starts if (path := _ordered_path(graph, scan, required)) is not None}
+    demand = demand._replace(last_stops_early=is_direct and _last_stops_early(graph, required))
     return demand._replace(limit=max(required.limit, 1), is_sorted=bool(required.keys), ordered_paths=paths)
+
+
+def _last_stops_early(graph: JoinGraph, required: Requirement) -> bool:
+    """Whether an index of the innermost scan has the required order and enforces all its filters."""
+    scan, conditions = graph.scans[-1], [one.condition for one in graph.written_steps()[-1].predicates]
+    if len(graph.scans) < 2 or required.is_grouped:
+        return False
+    return any(one.equal and is_exact(one, conditions, scan) for one in ordered_ranges(scan, conditions, required))
 
 
 def _may_select_search(node: Node) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import reduce
 from math import inf
 from typing import Final, NamedTuple
 
@@ -38,6 +39,8 @@ class Demand(NamedTuple):
     """Whether the limit follows a sort."""
     ordered_paths: Mapping[int, AccessPath] = {}
     """For each scan that could come first and give the order of that sort, how it would be read."""
+    last_stops_early: bool = False
+    """Whether, as written, the last scan reads at most `limit` documents for each row before it."""
 
 
 class JoinChoice(NamedTuple):
@@ -100,6 +103,10 @@ class JoinSearch:
         sort_cost = _SORT * written.rows if demand.keeps_order and not demand.is_sorted else 0.0
         if fraction < 1 and (not demand.is_sorted or 0 in demand.ordered_paths):
             written = min(written, self._in_written_order(self._stopping_early(0, fraction)), key=_cost)
+        if demand.last_stops_early and demand.limit:
+            outer = reduce(self._extended, self._scans[:-1], _Prefix())
+            cost = outer.cost + outer.rows * (_PROBE + _FETCH * demand.limit)
+            written = written._replace(cost=min(written.cost, cost))
         best, bound = written, written.cost / _GAIN_MIN - sort_cost
         if written.cost > _COST_MIN:
             starts = [[self._extended(_Prefix(), scan) for scan in self._scans]]
