@@ -177,11 +177,7 @@ class QueryTransaction:
         report = await self._run(request, items, provenance)
         match report.results:
             case [ThemisServerError() as error] if request.is_part and not (request.is_dry_run or self._is_closed):
-                self.is_in_doubt = True
-                try:
-                    result = await self._gateway.cascades.delete(items[0], error, provenance, self._keeps_waiting)
-                finally:
-                    self.is_in_doubt = False
+                result = await self._gateway.cascades.delete(items[0], error, provenance, self._keeps_waiting)
                 if result is None:
                     return CommitResult(CommitStatus.CONFLICT)
                 report = report._replace(results=[result])
