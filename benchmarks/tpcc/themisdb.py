@@ -14,7 +14,7 @@ from benchmarks import process
 from benchmarks.load.transfers import Tally
 from benchmarks.tpcc import conditions
 from benchmarks.tpcc.data import DISTRICTS, PRIMARY_KEYS, SECONDARY_INDEXES, Scale, Tables, key
-from benchmarks.tpcc.transactions import MIX, NEW_ORDER, PAYMENT, Profile, Terminal, UnknownItem
+from benchmarks.tpcc.transactions import MIX, NEW_ORDER, PAYMENT, Profile, Terminal, UnknownItemError
 from themis import AsyncThemisClient, AsyncTransaction, ThemisClient
 
 # Document keys have no order, so a range of a primary key needs an index.
@@ -96,6 +96,6 @@ class ThemisSystem:
 
         try:
             await db.run_transaction(attempt, read_only=profile.read_only)
-        except UnknownItem:
+        except UnknownItemError:
             self._rollbacks += 1
         self.completions[profile] += 1

@@ -11,7 +11,7 @@ from benchmarks.tpcc.data import DISTRICTS, Scale, key, nonuniform
 from themis import AsyncTransaction
 
 
-class UnknownItem(Exception):
+class UnknownItemError(Exception):
     """Rolls back one New-Order in a hundred."""
 
 
@@ -50,7 +50,7 @@ class Terminal:
         items = await tx.query("FOR i IN item FILTER i._key IN @keys RETURN i", keys=[key(line["i"]) for line in lines])
         prices = {item["i"]: item["price"] for item in items}
         if any(line["i"] not in prices for line in lines):
-            raise UnknownItem
+            raise UnknownItemError
         stock = await tx.query(
             """FOR line IN @lines
                COLLECT key = CONCAT(line.supply_w, "-", line.i) AGGREGATE sold = SUM(line.quantity), n = COUNT()

@@ -26,11 +26,11 @@ _Builder: TypeAlias = Callable[[Mapping[str, Collection]], Any]
 """Builds a part of a plan for other collections, which are given by name."""
 
 
-class NamespaceIndependent:
+class SharedPlanPart:
     """Marks a part of a plan that holds no data, and reads only the collections that its caller passes."""
 
 
-_SHARED: Final = (NamespaceIndependent, str, bytes, int, float, NoneType, Enum, DocumentReader, FieldReader, ValueSet)
+_SHARED: Final = (SharedPlanPart, str, bytes, int, float, NoneType, Enum, DocumentReader, FieldReader, ValueSet)
 """Values that are known not to depend on the namespace."""
 _ATTRIBUTE_READER: Final = type(attributes.reader(["a"]))
 _replace: Final = msgspec.structs.replace

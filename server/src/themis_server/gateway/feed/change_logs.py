@@ -11,7 +11,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, namespace_convert
 from themis_server.gateway import shard_versions
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX
-from themis_server.gateway.feed.gaps import StaleCollection, check_gaps
+from themis_server.gateway.feed.gaps import StaleCollectionError, check_gaps
 from themis_server.gateway.routing import rerouting
 from themis_server.gateway.shards import Shards
 from themis_server.metadata import change_logs
@@ -42,7 +42,7 @@ class LogPage(NamedTuple):
 
 
 class ChangeLogs:
-    """Event loop only. Reads raise `StaleCollection`, position_expired, and the errors of an unavailable shard."""
+    """Event loop only. Reads raise `StaleCollectionError`, position_expired, and the errors of an unavailable shard."""
 
     def __init__(
         self, catalog_sync: CatalogSync, shards: Shards, fence: Callable[[Collection, int], Awaitable[None]]
@@ -60,7 +60,7 @@ class ChangeLogs:
                     await change_logs.create(self._catalog, collection)
                 else:
                     await self._complete(collection, collection.record.change_log)
-            except StaleCollection:
+            except StaleCollectionError:
                 await self._catalog_sync.confirm_all()
             except ThemisServerError as error:
                 if error.code != ErrorCode.METADATA_CONFLICT:
@@ -75,11 +75,11 @@ class ChangeLogs:
         await change_logs.store(self._catalog, collection, replace(log, start=start, events_until=version))
 
     async def require_unchanged(self, collection: Collection, fence: int) -> None:
-        """Raise `StaleCollection` if a collection has another log as of the write fence that a shard has reported."""
+        """Raise `StaleCollectionError` if a collection has another log as of the write fence that a shard has reported."""
         if fence > self._catalog.revision:
             await self._catalog_sync.confirm_all()
         if self._catalog.by_id.get(collection.id, collection).log_ids != collection.log_ids:
-            raise StaleCollection
+            raise StaleCollectionError
 
     async def head(self, collections: Sequence[Collection]) -> bytes:
         """Return the offset of the last entry in the logs of some collections of one namespace."""

@@ -8,15 +8,15 @@ from themis_server.gateway.feed.position import position_expired
 from themis_server.shard.wire import FeedGap
 
 
-class StaleCollection(Exception):
+class StaleCollectionError(Exception):
     """A collection was dropped, or has gained or lost its change log; this node's catalog may not know yet."""
 
 
 def check_gaps(found: Iterable[FeedGap]) -> None:
-    """Raise `StaleCollection` or position_expired if any shard reports a gap."""
+    """Raise `StaleCollectionError` or position_expired if any shard reports a gap."""
     gaps = set(found)
     if FeedGap.DROPPED in gaps:
-        raise StaleCollection
+        raise StaleCollectionError
     if FeedGap.ROLLED_BACK in gaps:
         raise position_expired("changes before the position were lost when the cluster was recovered or restored")
     if FeedGap.TRIMMED in gaps:

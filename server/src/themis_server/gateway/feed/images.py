@@ -17,7 +17,7 @@ from themis_server.clock import Clock
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, Change, ChangeFilter, ChangeType
 from themis_server.gateway.feed.change_logs import ChangeLogs, LogPage, Revision, logs_of
-from themis_server.gateway.feed.listing import Listed, Lister
+from themis_server.gateway.feed.listing import Lister, ListingEntry
 from themis_server.gateway.feed.position import LogCursor, Position
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.pacer import Pacer
@@ -56,7 +56,7 @@ class _ImageBatch:
     def position(self) -> str:
         return positions.encode(replace(self._first, log=self.cursor))
 
-    async def add_listed(self, collection: Collection, entity: Listed) -> None:
+    async def add_listed(self, collection: Collection, entity: ListingEntry) -> None:
         self.cursor = replace(self.cursor, listed_to=entity.uuid)
         uuid = uuid_from_bytes(entity.uuid)
         key, urn = entity.name or uuid, collection.prefix.text + uuid

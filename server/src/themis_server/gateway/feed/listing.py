@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
-from themis_server.gateway.feed.gaps import StaleCollection
+from themis_server.gateway.feed.gaps import StaleCollectionError
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.scan import Scanner
 from themis_server.lru import LruCache
@@ -26,7 +26,7 @@ _LOG_PAGE: Final = 1000
 _LAST_UUID: Final = b"\xff" * 16
 
 
-class Listed(NamedTuple):
+class ListingEntry(NamedTuple):
     """An entity as it was at the offset."""
 
     uuid: bytes
@@ -69,12 +69,12 @@ class Lister:
 
     async def page(
         self, handle: CollectionHandle, feed: Sequence[Collection], offset: bytes, after: bytes, limit: int
-    ) -> tuple[list[Listed], bytes | None]:
+    ) -> tuple[list[ListingEntry], bytes | None]:
         """Return the next entities of one collection of a feed, and the uuid to continue after; None at the end."""
         collection = handle.collection
         page = await self._scanner.page(handle, after or None, limit)
         if page.dropped:
-            raise StaleCollection
+            raise StaleCollectionError
         index = self._indexes.get(key := (collection.id, logs_of(feed), offset))
         if index is None or not index.low <= after < index.high:
             self._indexes.put(key, index := _UndoIndex(offset, after))
@@ -85,12 +85,14 @@ class Lister:
         if len(entries) < len(changed):
             end = list(changed)[len(entries) - 1]
         listed = [
-            Listed(uuid, values.name_of(stored), values.version_of(stored), values.document_of(stored))
+            ListingEntry(uuid, values.name_of(stored), values.version_of(stored), values.document_of(stored))
             for uuid, stored in page.entities
             if uuid <= end and uuid not in changed
         ]
         listed += [
-            Listed(one.uuid, one.name, one.previous, bytes(one.before)) for one in entries.values() if one.previous
+            ListingEntry(one.uuid, one.name, one.previous, bytes(one.before))
+            for one in entries.values()
+            if one.previous
         ]
         if end == _LAST_UUID:
             self._indexes.pop(key)

@@ -30,7 +30,7 @@ from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, BatchBuilder, ChangeFilter
 from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
-from themis_server.gateway.feed.gaps import StaleCollection, check_gaps
+from themis_server.gateway.feed.gaps import StaleCollectionError, check_gaps
 from themis_server.gateway.feed.images import ImageReader
 from themis_server.gateway.feed.position import LogCursor, Position, invalid_position, position_expired
 from themis_server.gateway.feed.watcher import WriteWatcher
@@ -122,7 +122,7 @@ class FeedReader:
                     return await self._images.read(handles, position.log, wanted, limit, wait_s)
                 builder = BatchBuilder(collections[0], position, wanted, limit, suffixes=suffixes)
                 return await (self._finish_events(builder) if collections[0].log_ids else self._fill(builder, wait_s))
-            except StaleCollection:
+            except StaleCollectionError:
                 await self._resolver.await_current()
                 handles, wait_s = await resolve(), until_s - self._now_s()
                 if [handle.collection for handle in handles] == collections:
@@ -318,7 +318,7 @@ class FeedReader:
             if read.error is not None and read.error.code != ErrorCode.BATCH_RESPONSE_LIMIT:
                 raise read.error
             if read.dropped:
-                raise StaleCollection
+                raise StaleCollectionError
             found.update(zip(by_owner[owner], read.values, strict=False))
         return found
 

@@ -22,7 +22,7 @@ from themis_server.query.optimizer.required_order import Requirement, requiremen
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.optimizer.simplification import Constants
 from themis_server.query.optimizer.sort_reduction import use_top_k_sort
-from themis_server.query.plan_templates import NamespaceIndependent
+from themis_server.query.plan_templates import SharedPlanPart
 from themis_server.query.planner.analysis import free_variables, has_writing_subquery, used_variables
 from themis_server.query.planner.steps import Block, Compute, Filter, GeoRange, Loop, Scan
 from themis_server.query.planner.variables import VariableAllocator
@@ -76,7 +76,7 @@ class LastChoices:
     choices: Choices = ()
 
 
-class PlanSpace(NamespaceIndependent):
+class PlanSpace(SharedPlanPart):
     """Cost-based optimization: choose indexes, the order of a join, and between lookups and a hash join.
 
     Query:
