@@ -128,6 +128,8 @@ def _falls_back(step: Node, estimate: ScanEstimate | None) -> bool:
 
 
 def _is_wasteful(scan: Scan, following: Sequence[Step], estimate: ScanEstimate | None) -> bool:
+    if estimate is not None and any(map(estimate.is_building, used_indexes(scan))):
+        return False  # it scans only until the build ends
     if is_full_scan(scan) or _falls_back(scan, estimate):
         return True
     if estimate is None or not isinstance(within := scan.index_range, IndexRange):

@@ -46,7 +46,6 @@ async def test_a_scan_is_added_up_over_the_nodes_and_advised_until_it_has_its_in
 
         async def statements():
             for node in (nodes[0], nodes[4]):  # a peer would not wait for a slow worker
-                await node.node.catalog.wait_for_revision(database.node.catalog.revision, 60)
                 await node.manager.slow_statements.advised()
             return (await nodes[2].queries.slow(NOBODY)).statements
 

@@ -169,3 +169,11 @@ def test_the_suggested_indexes_end_the_scan(indexes, clauses, suggested):
 )
 def test_no_index_is_suggested_that_would_not_help(clauses):
     assert not plan(f"FOR d IN posts {clauses} RETURN d", store_with()).suggested_indexes
+
+
+def test_no_index_is_suggested_in_place_of_one_that_is_building():
+    store = store_with("a", sparse=True)
+    store.statistics.incomplete_indexes = lambda _: [1]
+    explained = plan("FOR d IN posts FILTER d.a == 1 RETURN d", store)
+    assert "building" in explained.text
+    assert not explained.suggested_indexes

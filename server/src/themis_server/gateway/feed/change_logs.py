@@ -75,7 +75,7 @@ class ChangeLogs:
         await change_logs.store(self._catalog, collection, replace(log, start=start, events_until=version))
 
     async def require_unchanged(self, collection: Collection, fence: int) -> None:
-        """Raise `StaleCollectionError` if a collection has another log as of the write fence that a shard has reported."""
+        """Raise `StaleCollectionError` if a collection has another log as of a shard's write fence."""
         if fence > self._catalog.revision:
             await self._catalog_sync.confirm_all()
         if self._catalog.by_id.get(collection.id, collection).log_ids != collection.log_ids:
