@@ -77,7 +77,25 @@ class Scenario:
 
     def reach_large(self, aims: Sequence[tuple[str, str]]) -> list[Step]:
         """Return steps that make some outcomes of large statements likely."""
-        return [*self.reach([]), *[partial(self._aim_large, *aim) for aim in aims]]
+        steps = self.reach([])
+        if any(outcome == "cascade in one collection" for _, outcome in aims):
+            steps += [self._cascade_to_own_rows, self._refill, self._assign_bosses]
+        return [*steps, *[partial(self._aim_large, *aim) for aim in aims]]
+
+    def _cascade_to_own_rows(self, random: Random) -> None:
+        for collection in (USERS, ORDERS):
+            keys = [key for key in FOREIGN_KEYS if key.collection == collection.name]
+            own = [key for key in keys if key.parents == (collection.name,) or random.random() < 0.5]
+            self._catalog.set_foreign_keys(collection, [replace(key, on_delete="cascade") for key in own])
+
+    def _assign_bosses(self, random: Random) -> None:
+        """Refills bring back few users that refer to others."""
+        keys = sorted(self._database.documents(USERS.name))
+        random.shuffle(keys)
+        for key, boss in zip(keys[::2], keys[1::2], strict=False):
+            operations = [{"op": "patch", "urn": USERS.urn(key), "doc": {"boss": boss}}]
+            changes = [(key, (self._database.stored(USERS.name, key) or {}) | {"boss": boss})]
+            self._session.write(Write(USERS, Request("POST", TRANSACTIONS, {"operations": operations}), changes))
 
     # Writes
 
