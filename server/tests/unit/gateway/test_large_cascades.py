@@ -10,6 +10,8 @@ import pytest
 from server.tests.unit.backup.transfer import back_up, restore
 from server.tests.unit.coordinator.database import Database
 from server.tests.unit.gateway.references import CASCADE, RESTRICT, SET_NULL, address, foreign_key, violation
+from server.tests.unit.gateway.test_change_images import Feed, set_images
+from server.tests.unit.gateway.test_global_indexes import build, check, declare
 from server.tests.unit.inprocess import InProcess, colocate, refused
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server.backup.repository import open_repository
@@ -274,3 +276,20 @@ async def test_no_orphan_is_visible_on_five_nodes_while_writers_add_children(pla
         assert {} in await deletes
         assert await contents(dbs[4]) == expected
         assert len(sizes) > 1, "the checker saw no change"
+
+
+async def test_change_images_and_global_indexes_follow_every_step(db):
+    left = await trips(db)
+    index = await declare(db.node, "up", collection="points")
+    await build(db.node)
+    await set_images(db, *TREE)
+    feed = await Feed(db.node, *TREE).open()
+
+    await db.delete("trips/a")
+
+    assert await contents(db) == left
+    assert await check(db.node, await db.collection("points"), index) == 1
+    order = [(one.urn.split(":")[-2], one.key) for one in await feed.drain()]
+    assert (len(order), len(set(order)), order[-1]) == (37, 37, ("trips", "a"))
+    for child, parent in [("points", "0"), ("notes", "1")]:
+        assert max(order.index((child, str(n))) for n in range(12)) < order.index(("legs", parent))
