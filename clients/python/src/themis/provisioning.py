@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from typing import Final
+from typing import Final, cast
 
 import msgspec
 
@@ -97,5 +97,6 @@ def has_expressions(given: bool | None, fields: object) -> bool | None:
 
     It is sent with an expression: a server before release 0.5 rejects it, and would otherwise index an attribute.
     """
-    is_needed = isinstance(fields, Iterable) and any(_EXPRESSION.search(str(field)) for field in fields)
+    listed = cast("Iterable[object]", fields) if isinstance(fields, Iterable) else ()
+    is_needed = any(_EXPRESSION.search(str(field)) for field in listed)
     return True if given is None and is_needed else given
