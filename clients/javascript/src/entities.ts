@@ -1,5 +1,6 @@
 /** Operations on one entity. */
 
+import type { Document } from "./_generated/models.js";
 import { type OperationId, OPERATIONS } from "./_generated/operations.js";
 import type { Address, Locate } from "./addresses.js";
 import { decoded, keyHeader, limitsOf, withQuery } from "./calls.js";
@@ -14,8 +15,7 @@ import { keyHalves } from "./placement.js";
 import { isObject } from "./shapes.js";
 import type { Urn } from "./urn.js";
 
-/** A JSON object. */
-export type Document = Record<string, unknown>;
+export type { Document };
 
 /** One version, several, or "*" for any. */
 export type VersionMatch = number | Iterable<number> | "*";
