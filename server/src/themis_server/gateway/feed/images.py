@@ -17,7 +17,7 @@ from themis_server.clock import Clock
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, Change, ChangeFilter, ChangeType
 from themis_server.gateway.feed.change_logs import ChangeLogs, LogPage, Revision, logs_of
-from themis_server.gateway.feed.listing import Lister, ListingEntry
+from themis_server.gateway.feed.listing import ListingEntry, SnapshotLister
 from themis_server.gateway.feed.position import LogCursor, Position
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.pacer import Pacer
@@ -117,7 +117,7 @@ class ImageReader:
 
     def __init__(self, logs: ChangeLogs, scanner: Scanner, router: Router, watcher: WriteWatcher, clock: Clock) -> None:
         self._logs = logs
-        self._lister = Lister(scanner, logs)
+        self._lister = SnapshotLister(scanner, logs)
         self._router = router
         self._watcher = watcher
         self._now_s = clock.monotonic_s

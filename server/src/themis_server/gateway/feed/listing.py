@@ -59,7 +59,7 @@ class _UndoIndex:
         return {uuid: self._offsets[uuid] for uuid in self._uuids[start : start + limit]}
 
 
-class Lister:
+class SnapshotLister:
     """Event loop only."""
 
     def __init__(self, scanner: Scanner, logs: ChangeLogs) -> None:

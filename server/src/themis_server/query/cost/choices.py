@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from themis_server.query.cost.cardinality import Estimator
 from themis_server.query.cost.join_graph import AccessPath, JoinGraph, join_extents
-from themis_server.query.cost.join_search import Demand, JoinChoice, JoinSearch, best_candidate
+from themis_server.query.cost.join_search import JoinChoice, JoinRequirements, JoinSearch, best_candidate
 from themis_server.query.cost.reordering import has_outer_loop, keeps_order, rewrite_join
 from themis_server.query.cost.sampling import Params
 from themis_server.query.cost.semi_joins import Reduction, reductions
@@ -43,7 +43,7 @@ _JOIN_VALUES_MAX: Final = 800
 class _OpenJoin(NamedTuple):
     number: int
     graph: JoinGraph
-    demand: Demand | None
+    demand: JoinRequirements | None
     """None if only its indexes are to be chosen."""
     is_reduction: bool = False
 
@@ -139,7 +139,9 @@ class PlanSpace(SharedPlanPart):
             return reduction.apply(steps, self._choices[reduced].candidates[0], self._variables, finish)
         if reduction is not None and not self._choices and (demand := _demand(JoinGraph(steps, *extents[0]), finish)):
             graph = reduction.as_join(steps, is_inline=self._is_inline)
-            demand = Demand(keeps_order=False, repeats=demand.repeats, limit=None if demand.is_sorted else demand.limit)
+            demand = JoinRequirements(
+                keeps_order=False, repeats=demand.repeats, limit=None if demand.is_sorted else demand.limit
+            )
             self._joins.append(_OpenJoin(reduced, graph, demand, is_reduction=True))
         return steps
 
@@ -163,7 +165,7 @@ class PlanSpace(SharedPlanPart):
         return tuple(found)
 
 
-def _demand(graph: JoinGraph, finish: Finish) -> Demand | None:
+def _demand(graph: JoinGraph, finish: Finish) -> JoinRequirements | None:
     """Return what a join has to deliver; None if it has an access path that the cost model does not know."""
     steps, variables = graph.steps, [scan.variable for scan in graph.scans]
     if any(_may_select_search(node) for step in steps[graph.start : -1] for node in nodes(step)):
@@ -171,7 +173,7 @@ def _demand(graph: JoinGraph, finish: Finish) -> Demand | None:
         if any(one.knn or one.union_key or one.fulltext or isinstance(one.index_range, GeoRange) for one in planned):
             return None
     repeats = has_outer_loop(steps, graph.start) or bool(free_variables(Block(steps=steps)))
-    demand = Demand(keeps_order(steps, graph.end), repeats)
+    demand = JoinRequirements(keeps_order(steps, graph.end), repeats)
     if (required := requirement_of(use_top_k_sort((*graph.scans, *graph.following), False), 0)) is None:
         return demand
     # Another loop before the consumer would get the rows only after a sort into the written order.

@@ -28,7 +28,7 @@ _ROUTED_MATCHES_MIN: Final = 100
 _HASH_MARGIN: Final = 4
 
 
-class Demand(NamedTuple):
+class JoinRequirements(NamedTuple):
     """What the steps around a join need of it."""
 
     keeps_order: bool
@@ -90,7 +90,7 @@ def is_selective(estimator: Estimator, scan: int, path: AccessPath) -> bool:
 class JoinSearch:
     """Finds the cheapest way to run a join."""
 
-    def __init__(self, estimator: Estimator, demand: Demand) -> None:
+    def __init__(self, estimator: Estimator, demand: JoinRequirements) -> None:
         self._estimator = estimator
         self._demand = demand
         self._scans = range(len(estimator.graph.scans))

@@ -16,7 +16,7 @@ from themis_server.query.optimizer.aggregate_splitting import counting, split_ag
 from themis_server.query.optimizer.index_fields import field_of
 from themis_server.query.optimizer.predicates import NULL, binary, call
 from themis_server.query.optimizer.scans import Steps
-from themis_server.query.optimizer.subquery_uses import Naturals, Use, UseFinder
+from themis_server.query.optimizer.subquery_uses import LimitEvaluator, SubqueryUse, UseFinder
 from themis_server.query.planner.analysis import is_infallible, only_reads
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.steps import (
@@ -71,13 +71,13 @@ def push_down_limits(plan: Block, parameters: Parameters) -> Block:
     Does not apply to subqueries that write or are random, or to positions that depend on the data.
     """  # noqa: E501
     variables = VariableAllocator(plan)
-    return _Rewriter(Naturals(plan, parameters), variables).block(
+    return _Rewriter(LimitEvaluator(plan, parameters), variables).block(
         replace(plan, steps=split_full_count(plan.steps, variables))
     )
 
 
 class _Rewriter:
-    def __init__(self, naturals: Naturals, variables: VariableAllocator) -> None:
+    def __init__(self, naturals: LimitEvaluator, variables: VariableAllocator) -> None:
         self._naturals = naturals
         self._variables = variables
 
@@ -132,7 +132,7 @@ class _Rewriter:
             return None if inlined == later else (let, *inlined)
         return None
 
-    def _for_uses(self, body: Steps, result: Result, uses: Sequence[Use]) -> Steps:
+    def _for_uses(self, body: Steps, result: Result, uses: Sequence[SubqueryUse]) -> Steps:
         """Return the steps of a subquery whose rows give the same values in all of its uses."""
         kinds, rows = {use.kind for use in uses}, max([use.rows for use in uses])
         if kinds <= {"MIN", "MAX"}:

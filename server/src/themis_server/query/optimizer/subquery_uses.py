@@ -29,7 +29,7 @@ _ONE: Final = Literal(value=1)
 _ROWS_MAX: Final = 1 << 31
 
 
-class Use(NamedTuple):
+class SubqueryUse(NamedTuple):
     """What an expression needs of an array.
 
     first       its first `rows` elements
@@ -45,16 +45,16 @@ class Use(NamedTuple):
 class UseFinder:
     """Finds the uses of the array that `is_array` recognizes."""
 
-    def __init__(self, is_array: Callable[[Node], bool], naturals: Naturals) -> None:
+    def __init__(self, is_array: Callable[[Node], bool], naturals: LimitEvaluator) -> None:
         self._is_array = is_array
         self._naturals = naturals
 
-    def uses(self, node: Node, *, is_condition: bool = False) -> Iterator[Use]:
+    def uses(self, node: Node, *, is_condition: bool = False) -> Iterator[SubqueryUse]:
         """Yield each use in a node; `is_condition`: only the node's truth matters."""
         if self._is_array(node):
-            yield Use("all")
+            yield SubqueryUse("all")
         elif is_condition and self.is_length(node):
-            yield Use("at least", 1)
+            yield SubqueryUse("at least", 1)
         elif (use := self._direct_use(node)) is not None:
             yield use
         elif isinstance(node, Block):
@@ -67,21 +67,21 @@ class UseFinder:
         """Whether an expression is the length of the array."""
         return isinstance(node, Call) and FUNCTIONS[node.name].name == "LENGTH" and self._is_array(node.arguments[0])
 
-    def _in_block(self, block: Block) -> Iterator[Use]:
+    def _in_block(self, block: Block) -> Iterator[SubqueryUse]:
         for at, step in enumerate(block.steps):
             if isinstance(step, Unnest) and self._is_array(step.source):
                 match next(one for one in block.steps[at + 1 :] if not _is_plain_let(one)):
                     case Limit(offset, int(count), False):
-                        yield Use("first", offset + count)
+                        yield SubqueryUse("first", offset + count)
                         continue
             yield from self.uses(step)
 
-    def _direct_use(self, node: Node) -> Use | None:
+    def _direct_use(self, node: Node) -> SubqueryUse | None:
         match node:
             case Call(name, (array, *others)) if self._is_array(array):
                 return self._call(FUNCTIONS[name].name, others)
             case Index(array, Unary("-", one)) if self._is_array(array) and self._naturals.of(one) == 1:
-                return Use("last")
+                return SubqueryUse("last")
             case Index(array, position) if self._is_array(array):
                 return self._bounded("first", position, _ONE)
             case Expansion(array, 1, None, offset, Node() as count, returns, each) if self._is_array(array):
@@ -92,26 +92,26 @@ class UseFinder:
                     if self.is_length(one):
                         return self._bounded("at least", other, _ONE)
                     if self._is_array(one) and isinstance(other, Array) and not other.items:
-                        return Use("any value", 1)
+                        return SubqueryUse("any value", 1)
         return None
 
-    def _call(self, name: str, others: list[Node]) -> Use | None:
+    def _call(self, name: str, others: list[Node]) -> SubqueryUse | None:
         match name, others:
             case "FIRST", []:
-                return Use("first", 1)
+                return SubqueryUse("first", 1)
             case "NTH", [position]:
                 return self._bounded("first", position, _ONE)
             case "SLICE", [start, length]:
                 return self._bounded("first", start, length)
-        return Use(_FUNCTION_USES[name]) if name in _FUNCTION_USES and not others else None
+        return SubqueryUse(_FUNCTION_USES[name]) if name in _FUNCTION_USES and not others else None
 
-    def _bounded(self, kind: UseKind, *terms: Node) -> Use | None:
+    def _bounded(self, kind: UseKind, *terms: Node) -> SubqueryUse | None:
         """Return a use of as many rows as some terms add up to; None unless they are constant natural numbers."""
         numbers = list(map(self._naturals.of, terms))
-        return None if None in numbers else Use(kind, sum(filter(None, numbers)))
+        return None if None in numbers else SubqueryUse(kind, sum(filter(None, numbers)))
 
 
-class Naturals:
+class LimitEvaluator:
     """Evaluates positions and lengths. As with a LIMIT, the plan then depends on the values of their parameters."""
 
     def __init__(self, plan: Block, parameters: Parameters) -> None:

@@ -26,7 +26,7 @@ class _RejectedError(Exception):
 
 
 @dataclass
-class Deleter:
+class CascadeDeleter:
     """A `Visitor`. A write that fails by itself is left to the delete of an ancestor, which reports why."""
 
     traversal: Traversal

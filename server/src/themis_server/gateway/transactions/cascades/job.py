@@ -20,7 +20,7 @@ from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of
-from themis_server.gateway.transactions.cascades.deleter import Deleter
+from themis_server.gateway.transactions.cascades.deleter import CascadeDeleter
 from themis_server.gateway.transactions.cascades.preflight import Preflight
 from themis_server.gateway.transactions.cascades.traversal import Traversal
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
@@ -170,7 +170,9 @@ class CascadeJob:
 
     async def _delete(self, traversal: Traversal, stored: bytes) -> None:
         context, confirm = self._context, partial(self._confirm, traversal)
-        deleter = Deleter(traversal, context.service, context.handle, self._count_written, confirm, context.slots)
+        deleter = CascadeDeleter(
+            traversal, context.service, context.handle, self._count_written, confirm, context.slots
+        )
         last = await traversal.run(stored, deleter)
         found = zip(last, await traversal.read(last), strict=True)
         due = await traversal.descendants_among(last, traversal.read)
