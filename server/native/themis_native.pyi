@@ -534,6 +534,7 @@ class AttributeReader:
         names: Sequence[str],
         decode: Callable[[bytes], Any] | None,
         otherwise: Callable[[bytes], Sequence[Any]],
+        overrides: Sequence[tuple[int, Callable[[bytes], Any]]] = ...,
     ) -> AttributeReader:
         """Create a reader.
 
@@ -543,6 +544,7 @@ class AttributeReader:
                 returned as raw JSON, and as `null` if absent.
             otherwise: The fallback: returns the values, in the order of `names`, of a stored entity that has an unknown
                 format or escaped names, or is damaged. Its exceptions propagate to the caller.
+            overrides: (attribute position, function) pairs that replace `decode`.
         """
     def row(self, stored: bytes) -> tuple[Any, ...]:
         """Read one entity: a value for each name, None where there is none."""

@@ -44,6 +44,8 @@ pub struct AttributeReader {
     search: Option<Search>,
     /// None: values are returned as raw JSON.
     decode: Option<Py<PyAny>>,
+    /// Other decoders for some attributes, by position.
+    overrides: Vec<(usize, Py<PyAny>)>,
     otherwise: Py<PyAny>,
 }
 
@@ -60,13 +62,20 @@ struct Document {
 #[pymethods]
 impl AttributeReader {
     #[new]
-    fn new(names: Vec<String>, decode: Option<Py<PyAny>>, otherwise: Py<PyAny>) -> Self {
+    #[pyo3(signature = (names, decode, otherwise, overrides = Vec::new()))]
+    fn new(
+        names: Vec<String>,
+        decode: Option<Py<PyAny>>,
+        otherwise: Py<PyAny>,
+        overrides: Vec<(usize, Py<PyAny>)>,
+    ) -> Self {
         let search = Search::new(&names);
         let names = Names::new(names);
         AttributeReader {
             names,
             search,
             decode,
+            overrides,
             otherwise,
         }
     }
@@ -81,7 +90,7 @@ impl AttributeReader {
             let Some(text) = text.and_then(|text| text.get(self.place(text, &mut document, attribute)?)) else {
                 return objects::tuple(py, self.read_otherwise(stored)?);
             };
-            values.push(self.make(py, text)?);
+            values.push(self.make(py, attribute, text)?);
         }
         objects::tuple(py, values)
     }
@@ -129,7 +138,7 @@ impl AttributeReader {
     }
 
     /// Build a Python object from a value's JSON, which is empty if the attribute is absent.
-    fn make(&self, py: Python<'_>, text: &[u8]) -> PyResult<Py<PyAny>> {
+    fn make(&self, py: Python<'_>, attribute: usize, text: &[u8]) -> PyResult<Py<PyAny>> {
         let Some(decode) = &self.decode else {
             return objects::bytes(py, if text.is_empty() { b"null" } else { text });
         };
@@ -142,7 +151,11 @@ impl AttributeReader {
         match literal::read(text) {
             None | Some(Literal::Float(_)) => match floats::read_array(py, text)? {
                 Some(list) => Ok(list.into_any().unbind()),
-                None => decode.call1(py, (objects::bytes(py, text)?,)),
+                None => {
+                    let own = self.overrides.iter().find(|(at, _)| *at == attribute);
+                    let decode = own.map_or(decode, |(_, decode)| decode);
+                    decode.call1(py, (objects::bytes(py, text)?,))
+                }
             },
             Some(value) => value.object(py),
         }

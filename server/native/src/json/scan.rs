@@ -105,7 +105,7 @@ impl AttributeScan {
             let Some(place) = reader.place(text, document, *attribute) else {
                 return Ok(false);
             };
-            let make = || reader.make(py, &text[place.clone()]);
+            let make = || reader.make(py, *attribute, &text[place.clone()]);
             let value = match (self.caches.get_mut(*attribute), Key::of(text, &place)) {
                 (Some(cache), Some(key)) => {
                     let tests = self.tests.iter().filter(|(tested, _)| tested == attribute);

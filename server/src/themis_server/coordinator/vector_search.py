@@ -37,13 +37,13 @@ FOR d IN @@where{filters}
   FILTER IS_NUMBER(near)
   SORT near {direction}
   LIMIT @k
-  RETURN {{urn: URN(d), score: {score}, doc: UNSET(d, @by)}}"""
+  RETURN {{urn: URN(d._id), score: {score}, doc: UNSET(d, @by)}}"""
 _TEXT_QUERY: Final = """\
 FOR d IN @@where
   SEARCH ANALYZER({matches}, "{analyzer}"){filters}
   SORT BM25(d) DESC
   LIMIT @k
-  RETURN {{urn: URN(d), score: BM25(d), doc: UNSET(d, @by)}}"""
+  RETURN {{urn: URN(d._id), score: BM25(d), doc: UNSET(d, @by)}}"""
 _HAS_VECTOR: Final = "IS_ARRAY(d.@by) && IS_NUMBER(d.@by[0])"
 _HAS_TEXT: Final = "IS_STRING(d.@by) || IS_ARRAY(d.@by) && IS_STRING(FLATTEN(d.@by)[0])"
 _FUSION_CANDIDATES: Final = 50

@@ -6,7 +6,7 @@ formats that it does not know, which may be rejected.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from functools import partial
 from typing import Any, Final
 
@@ -18,12 +18,17 @@ from themis_server.storage import exact_json, values
 __all__ = ["entry_writer", "is_ordinary_document", "read_samples", "reader", "text_reader", "writer"]
 
 _NULL: Final = b"null"
+_decode_rounded: Final = msgspec.json.Decoder().decode
 _texts: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 
 
-def reader(names: Sequence[str]) -> AttributeReader:
-    """Return a reader of decoded attributes (None if missing); the reader raises `UnreadableValue`."""
-    return AttributeReader(names, exact_json.decode, partial(_values_of, names))
+def reader(names: Sequence[str], vectors: Container[str] = ()) -> AttributeReader:
+    """Return a reader of decoded attributes (None if missing); the reader raises `UnreadableValue`.
+
+    Fractions in `vectors` need not keep their digits, which is several times as fast for those such as `0.120`.
+    """
+    overrides = [(at, _decode_rounded) for at, name in enumerate(names) if name in vectors]
+    return AttributeReader(names, exact_json.decode, partial(_values_of, names), overrides)
 
 
 def text_reader(names: Sequence[str]) -> AttributeReader:

@@ -468,11 +468,10 @@ class BlockWriter:
         fields = sorted(needs.fields)
         positions = {name: at for at, name in enumerate(fields)}
         if fields and not needs.entity and not needs.whole:
-            return DocumentBinding(variable, documents, positions, is_projected=True), write.constant(
-                FieldReader(fields), "r"
-            )
+            read = write.constant(FieldReader(fields, needs.vectors), "r")
+            return DocumentBinding(variable, documents, positions, is_projected=True), read
         if fields:
-            write.constants[f"r{documents}{variable}"] = decoder(fields)
+            write.constants[f"r{documents}{variable}"] = decoder(fields, needs.vectors)
         return DocumentBinding(variable, documents, positions), "as_stored"
 
     def _gather(self, step: Gather) -> None:

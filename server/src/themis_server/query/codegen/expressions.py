@@ -11,6 +11,7 @@ from themis_server.query.codegen.bindings import Binding
 from themis_server.query.codegen.comparisons import emit_binary, emit_quantified
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.index_scans import emit_lookups
+from themis_server.query.codegen.projection import selects_attributes
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.steps import (
@@ -154,10 +155,15 @@ class ExpressionWriter:
         match node:
             case Variable(id=variable):
                 return self._checked(node, self.bindings[variable].text())
-            case Object(members) if not any(isinstance(member, Spread) for member in members):
+            case Object():
                 return self._checked(node, self._object(node, self.output))
-            case Array(items) if not any(isinstance(item, Spread) for item in items):
-                return self._checked(node, f"[{', '.join([self.output(item) for item in items])}]")
+            case Array(items):
+                return self._checked(node, self._array(items, self.output))
+            case Call() if selects_attributes(node):
+                document, *names = node.arguments
+                self.constants[f"f_{node.name}"] = FUNCTIONS[node.name].call
+                arguments = self._arguments(node, [self.output(document), *map(self.value, names)])
+                return self._checked(node, f"select_attributes(run, f_{node.name}, {arguments})")
             case Subplan():
                 return self._checked(node, self._all_rows(node, is_output=True))
         return self.value(node)
@@ -199,17 +205,14 @@ class ExpressionWriter:
             case Index(of, key):
                 return f"member({self.value(of)}, {self.value(key)})"
             case Array(items):
-                return self._array(items)
+                return self._array(items, self.value)
             case Object():
                 return self._object(node, self.value)
             case Call() if id(node) in self.computed:
                 return self.computed[id(node)]
             case Call(name, arguments):
                 self.constants[f"f_{name}"] = FUNCTIONS[name].call
-                values = ", ".join([self.value(argument) for argument in arguments])
-                if self._checks is not None and id(node) in self._checks.arguments:
-                    values = f"*check_value_size([{values}], {self._checks.arguments[id(node)]})"
-                return f"f_{name}(run, {values})"
+                return f"f_{name}(run, {self._arguments(node, [self.value(argument) for argument in arguments])})"
             case Unary("!", operand):
                 return f"(not {self.truth(operand)})"
             case Unary("-", operand):
@@ -240,6 +243,11 @@ class ExpressionWriter:
                 return emit_lookups(self, node)
         raise AssertionError(f"unknown expression {type(node).__name__}")
 
+    def _arguments(self, call: Node, expressions: list[str]) -> str:
+        values = ", ".join(expressions)
+        size_max = None if self._checks is None else self._checks.arguments.get(id(call))
+        return values if size_max is None else f"*check_value_size([{values}], {size_max})"
+
     def _attribute(self, of: Node, name: str) -> str:
         if isinstance(of, Variable):
             known = self.bindings[of.id].attribute(name)
@@ -247,14 +255,14 @@ class ExpressionWriter:
                 return known
         return f"attribute({self.value(of)}, {name!r})"
 
-    def _array(self, items: tuple[Node, ...]) -> str:
+    def _array(self, items: tuple[Node, ...], value: Callable[[Node], str]) -> str:
         if any(isinstance(item, Spread) for item in items):
             parts = [
-                f"(True, {self.value(item.value)})" if isinstance(item, Spread) else f"(False, {self.value(item)})"
+                f"(True, {self.value(item.value)})" if isinstance(item, Spread) else f"(False, {value(item)})"
                 for item in items
             ]
             return f"spread_arrays(run, [{', '.join(parts)}])"
-        return f"[{', '.join([self.value(item) for item in items])}]"
+        return f"[{', '.join([value(item) for item in items])}]"
 
     def _object(self, node: Object, value: Callable[[Node], str]) -> str:
         """Generate an object literal. Of duplicate keys the last wins, as in Python."""
@@ -262,7 +270,7 @@ class ExpressionWriter:
         spreads: list[str] = []
         for member in node.members:
             if isinstance(member, Spread):
-                spreads += [f"{{{', '.join(parts)}}}", value(member.value)]
+                spreads += [f"{{{', '.join(parts)}}}", self.value(member.value)]
                 parts = []
             else:
                 parts.append(f"{self._key(member)}: {value(member.value)}")

@@ -1,7 +1,7 @@
 """Projection pushdown (the rule `read-used-attributes`): decode only the parts of documents that a plan uses.
 
-A document that is only returned is never parsed; its stored JSON is copied to the result. The rule changes the
-generated code and not the steps, so EXPLAIN shows the same projection with the rule disabled:
+A document that is only returned, also through KEEP or UNSET, is never decoded: its stored JSON is copied to the result.
+The rule changes the generated code and not the steps, so EXPLAIN shows the same projection with the rule disabled:
 
 Query:
     FOR u IN users FILTER u.age > 30 RETURN u.name
@@ -11,19 +11,24 @@ Plan:
       FILTER u.age > 30  about 33 rows
       RETURN u.name      about 33 rows
 
-Does not apply to a variable that is used as a whole, for example as a function argument.
+Does not apply to a variable that is used as a whole, for example as the argument of another function.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
 from themis_server.query.planner.analysis import defined_variables
 from themis_server.query.planner.steps import Block, GraphSearch, PathSearch, Result, Step, Subplan, Traversal, Variable
-from themis_server.query.tree import Array, Attribute, Member, Node, Object
+from themis_server.query.tree import Array, Attribute, Call, Member, Node, Object
 from themis_server.query.walk import children
+
+_VECTOR_MEASURES: Final = frozenset(
+    {"APPROX_NEAR_COSINE", "APPROX_NEAR_INNER_PRODUCT", "APPROX_NEAR_L2"}
+    | {"COSINE_SIMILARITY", "L1_DISTANCE", "L2_DISTANCE"}
+)
 
 
 class Use(NamedTuple):
@@ -32,15 +37,19 @@ class Use(NamedTuple):
     variable: int
     attribute: str | None = None
     is_text: bool = False
+    is_vector: bool = False
+    """Whether the attribute is the argument of a vector function, which does not need the digits of its numbers."""
 
 
 class Projection:
     """The parts of one variable that are used: attributes, its raw JSON (`text`), or the `whole` value."""
 
-    __slots__ = ("attributes", "text", "whole")
+    __slots__ = ("attributes", "exact", "text", "whole")
 
     def __init__(self) -> None:
         self.attributes: set[str] = set()
+        self.exact: set[str] = set()
+        """The attributes that are not only used as vectors."""
         self.text = False
         self.whole = False
 
@@ -53,6 +62,16 @@ class Projection:
     def fields(self) -> set[str]:
         """The attributes to decode from the stored JSON."""
         return self.attributes.difference(SYSTEM_ATTRIBUTES)
+
+    @property
+    def vectors(self) -> set[str]:
+        """The fields whose fractions can be decoded as plain doubles."""
+        return self.fields - self.exact
+
+
+def selects_attributes(call: Call) -> bool:
+    """Whether a call only copies some top-level attributes of a variable."""
+    return call.name in ("KEEP", "UNSET") and isinstance(call.arguments[0], Variable)
 
 
 def variable_uses(node: Node, *, is_output: bool = False) -> Iterator[Use]:
@@ -68,6 +87,8 @@ def variable_uses(node: Node, *, is_output: bool = False) -> Iterator[Use]:
         case Member(key, value) if is_output:
             yield from variable_uses(key)
             yield from variable_uses(value, is_output=True)
+        case Call():
+            yield from _call_uses(node, is_output=is_output)
         case Subplan(block):
             yield from variable_uses(block, is_output=is_output)
         case Block(steps):
@@ -91,15 +112,26 @@ def variable_uses(node: Node, *, is_output: bool = False) -> Iterator[Use]:
                 yield from variable_uses(child)
 
 
+def _call_uses(call: Call, *, is_output: bool) -> Iterator[Use]:
+    for at, argument in enumerate(call.arguments):
+        match argument:
+            case Attribute(Variable(id=variable), name) if call.name in _VECTOR_MEASURES:
+                yield Use(variable, name, is_vector=True)
+            case _:
+                yield from variable_uses(argument, is_output=is_output and not at and selects_attributes(call))
+
+
 def projections_of(uses: Iterable[Use]) -> dict[int, Projection]:
     """Combine uses into a projection per variable."""
     found: dict[int, Projection] = {}
-    for variable, attribute, is_text in uses:
+    for variable, attribute, is_text, is_vector in uses:
         projection = found.get(variable)
         if projection is None:
             projection = found[variable] = Projection()
         if attribute is not None:
             projection.attributes.add(attribute)
+            if not is_vector:
+                projection.exact.add(attribute)
         elif is_text:
             projection.text = True
         else:

@@ -3,11 +3,17 @@
 from __future__ import annotations
 
 import math
-from typing import Any
+from collections.abc import Callable
+from typing import Any, Final
+
+import msgspec
 
 from themis_server.query.errors import Number
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_number, to_string
+from themis_server.storage import exact_json
+
+_decode_shallow: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 
 
 def attribute(value: Any, name: str) -> Any:
@@ -44,6 +50,18 @@ def flattened(value: Any, levels: int) -> list[Any]:
                 flat.append(element)
         found = flat
     return found
+
+
+def select_attributes(run: Run, function: Callable[..., Any], value: Any, *names: Any) -> Any:
+    """Apply KEEP or UNSET to a result value. If that is raw JSON, its attributes are not decoded."""
+    if value.__class__ is not msgspec.Raw:
+        return function(run, value, *names)
+    try:
+        members = _decode_shallow(value)
+    except msgspec.ValidationError:  # not an object
+        return function(run, exact_json.decode(value), *names)
+    # Encoded at once, since each raw attribute keeps the entire document in memory.
+    return msgspec.Raw(exact_json.encode(function(run, members, *names)))
 
 
 def spread_arrays(run: Run, arrays: list[tuple[bool, Any]]) -> list[Any]:

@@ -59,9 +59,9 @@ class DocumentReader:
         return msgspec.Raw(self._writer.one(uuid, stored))
 
 
-def decoder(names: Sequence[str]) -> Callable[[bytes], tuple[Any, ...]]:
+def decoder(names: Sequence[str], vectors: Container[str] = ()) -> Callable[[bytes], tuple[Any, ...]]:
     """Return a function that decodes the given attributes of a stored value, in order; None for missing ones."""
-    return attributes.reader(names).row
+    return attributes.reader(names, vectors).row
 
 
 class FieldReader:
@@ -69,9 +69,9 @@ class FieldReader:
 
     __slots__ = ("_reader", "names")
 
-    def __init__(self, names: Sequence[str]) -> None:
+    def __init__(self, names: Sequence[str], vectors: Container[str] = ()) -> None:
         self.names = names
-        self._reader = attributes.reader(names)
+        self._reader = attributes.reader(names, vectors)
 
     def __call__(self, pairs: Iterable[Pair]) -> Iterator[tuple[Any, ...]]:
         """Decode the attributes of (uuid, stored value) pairs."""
