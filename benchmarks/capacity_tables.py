@@ -27,8 +27,8 @@ _STEPS: Final = {
     "restore": "restore",
     "replace a node": "replace a node",
 }
-_NOT_LINEAR: Final = ("group, again", "restart after kill -9", "drop")
-"""These depend on the size of a cache, on the length of the log and on timers."""
+_NOT_LINEAR: Final = ("group, again", "restart after kill -9")
+"""These depend on the size of a cache and on the length of the log."""
 _OTHER_FIGURES: Final = {
     "rebalance, fast, longest write": "longest write during the fast move",
     "failed": "failed client requests",

@@ -72,7 +72,7 @@ def run(bench: Bench) -> list[Figure]:
             "capacity for 90/10",
             capacity,
             "requests/s",
-            note=f"rows without a load: {_LIGHT_RATE_PER_S:.0f} requests/s",
+            note=f"clients send {_LIGHT_RATE_PER_S:.0f} requests/s unless a row names a load",
             grid=grid,
         ),
         *(Figure(name, one.megabytes_per_s, "MB/s") for name, one in runs.items()),
