@@ -282,6 +282,7 @@ test("an outage interrupts only its own series, and charts zoom by drag and by k
   await drag(5.5 / 24, 1.5 / 24);
   await expect(from).toHaveValue(/T01:[23]/);
   await expect(to).toHaveValue(/T05:[23]/);
+  await expect(user.the("combobox", "Time range")).toHaveValue("custom");
   await user.sees("avg of usage per 60 s");
   await expect.poll(segments).toEqual([1, 1]);
   for (const [button, start] of [

@@ -94,7 +94,8 @@ function TimeField({ label, value, onChange }: { label: string; value: number; o
 
 function Settings({ overview: { fields, tags }, asked }: { overview: Overview; asked: Question }) {
     const parameters = useParameters();
-    const isCustom = parameters.has("from") || parameters.has("to");
+    const last = parameters.has("zoom") ? null : parameters.get("last");
+    const isCustom = ["from", "to", "zoom"].some((name) => parameters.has(name));
     const setBound = (name: keyof Range) => (at: string) =>
         setParameters({
             last: [],
@@ -139,9 +140,9 @@ function Settings({ overview: { fields, tags }, asked }: { overview: Overview; a
             <Row sx={{ ml: { lg: "auto" }, rowGap: 2 }}>
                 <Choice
                     label="Time range"
-                    value={parameters.get("last") ?? (isCustom ? "custom" : "")}
+                    value={last ?? (isCustom ? "custom" : "")}
                     options={[["", "All"], ...LAST_MINUTES, ...(isCustom ? [["custom", "Custom"] as const] : [])]}
-                    onChange={(last) => setParameters({ last: last ? [last] : [], from: [], to: [], zoom: [] })}
+                    onChange={(one) => setParameters({ last: one ? [one] : [], from: [], to: [], zoom: [] })}
                 />
                 <TimeField label="From" value={asked.from} onChange={setBound("from")} />
                 <TimeField label="To" value={asked.to} onChange={setBound("to")} />
