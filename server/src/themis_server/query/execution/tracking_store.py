@@ -143,7 +143,7 @@ class TrackingStore:
         """Like `write`, with the mutation of each row for the staging area."""
         assert self.staged is not None
         outcomes = self.staged.write(collection, rows, before)
-        return self._record_writes(collection, [writes[-1][1] for writes in rows], before, outcomes)
+        return self._record_writes(collection, [writes[-1][-1] for writes in rows], before, outcomes)
 
     def _record_writes(
         self,

@@ -406,9 +406,10 @@ class Writer:
 
     def _row_writes(self, first: PendingWrite, net: Mutation) -> RowWrites:
         if not first.following:
-            return ((self._source(first), net),)
+            return ((self._source(first), first.number, net),)
         *earlier, last = [pending for pending in (first, *first.following) if pending.changes]
-        return [*[(self._source(one), self._mutation(first, one.new)) for one in earlier], (self._source(last), net)]
+        writes = [*[(one, self._mutation(first, one.new)) for one in earlier], (last, net)]
+        return [(self._source(one), one.number, change) for one, change in writes]
 
     def _mutation(self, first: PendingWrite, document: Document | None) -> Mutation:
         if document is None:

@@ -348,9 +348,13 @@ class Dependencies:
             return failed
         winners: dict[bytes, int] = {}
         losses: list[tuple[int, list[int]]] = []
-        claims = sorted([(one.write, one.fields, value) for value, some in self._duplicates.items() for one in some])
-        for write, group in groupby(claims, lambda claim: claim[0]):
-            wanted = {value: fields for _, fields, value in group}
+        claims = [
+            (self._claim_order(one), one.write, one.fields, value)
+            for value, some in self._duplicates.items()
+            for one in some
+        ]
+        for (_, write), group in groupby(sorted(claims), lambda claim: claim[:2]):
+            wanted = {value: fields for _, _, fields, value in group}
             lost = next((value for value in wanted if value in winners and winners[value] not in failed), None)
             if lost is not None:
                 losses.append((winners[lost], fail(write, wanted[lost])))
@@ -358,6 +362,15 @@ class Dependencies:
                 winners |= dict.fromkeys(wanted, write)
         void = {write for winner, writes in losses if winner in failed and winner not in writes for write in writes}
         return {write: fields for write, fields in failed.items() if write not in void} or failed
+
+    def _claim_order(self, claim: Violation) -> tuple[int, int]:
+        """Return a sort key for the row that took a unique value, which later rows of its document have kept."""
+        staged, write = self._staged, claim.write
+        while (previous := staged.previous[write]) != ABSENT:
+            if signature(self._after(previous), claim.fields) != signature(self._after(write), claim.fields):
+                break
+            write = previous
+        return staged.input_order[write], write
 
     def _earlier_offenders(self, collection: int, offenders: dict[int, Fields]) -> Iterator[tuple[int, Fields]]:
         """Yield the offenders among the earlier writes to the same documents, which saves an evaluation for each."""

@@ -67,8 +67,8 @@ class StagedWrite(msgspec.Struct, frozen=True, array_like=True, gc=False):
         return self.change.versions[0]
 
 
-RowWrites = Sequence[tuple[int, Mutation]]
-"""The writes of consecutive rows to one document, each with its source row; `ABSENT` if those are not tracked."""
+RowWrites = Sequence[tuple[int, int, Mutation]]
+"""The writes to one document, each with its source row (`ABSENT` if untracked) and its `PendingWrite.number`."""
 
 _encode_block: Final = msgspec.msgpack.Encoder().encode
 _decode_block: Final = msgspec.msgpack.Decoder(list[StagedWrite]).decode
@@ -204,6 +204,9 @@ class StagingArea:
         self.context = context
         self.writes = _Records(context.spill)
         self.source = Vector(context.spill)
+        self.input_order = Vector(context.spill)
+        """Sorts writes as their input rows were before the grouping by document; ties are already in that order."""
+        self._first_input = self._last_input = 0
         self.collection = Vector(context.spill, "H")
         self.previous = Vector(context.spill)
         """The write before it to the same document, or `ABSENT`."""
@@ -242,7 +245,8 @@ class StagingArea:
     # For writers
 
     def begin_operation(self, name: str) -> None:
-        """Show a collection as it is from now on."""
+        """Show a collection as it is from now on. A subquery's operation begins again for each outer row."""
+        self._first_input = self._last_input
         if self.rewound.pop(name, None) is not None:
             del self.overlays[name], self.growth[name]
 
@@ -272,7 +276,7 @@ class StagingArea:
         if collection.name not in self.overlays:
             images = _Images(self.writes, self.latest[number], self._first_placeholder)
             self.overlays[collection.name] = Overlay(collection.namespace, images)
-        changes = [writes[-1][1] for writes in rows]
+        changes = [writes[-1][-1] for writes in rows]
         failures = [self._failure(collection, change) for change in changes]
         completed: dict[bytes, bytes] = {}
         if collection.id > 0 and (collection.has_schema or context.findings.has_new_schema):
@@ -317,12 +321,12 @@ class StagingArea:
                 raise needs_revisions()
 
     def _add(self, collection: int, writes: RowWrites, before: bytes | None, completed: bytes) -> WriteOutcome:
-        name, last = self.context.collections[collection].name, writes[-1][1]
+        name, last = self.context.collections[collection].name, writes[-1][-1]
         version, overlay = self._first_placeholder + len(self.source) + len(writes) - 1, self.overlays[name]
         if overlay.is_indexed:
             overlay.reindex(last.uuid, last.document and values.pack(version, completed or last.document))
         self.growth[name] += (last.document is not None) - (before is not None)
-        for source, change in writes:
+        for source, input_row, change in writes:
             number = len(self.source)
             previous = self.latest[collection].put(change.uuid, number)
             if source == ABSENT:  # each document then stands alone
@@ -331,6 +335,8 @@ class StagingArea:
             write = StagedWrite(change, completed if change is last else b"", before if retains else None)
             self.writes.append(write)
             self.source.append(source)
+            self.input_order.append(position := self._first_input + input_row)
+            self._last_input = max(self._last_input, position)
             self.collection.append(collection)
             self.previous.append(previous)
             self.size.append(len(write.document or b""))
