@@ -54,6 +54,7 @@ class WrongClock:
         file.write_text(_RIGHT if not self.monotonic else self.setting)
         environment = {
             "LD_PRELOAD": str(path),
+            "PYTHONPATH": str(Path(__file__).with_name("faketime")),
             "FAKETIME_TIMESTAMP_FILE": str(file),
             "FAKETIME_CACHE_DURATION": "1",
             "FAKETIME_DONT_FAKE_MONOTONIC": "0" if self.monotonic else "1",

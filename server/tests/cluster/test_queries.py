@@ -281,13 +281,11 @@ def test_an_index_is_built_on_every_node_also_when_a_leader_is_lost(cluster: Clu
     }
 
 
-def test_a_node_that_leads_nothing_answers_from_what_it_has(own_cluster: Cluster) -> None:
-    cluster = own_cluster
-    fill(cluster, "left", 100)
-    follower = cluster.nodes[2]
-    cluster.kill(follower)
-    cluster.start(follower)
-    until(lambda: ask(cluster, follower, "RETURN 1").status_code == 200, "the node to be back")
-    assert follower.id not in cluster.leaders().values()
-    text = "LET found = (FOR l IN left RETURN l.n) RETURN SUM(found)"  # it is not split
-    assert ask(cluster, follower, text).json()["results"] == [4950]
+def test_a_node_that_leads_nothing_answers_from_what_it_has(tmp_path: Path) -> None:
+    with Cluster.formed(tmp_path / "cluster", shards=2) as cluster:  # fewer than nodes
+        fill(cluster, "left", 100)
+        cluster.balanced()
+        leaders = cluster.leaders().values()
+        follower = next(node for node in cluster.nodes if node.id not in leaders)
+        text = "LET found = (FOR l IN left RETURN l.n) RETURN SUM(found)"  # it is not split
+        assert ask(cluster, follower, text).json()["results"] == [4950]
