@@ -204,10 +204,9 @@ class Batches:
     ) -> None:
         """Read locally after one wait for all read barriers; reads whose barrier fails become remote."""
         used = {shard_id: local.replicas[shard_id] for shard_id in set(local.shard_ids)}
-        now_s = self._now_s()
         proofs = {}
         for shard_id, replica in used.items():
-            if replica.view.lease_until_s <= now_s:
+            if not replica.has_lease:
                 with suppress(Rejected):  # deposed since the items were routed
                     proofs[shard_id] = replica.begin_barrier(ReadRequirement(collections=local.collections.values()))
         if proofs:

@@ -499,12 +499,15 @@ class Group:
         self.view.ownership_ahead = self.machine.ownership
         self.view.index_dependencies = self.machine.index_dependencies
         self.view.claim = None
+        self.view.has_unapplied_commits = bool(self.others)
 
     def publish_leadership(self) -> None:
         """Publish the term and the leader's claim, before messages are sent and after a state write."""
         view, raft = self.view, self.raft
         term = view.term_ahead = raft.term if self.members.voters else 0
-        is_current = raft.commit == view.applied and self.machine.state.applied_term == term
+        is_applied = raft.commit == view.applied
+        view.has_unapplied_commits = not is_applied and bool(self.others)
+        is_current = is_applied and self.machine.state.applied_term == term
         may_claim = is_current and raft.role == "leader" and len(self.halves) == 1
         view.claim = LeaderClaim(term, self.halves[0]) if may_claim else None
 

@@ -36,6 +36,7 @@ class GroupView:
         "fresh_at_s",
         "group",
         "has_lost_entries",
+        "has_unapplied_commits",
         "index_dependencies",
         "installs",
         "intents",
@@ -94,6 +95,8 @@ class GroupView:
         """A sequence lock: odd while a snapshot replaces the state. Readers compare it before and after reading."""
         self.lease_until_s = 0.0
         """The lease expiry on `clock.monotonic_s()`: `inf` for a sole voter, 0 for no lease."""
+        self.has_unapplied_commits = False
+        """Another replica may already serve an entry that is not visible here. Set before the commit is sent."""
         self.fresh_at_s = -inf
         """The state includes every write acknowledged before this monotonic time. A leader does not use it."""
         self.members: Members = NO_MEMBERS

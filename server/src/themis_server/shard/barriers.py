@@ -170,8 +170,7 @@ async def wait_for_barriers(barriers: Sequence[asyncio.Future[None]], timeout_s:
             await asyncio.wait(pending, timeout=timeout_s)
     finally:
         for barrier in barriers:
-            if not barrier.cancel() and not barrier.cancelled():
-                barrier.exception()  # mark it as retrieved
+            barrier.cancel()
 
 
 def _rejection(error: Exception) -> Rejected:

@@ -13,6 +13,9 @@ Another thread applies writes concurrently, so the order of the steps matters:
     3  `check_read`   check the lease: if it still holds now, no other leader can have acknowledged a write; and
                       take `version_ahead`, which covers writes that became visible during the read
 
+A lease covers only acknowledged writes. A follower can apply a commit and serve it to a strong read while the leader
+is still syncing, so a strong read that begins before the leader has applied it needs a barrier.
+
 A write intent may belong to a transaction that has committed, so a read waits for the intents on its data that exist
 once the replica is fresh. Later intents belong to concurrent transactions and are ignored.
 
@@ -188,6 +191,11 @@ class View(Protocol):
         ...
 
     @property
+    def has_unapplied_commits(self) -> bool:
+        """Whether another replica may already serve an entry that is not visible here."""
+        ...
+
+    @property
     def fresh_at_s(self) -> float:
         """The state includes everything acknowledged before this reading of the monotonic clock; -inf: not known."""
         ...
@@ -215,6 +223,7 @@ class ReadStart(msgspec.Struct, frozen=True, gc=False):
     confirmed: bool = False
     ownership: ShardOwnership = UNASSIGNED
     intents: tuple[Intent, ...] = ()
+    has_unapplied_commits: bool = False
 
 
 class ReadGrant(msgspec.Struct, frozen=True, gc=False):
@@ -259,7 +268,7 @@ def check_read(raft_id: int, view: View, need: ReadRequirement, before: ReadStar
         return Verdict.NEEDS_BARRIER
     leased = view.lease_until_s > now_s
     if need.level == Level.STRONG:
-        if not leased and not before.confirmed:
+        if not before.confirmed and (not leased or before.has_unapplied_commits):
             return Verdict.NEEDS_BARRIER
         # A leader deposed during its barrier has a follower's guarantee: current as of the start of the read.
         current = leased or view.is_leader

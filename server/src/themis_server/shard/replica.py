@@ -330,7 +330,7 @@ class Replica:
     def _await_intents(self, need: ReadRequirement, barrier: asyncio.Future[None], failures: Failures) -> None:
         """Complete a barrier once the intents that block the read right now are resolved."""
         if failures:
-            barrier.set_exception(failures[self.group])
+            _fail(barrier, failures[self.group])
             return
         view = self.view
         blocking = {intent.version for intent in blocking_intents(view.intents, need)} if view.intents else None
@@ -344,7 +344,7 @@ class Replica:
             if resolved.result():
                 barrier.set_result(None)
             else:
-                barrier.set_exception(lock_timeout(self.shard_id))
+                _fail(barrier, lock_timeout(self.shard_id))
 
         resolved = self.applied.watch(lambda: all(one.version not in blocking for one in view.intents), INTENT_WAIT_S)
         resolved.add_done_callback(finish)
@@ -383,6 +383,7 @@ class Replica:
     def capture_start(self, *, confirmed: bool = False) -> ReadStart:
         """Capture the replica's state before storage is read."""
         view = self.view
+        has_unapplied_commits = view.has_unapplied_commits  # first: if there are none, what follows covers all commits
         return ReadStart(
             view.version,
             view.fresh_at_s,
@@ -390,6 +391,7 @@ class Replica:
             confirmed,
             view.ownership,
             view.intents,  # last: it then covers the version and the freshness above
+            has_unapplied_commits,
         )
 
     def check_read(self, need: ReadRequirement, before: ReadStart) -> ReadGrant | Verdict:
@@ -439,7 +441,7 @@ class Replica:
     def has_lease(self) -> bool:
         """Whether it can serve strong reads without a barrier right now."""
         until_s = self.view.lease_until_s
-        return until_s > 0 and until_s > self._now_s()
+        return until_s > 0 and until_s > self._now_s() and not self.view.has_unapplied_commits
 
     @property
     def role(self) -> str:
@@ -537,3 +539,8 @@ class Replica:
             if size >= bytes_max:
                 return pairs, True
         return pairs, len(pairs) == limit
+
+
+def _fail(barrier: asyncio.Future[None], error: ThemisServerError) -> None:
+    barrier.set_exception(error)
+    barrier.exception()  # its request may have ended, and asyncio logs an exception that was never retrieved

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from math import inf
 
 import pytest
@@ -10,7 +11,7 @@ from server.tests.unit.replication.harness import succeeded
 from server.tests.unit.replication.network import TIMING, Member, Network, put_command
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.envelope import decode, kind_of
-from themis_server.replication.group import NotLeader
+from themis_server.replication.group import NotLeader, Proposal
 from themis_server.replication.membership import Members
 
 TIMEOUT_NOW = 14
@@ -227,6 +228,27 @@ def test_a_confirmed_leader_has_a_lease_and_keeps_it_while_its_group_is_awake() 
         raise AssertionError("the group went on for ever")
     for other in followers(network):
         assert other.driver.views[1].lease_until_s == 0
+
+
+def test_a_leader_announces_no_commit_that_its_lease_reads_could_miss(monkeypatch) -> None:
+    network, leader = leased()
+    view, group, send = leader.driver.views[1], leader.driver.groups[1], leader.outbox.send
+    flags = []
+
+    def observe(to: int, envelope: bytes) -> None:
+        if group.raft.commit > view.applied:
+            flags.append(view.has_unapplied_commits)
+        send(to, envelope)
+
+    monkeypatch.setattr(leader.outbox, "send", observe)
+    turn = leader.turn
+    with monkeypatch.context() as patch:  # each acknowledgement arrives together with the next write
+        patch.setattr(leader, "turn", lambda work: turn(replace(work, proposals={1: [Proposal(put_command(1), 0)]})))
+        network.run(5)
+    network.run(5)
+
+    assert set(flags) == {True}
+    assert not view.has_unapplied_commits
 
 
 def test_no_successor_is_elected_before_a_lease_has_run_out() -> None:

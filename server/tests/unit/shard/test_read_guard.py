@@ -59,6 +59,16 @@ def test_a_strong_read_needs_a_barrier_or_a_lease_that_outlasts_the_storage_read
     assert judged(leader, STRONG, proven=True) == ReadGrant("leader", 0, 60)
 
 
+def test_a_lease_does_not_cover_a_strong_read_that_began_before_a_commit_was_applied() -> None:
+    leader = View(is_leader=True, leader=1, lease_until_s=inf)
+    behind = ReadStart(50, -inf, 0, has_unapplied_commits=True)
+    confirmed = ReadStart(50, -inf, 0, confirmed=True, has_unapplied_commits=True)
+
+    assert check_read(ME, leader, STRONG, behind, NOW_S) is Verdict.NEEDS_BARRIER
+    assert check_read(ME, leader, STRONG, confirmed, NOW_S) == ReadGrant("leader", 0, 60)
+    assert check_read(ME, leader, ReadRequirement(Level.BOUNDED, 1), behind, NOW_S) == ReadGrant("leader", 0, 60)
+
+
 def test_a_strong_read_on_a_deposed_leader_reports_the_age_of_its_barrier() -> None:
     assert judged(View(), STRONG, proven=True, fresh_at_s=99.9) == ReadGrant("follower", 100, 60)
 
