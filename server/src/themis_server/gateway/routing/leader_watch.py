@@ -61,6 +61,8 @@ class WatchedCall:
 
     def check(self, now_s: float) -> None:
         """Abandon the call if all its shards have other leaders and no response is to be expected."""
+        if self.abandoned:  # a busy loop has not resumed its task yet
+            return
         routing = self._watch.routing
         for place, before in zip(self._places, self._leaders, strict=True):
             leader = routing.known_leader(place)
