@@ -171,7 +171,8 @@ def _run_moves(options: argparse.Namespace) -> Report:
         coverage = Coverage(Path(probes), options.nodes, options.placement or "hashed")
 
         def adjusted(plan: forming.Plan) -> forming.Plan:
-            program, settings = str(coverage.instrumented_server(options.plant)), {**moves.SETTINGS, **plan.settings}
+            program = str(coverage.instrumented_server(options.plant))
+            settings = {**moves.SETTINGS, **(moves.NO_CRASH_SETTINGS if options.no_crashes else {}), **plan.settings}
             return replace(plan, hosts="one", base_port=ports.block(), program=program, settings=settings)
 
         with _cluster(options, undo, adjusted) as cluster:

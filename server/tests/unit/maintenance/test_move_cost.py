@@ -15,12 +15,13 @@ from themis_server.admission.controller import AdmissionController
 from themis_server.errors import outcome_unknown
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
+from themis_server.indexes.secondary.entries import Index
 from themis_server.maintenance.moves import service
 from themis_server.maintenance.moves.mover import StepSize
 from themis_server.metadata import moves
 from themis_server.metadata.topology import Pace
 from themis_server.statemachine import idempotency, move_manifest, move_rows, rules
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.command import BackfillIndex, SetIndexes, WriteOp, encode_command
 from themis_server.statemachine.move_commands import Tally
 from themis_server.storage import keys, memory, placement
 from themis_server.storage.engine import Overlay
@@ -66,6 +67,33 @@ async def test_a_move_reads_its_source_once_and_of_its_target_only_what_it_broug
         moved = entities(node)[2] - before[2]
         assert 10 < moved == before[1] - entities(node)[1]
         assert read == {1: before[1], 2: moved}
+
+
+@pytest.mark.parametrize("has_manifest", [True, False])
+async def test_a_step_takes_fewer_rows_the_more_indexes_they_have(has_manifest, monkeypatch):
+    monkeypatch.setattr(service, "_STEP", StepSize(60, 1 << 20))
+    monkeypatch.setattr(rules, "MOVE_MANIFESTS", rules.NEWEST + (not has_manifest))
+    async with Node() as node:
+        await write_batch(node)
+        ((key, _),) = node.state.scan(b"E", b"F", 1)
+        indexes = tuple([Index(number, (f"f{number}",)) for number in range(1, 13)])
+        command = SetIndexes(move_rows.collection_of(keys.without_shard(key)), 1 << 20, "default", indexes)
+        for group in (1, 2):
+            await node.replicas.by_group[group].propose(encode_command(command))
+            for index in indexes:
+                backfill = BackfillIndex(command.collection, index.number, 1000)
+                await node.replicas.by_group[group].propose(encode_command(backfill))
+        counts = [entities(node)]
+
+        async def count():
+            counts.append(entities(node))
+
+        node.after_step = count
+        await node.move(1, 2, HALF)
+
+        assert counts[-1].total() == 800
+        for shard in (1, 2):
+            assert max([abs(after[shard] - before[shard]) for before, after in pairwise(counts)]) in (4, 5)
 
 
 async def test_the_record_of_a_batch_brings_only_the_items_that_move():

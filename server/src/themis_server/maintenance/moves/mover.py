@@ -14,6 +14,7 @@ from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any, Final, NamedTuple, TypeAlias, TypeVar
 
+from themis_server.maintenance.moves.index_costs import IndexCosts
 from themis_server.maintenance.moves.range_scan import RangeScan
 from themis_server.metadata import moves
 from themis_server.metadata.topology import Move, Topology, shard_id
@@ -215,10 +216,12 @@ class _Mover:
                 copied += [key for key, _ in rows if key.startswith(move_rows.DATA)]
                 move_rows.count(initial, rows)
                 yield from self._subtract_deltas(initial, source, first, cursor)
-            if number:
-                self._on_import((yield AwaitSend()))
-            yield StartSend(move.target, self._import(source, rows, cursor, self._target.record.logged))
-            self._size = yield Rest(move_rows.size_of(rows))
+            for batch in IndexCosts(source.reader, move.source).batches([key for key, _ in rows], self._size.rows):
+                if number or batch.start:
+                    self._on_import((yield AwaitSend()))
+                after = rows[batch.stop][0] if batch.stop < len(rows) else cursor
+                yield StartSend(move.target, self._import(source, rows[batch], after, self._target.record.logged))
+                self._size = yield Rest(move_rows.size_of(rows[batch]))
         self._on_import((yield AwaitSend()))
         if self._has_manifest:
             result = yield from self._send(move.source, ExtendManifest(move.id, start, cursor, tuple(copied), initial))
@@ -400,8 +403,18 @@ class _Mover:
         move_id = self._move.id
         while record.id == move_id and record.phase == Phase.PURGING:
             self._size = yield Rest()
-            record = (yield from self._send(group, PurgeRows(move_id, self._size.rows))).record
+            limit = self._purge_limit((yield ReadSource()), group, record.cursor or b"")
+            record = (yield from self._send(group, PurgeRows(move_id, limit))).record
         yield ChangeTopology(partial(moves.end, move_id=move_id))
+
+    def _purge_limit(self, reader: ReadView, group: int, cursor: bytes) -> int:
+        source, limit = self._move.source, self._size.rows
+        costs = IndexCosts(reader, source)
+        if group != source or not move_manifest.exists(reader, source):  # the next rows are unknown
+            return max(limit // costs.highest(), 1)
+        listed = move_manifest.next_keys(reader, source, cursor, limit)
+        count: int = next(costs.batches(listed, limit)).stop
+        return count if count < len(listed) else limit
 
     # Effects
 
