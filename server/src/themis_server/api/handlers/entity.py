@@ -17,11 +17,11 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, precondition_failed
 from themis_server.gateway.commands import ABSENT, PRESENT
+from themis_server.gateway.context import RequestContext
 from themis_server.gateway.entities import Written
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, QualifiedName
-from themis_server.security.rights import Principal
-from themis_server.shard.read_guard import STRONG, Level
+from themis_server.shard.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
@@ -68,11 +68,13 @@ class EntityHandlers:
 
     def get_by_key(self, call: Call) -> Awaitable[Response]:
         """Return the document with a key."""
-        return self._by_key(call, self._get)
+        return self._by_key(call, self._get, consistency_of(call, call.query()))
 
-    async def _by_key(self, call: Call, handle: Callable[[Call, str, str], Awaitable[Response]]) -> Response:
+    async def _by_key(
+        self, call: Call, handle: Callable[[Call, str, str], Awaitable[Response]], consistency: Consistency = STRONG
+    ) -> Response:
         """Handle a request by URN, and report a missing entity by the key that the request gives."""
-        prefix, uuid, name = await self._address(call)
+        prefix, uuid, name = await self._address(call, consistency)
         try:
             return await handle(call, prefix, uuid)
         except ThemisServerError as error:
@@ -187,13 +189,13 @@ class EntityHandlers:
         check_document(document, self._rules)
         key = call.idempotency_key()
         uuid = str(uuid4()) if key is None else uuid_of_idempotency_key(key)
-        prefix = await self._prefix(call.principal, namespace, collection, str(query["model"]))
+        prefix = await self._prefix(self._context(principal=call.principal), namespace, collection, str(query["model"]))
         written = await self._entities.write(
             self._context(principal=call.principal), WriteOp.PUT, prefix, uuid, document, ABSENT, key, is_new=True
         )
         return _write_response(written, prefix + written.uuid, 201, f'ETag: "{written.version}"\r\n')
 
-    async def _address(self, call: Call, *, creates: bool = False) -> _Address:
+    async def _address(self, call: Call, consistency: Consistency = STRONG, *, creates: bool = False) -> _Address:
         """Resolve the key in the path to an entity address."""
         query = call.query()
         namespace, collection, text = call.path_values()
@@ -201,15 +203,14 @@ class EntityHandlers:
             key = key_of(text)
         except InvalidName as error:
             raise ThemisServerError(ErrorCode.INVALID_NAME, str(error)) from None
-        prefix = await self._prefix(call.principal, namespace, collection, str(query["model"]) if creates else None)
+        context = self._context(consistency, call.principal)
+        prefix = await self._prefix(context, namespace, collection, str(query["model"]) if creates else None)
         return _Address(prefix, key.uuid, key.name)
 
-    async def _prefix(self, principal: Principal, namespace: str, collection: str, model: str | None) -> str:
+    async def _prefix(self, context: RequestContext, namespace: str, collection: str, model: str | None) -> str:
         """Return a collection's URN prefix; for a missing collection, that of `model` if one is given."""
         try:
-            found = await self._resolver.resolve(
-                self._context(principal=principal), QualifiedName(namespace, collection), Action.READ
-            )
+            found = await self._resolver.resolve(context, QualifiedName(namespace, collection), Action.READ)
         except ThemisServerError as error:
             if model is None or error.code not in (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND):
                 raise
