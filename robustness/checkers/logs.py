@@ -33,8 +33,13 @@ def check(said: Mapping[str, str], expected: Collection[str]) -> Verdict:
                         f"{node_id} wrote a traceback outside its logger: {_end_of_traceback(lines[at + 1 :])}"
                     )
             elif event.get("level") in ("error", "critical") and event.get("event") not in expected:
-                problems.append(f"{node_id}: {line[:_LINE_MAX]}")
+                problems.append(f"{node_id}: {_shorten(line)}")
     return verdict(NAME, problems, len(said))
+
+
+def _shorten(line: str) -> str:
+    """Keep both ends of a long line: the event comes first, and its exception last."""
+    return line if len(line) <= 2 * _LINE_MAX else f"{line[:_LINE_MAX]} ... {line[-_LINE_MAX:]}"
 
 
 def _end_of_traceback(lines: Sequence[str]) -> str:

@@ -27,6 +27,8 @@ from robustness.model_based.transactions import TRANSACTIONS
 from robustness.model_based.writes import Prediction, Write
 from robustness.processes import wait_for
 
+_INDEX_POLL_S: Final = 0.25
+"""A listing asks every shard about every index, and builds yield to such requests."""
 PATIENCE_S: Final = 90.0
 _RETRY_S: Final = 0.1
 _NO_SUCH_COLLECTION: Final = 1203
@@ -317,6 +319,7 @@ class Session:
             lambda: all(index["state"] != "building" for index in self.demand(listing).body["items"]),
             f"the indexes of {collection.name}",
             PATIENCE_S,
+            _INDEX_POLL_S,
         )
 
     def demand(

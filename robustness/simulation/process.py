@@ -31,7 +31,7 @@ from themis_server.shard.pending import PendingRequests
 from themis_server.shard.read_guard import Level
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine.command import Result
+from themis_server.statemachine.command import Locked, Result
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.intents import Intent
@@ -196,7 +196,9 @@ class Process:
             self.loop.call_soon(self.agent.replaced)
 
         def show(index: int, term: int, payload: bytes, results: list[Result], overlay: Overlay) -> None:
-            self.world.note(self.id, "apply", f"g{group} entry {index} term {term}", results)
+            # The order of a set differs between processes.
+            shown = [f"locked by {sorted(one.holders)}" if isinstance(one, Locked) else one for one in results]
+            self.world.note(self.id, "apply", f"g{group} entry {index} term {term}", shown)
             is_new = index > self.world.checks.chronicles[group].last
             self.world.checks.now_us = self.world.now_us
             self.world.checks.entry_applied(self.id, group, index, term, payload, results)

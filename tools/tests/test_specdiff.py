@@ -420,7 +420,7 @@ def wider_request(document: Document) -> None:
 
 @additive
 def narrower_answer(document: Document) -> None:
-    schema(document, "Count")["maximum"] = 2**40
+    schema(document, "Shard")["properties"]["leader_term"] = schema(document, "Count") | {"maximum": 2**40}
     schema(document, "Shard")["properties"]["leader"]["type"] = "string"
 
 

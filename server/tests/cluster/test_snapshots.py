@@ -98,10 +98,13 @@ def test_every_kind_of_query_reads_the_state_in_which_it_began(db: ThemisClient,
 
 def test_explain_shows_only_the_access_paths_that_a_snapshot_has(db: ThemisClient) -> None:
     snapshot = db.with_options(consistency="snapshot")
-    for query, path in ((NEAREST, "vector search"), (BEST, "full-text search"), (FIRST, "ordered index scan")):
+    for query, path in ((NEAREST, "vector search"), (BEST, "full-text search")):
         assert path in plan(db, query)
         assert path not in plan(snapshot, query)
     assert "index range scan" in plan(snapshot, BY_INDEX)
+    assert "ordered index scan" in plan(snapshot, FIRST)
+    stats = snapshot.query(FIRST).stats
+    assert stats.documents_scanned + stats.documents_looked_up < 50
 
 
 def test_batches_counts_and_single_reads_take_the_level_and_listings_and_writes_refuse_it(
