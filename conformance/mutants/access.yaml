@@ -429,12 +429,13 @@
   - integration/access/test_revocation.py::test_a_revocation_ends_the_long_poll_of_the_topology
 
 - name: reader-locks
-  about: "A query writes or locks without the role writer."
+  about: "A query writes, locks or records an idempotency key without the role writer."
   file: themis_server/coordinator/data_service.py
   find: "await self._services.gateway.access.require(self.reads.context.principal, \"writer\", self._namespace)"
   replace: "pass"
   cases:
   - integration/access/test_isolation.py::test_only_a_writer_writes_or_locks_by_query
+  - integration/access/test_isolation.py::test_a_read_only_token_cannot_use_up_the_idempotency_key_of_its_user
 
 - name: foreign-graph-found
   about: "A query finds a foreign graph."
@@ -443,14 +444,6 @@
   replace: "pass"
   cases:
   - integration/access/test_isolation.py::test_a_repeated_query_is_not_answered_in_a_foreign_namespace
-
-- name: reader-records-key
-  about: "A reader records an idempotency key."
-  file: themis_server/coordinator/data_service.py
-  find: "await access.require(principal, \"writer\", self._namespace)"
-  replace: "pass"
-  cases:
-  - integration/access/test_isolation.py::test_a_read_only_token_cannot_use_up_the_idempotency_key_of_its_user
 
 - name: reader-replays-write
   about: "A reader gets the rows of an earlier write."
@@ -682,7 +675,7 @@
   find: " or not self._access.owns(principal, job.creator)"
   replace: ""
   cases:
-  - integration/access/test_table.py::test_row[getImport]
+  - integration/access/test_isolation.py::test_an_import_is_hidden_from_other_writers_of_its_namespace
 
 - name: import-into-foreign-namespace
   about: "An import starts in a foreign namespace."

@@ -269,7 +269,7 @@ class QueryDataService:
     async def serve(self, request: Request) -> Reply | ErrorReply:
         """Handle a request of the worker."""
         try:
-            if type(request) in _WRITES:
+            if type(request) in _WRITES or (isinstance(request, RecordSwap) and request.expected is not None):
                 await self._services.gateway.access.require(self.reads.context.principal, "writer", self._namespace)
             with self.reads.trace:
                 return make_reply(request.number, await self._handlers[type(request)](request))
@@ -446,12 +446,10 @@ class QueryDataService:
         self.transaction.record = record
         access, principal = self._services.gateway.access, self.reads.context.principal
         if request.expected is not None:
-            await access.require(principal, "writer", self._namespace)
-        elif not access.allows(principal, "writer", self._namespace):
+            return await record.swap(request.fingerprint, request.expected, request.wanted)
+        if not access.allows(principal, "writer", self._namespace):
             return b""  # only a writer may have the rows of an earlier write again
-        if request.expected is None:
-            return await record.read(request.fingerprint)
-        return await record.swap(request.fingerprint, request.expected, request.wanted)
+        return await record.read(request.fingerprint)
 
     async def _lock(self, request: Lock) -> None:
         if not self._is_closed:  # otherwise the locks would never be released

@@ -301,6 +301,12 @@ def test_a_read_only_token_cannot_use_up_the_idempotency_key_of_its_user(tenants
         assert outcome(tenants["cluster"]("POST", "/query/aql", other, Idempotency_Key=key)) == 200
 
 
+def test_an_import_is_hidden_from_other_writers_of_its_namespace(tenants: Tenants) -> None:
+    path = "/imports/" + tenants["writer"].ok("POST", "/imports", {"file_name": "a.json", "size": 7})["import_id"]
+    assert [outcome(tenants[name]("GET", path)) for name in ("writer", "admin")] == [200, "import_not_found"]
+    tenants["writer"].ok("DELETE", path)
+
+
 def test_a_foreigner_neither_sees_nor_spends_a_quota(tenants: Tenants) -> None:
     tenants.root.ok("PUT", "/access/quotas/shop", {"requests_per_s": 1, "concurrent_queries": 1})
     with ExitStack() as cleanup:
