@@ -313,14 +313,16 @@ class Session:
         self.demand(Request("DELETE", f"{_indexes(collection)}/{index.name}"), HTTPStatus.OK, HTTPStatus.NOT_FOUND)
 
     def wait_for_indexes(self, collection: Collection) -> None:
-        """Wait until no index of a collection is being built."""
-        listing = Request("GET", _indexes(collection))
-        wait_for(
-            lambda: all(index["state"] != "building" for index in self.demand(listing).body["items"]),
-            f"the indexes of {collection.name}",
-            PATIENCE_S,
-            _INDEX_POLL_S,
-        )
+        """Wait until no index of a collection is being built; raises `TimeoutError` if the builds stall."""
+        listing, seen, deadline_s = Request("GET", _indexes(collection)), set[tuple[str, float]](), 0.0
+        while builds := {
+            (one["name"], one["progress"]) for one in self.demand(listing).body["items"] if one["state"] == "building"
+        }:
+            if not builds <= seen:
+                seen, deadline_s = seen | builds, time.monotonic() + PATIENCE_S
+            elif time.monotonic() > deadline_s:
+                raise TimeoutError(f"the indexes of {collection.name} made no progress for {PATIENCE_S:g} s: {builds}")
+            time.sleep(_INDEX_POLL_S)
 
     def demand(
         self, request: Request, *statuses: int, node: int | None = None, origin: Request | None = None

@@ -99,8 +99,8 @@
   about: Whoever believes that it leads serves strong reads.
   changes:
     - function: themis_server.shard.read_guard:check_read
-      old: 'if not leased and not before.confirmed:'
-      new: 'if not leased and not before.confirmed and not view.is_leader:'
+      old: 'if not before.confirmed and (not leased'
+      new: 'if not before.confirmed and not view.is_leader and (not leased'
   caught_by: [strong reads are linearizable, reads meet their reported lag]
   seeds: 300
 
