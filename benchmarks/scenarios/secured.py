@@ -19,7 +19,7 @@ MIX = f"90% reads, 10% writes, {_CONNECTIONS} connections"
 MIX_WITH_LEASES = f"90% reads, 10% writes with leases, {_CONNECTIONS} connections"
 _MIX_KINDS = [mixed.READ] * 9 + [mixed.WRITE]
 _KEYS = 20_000
-KILLS, _KILLS_QUICK = 6, 1
+KILLS, _KILLS_QUICK = 30, 1
 
 
 def run(bench: Bench) -> list[Figure]:
