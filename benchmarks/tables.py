@@ -198,5 +198,6 @@ def _quote(rows: Sequence[QuotedRow], results: Mapping[str, ScenarioRecord]) -> 
 
 
 def _range(values: Sequence[float]) -> str:
-    low, high = (number(float(f"{value:.3g}")) for value in (min(values), max(values)))
+    texts = (number(float(f"{value:.3g}")) for value in (min(values), max(values)))
+    low, high = (f"{text}.0" if len(text) == 1 else text for text in texts)  # not "1 times"
     return low if low == high else f"{low} to {high}"
