@@ -266,8 +266,12 @@ class QueryTransaction:
             options = options._replace(identity=identity, value=self.record.stamped(receipt.value))
         context, when = self._bounded_context(), None if time_limit is None else time_limit.when()
         locked, self._locked = self._locked, None
-        if request.is_part or request.is_dry_run or not (items or receipt):
+        if request.is_dry_run or not (items or receipt):
             return await self._service.run(context, items, options, provenance, locked)
+        if request.is_part:
+            options = options._replace(idempotency_key=self._writer.part_key())
+            report = await self._service.run(context, items, options, provenance, locked)
+            return report._replace(replayed=False)  # only an attempt of this very call can have used the key
         self._set_time_limit(None)
         self.is_in_doubt = True
         try:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import secrets
 from collections.abc import Callable, Sequence
 from typing import Final, NamedTuple
 
@@ -58,7 +59,12 @@ class QueryWriter:
         self._resolver = gateway.resolver
         self._writes = gateway.writes
         self._quotas = gateway.storage_quotas
+        self._topology = gateway.routing.topology
         self.validate = validate
+
+    def part_key(self) -> str | None:
+        """Return a new idempotency key, with which a part is retried after a failover. A single node needs none."""
+        return f"part\n{secrets.token_hex(16)}" if len(self._topology.current.nodes) > 1 else None
 
     async def apply(
         self,
@@ -94,10 +100,11 @@ class QueryWriter:
             await self.require_room(collection.namespace, writes)
         handle = await self.resolve(context, collection)
         updates = frozenset([handle.collection.id.to_bytes(4) + one.uuid for one in changes if one.is_update])
-        options = WriteOptions(key, atomic=atomic, updates=updates)
+        options = WriteOptions(key or self.part_key(), atomic=atomic, updates=updates)
         results = await self._writes.write(handle, writes, options, provenance)
         if atomic and any(map(_is_too_large, results)):
-            results = await self._writes.write(handle, writes, options._replace(atomic=False), provenance)
+            options = WriteOptions(key or self.part_key(), updates=updates)
+            results = await self._writes.write(handle, writes, options, provenance)
         for (position, mutation), result in zip(mutations.items(), results, strict=True):
             if isinstance(result, Applied):
                 outcome, stored = result.outcome, result.write.document

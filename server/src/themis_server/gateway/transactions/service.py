@@ -308,7 +308,7 @@ class TransactionService:
                 await transaction.check_patches()
             await self._record_failures(transaction, request, provenance)
             return None if request.failures else Report([], False, b"")
-        identity = None if is_failed and options.identity is not None else _identity(request)
+        identity = None if is_failed and options.identity is not None else _identity(request, transaction.anchor)
         errors = {at: Failure.of(one) for at, one in request.failures.items() if isinstance(one, ThemisServerError)}
         recorded = _Recorded(transaction.provenance.session, errors, b"" if is_failed else options.value)
 
@@ -522,7 +522,7 @@ def _requested(item: Item) -> Write:
     return Write(op, item.handle.collection.id, uuid, document, expect, True, name)
 
 
-def _identity(request: _Request) -> Identity | None:
+def _identity(request: _Request, anchor: PlacementKey) -> Identity | None:
     """Return where a request is recorded. For one write that is where a plain write records it."""
     options, items = request.options, request.items
     if options.identity is not None or options.idempotency_key is None:
@@ -531,7 +531,7 @@ def _identity(request: _Request) -> Identity | None:
     assert key is not None
     writes = tuple(map(_requested, items))
     atomic = len(writes) > 1 and not options.independent
-    return Identity(digest(key, options.part), fingerprint(writes, atomic=atomic), request.anchor)
+    return Identity(digest(key, options.part), fingerprint(writes, atomic=atomic), anchor)
 
 
 def _results(

@@ -155,7 +155,7 @@ class Transaction:
     ) -> None:
         """Begin an attempt whose home shard owns `anchor`; an empty `priority` marks a first attempt."""
         self._environment = environment
-        self._anchor = anchor
+        self.anchor = anchor
         self._limits = environment.commands.limits
         self.table_epoch = environment.router.table_epoch
         self._catalog_revision: int | None = None
@@ -198,7 +198,7 @@ class Transaction:
 
     def successor(self, lease_ms: int) -> Transaction:
         """Begin the next attempt of the same transaction."""
-        return Transaction(self._environment, self.context, self._anchor, self.coordinator.priority, lease_ms)
+        return Transaction(self._environment, self.context, self.anchor, self.coordinator.priority, lease_ms)
 
     def group_of(self, write: Write) -> int:
         """Return the Raft group that owns a written entity."""
