@@ -172,7 +172,7 @@ def _run_moves(options: argparse.Namespace) -> Report:
 
         def adjusted(plan: forming.Plan) -> forming.Plan:
             program = str(coverage.instrumented_server(options.plant))
-            settings = {**moves.SETTINGS, **(moves.NO_CRASH_SETTINGS if options.no_crashes else {}), **plan.settings}
+            settings = {**moves.SETTINGS, **plan.settings}
             return replace(plan, hosts="one", base_port=ports.block(), program=program, settings=settings)
 
         with _cluster(options, undo, adjusted) as cluster:

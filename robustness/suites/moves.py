@@ -26,8 +26,6 @@ from tools import tree
 
 SETTINGS: Final = {"query.runtime_max_s": "120", "cluster.node_lease_s": "4"}
 """The machine may be busy, and a killed controller is to be replaced soon."""
-NO_CRASH_SETTINGS: Final = {"raft.election_ticks": "40"}
-"""An election that only a busy machine causes would leave writes without an idempotency key in doubt."""
 PAUSE_S: Final = 0.6
 """Between the transactions of a client; it leaves the model-based tester its share of a small machine."""
 _TIMEOUT_S: Final = 60.0

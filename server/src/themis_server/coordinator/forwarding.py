@@ -128,7 +128,7 @@ class QueryForwarder:
         """Like `_send`, but give up on a deposed leader. One that is alive may finish a write."""
         may_write = _may_write(request)
         try:
-            async with self._leader_watch.watch(node.node_id, [place], is_long=may_write):
+            async with self._leader_watch.watch(node.node_id, [place], is_repeatable=not may_write):
                 return await self._send(node, request)
         except TimeoutError:
             if may_write:

@@ -214,6 +214,25 @@ async def test_a_write_to_a_leader_that_stands_still_waits_no_longer_than_for_an
                 assert (await writing).served.node_id != paused.me.node_id
 
 
+async def test_a_brief_stall_of_the_leader_leaves_no_write_in_doubt(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(leader_watch, "_GRACE_S", 60.0)
+    async with InProcessCluster() as cluster:
+        group = cluster.group_of(1)
+        stalled = cluster.leader(group)
+        others = cluster.others(stalled)
+        await others[0].entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        cluster.silent = lambda node_id, method: node_id == stalled.me.node_id
+        stalled.held = True
+        unkeyed, keyed = (
+            asyncio.create_task(others[0].entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, key))
+            for key in (None, "key")
+        )
+        after_failover = await keyed
+        stalled.held, cluster.silent = False, lambda node_id, method: False
+
+        assert (await unkeyed).version > after_failover.version
+
+
 async def test_a_deposed_leader_that_is_heard_may_answer() -> None:
     async with InProcessCluster() as cluster:
         group = cluster.group_of(1)

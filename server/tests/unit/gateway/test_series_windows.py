@@ -15,7 +15,7 @@ import polars as pl
 import pytest
 
 from server.tests.unit.series_node import DAY_MS, SeriesNode
-from tools.matrices import is_sampled
+from tools.matrices import is_sampled, seeds
 
 MINUTE_MS = 60_000
 CHANGES = [
@@ -37,7 +37,7 @@ OF_ANY_VALUE = ("count", "first", "last")
 AGGREGATES = (*OF_ANY_VALUE, "sum", "avg", "min", "max", "stddev", "p50", "p99.9", "increase", "rate", "delta")
 FIELDS = ("counter", "level", "rare")
 SERIES = [{"dc": "east", "host": "a"}, {"dc": "east", "host": "b"}, {"dc": "west", "host": "c"}]
-SEEDS = range(4 if is_sampled() else 100)
+SEEDS = seeds(4 if is_sampled() else 100)
 QUERIES = 8
 
 Cells = dict[tuple[str, str, int], Any]

@@ -448,7 +448,7 @@ class Dispatcher:
         self, host: ShardHost, node_id: str, jobs: list[Job[P, R]], request: ShardRequest[P], operation: Operation[P, R]
     ) -> list[R | Failure]:
         """Call a presumed leader. Also raises `ResponseLost` once it is deposed and stays silent."""
-        watched = self._leader_watch.watch(node_id, [job.place for job in jobs])
+        watched = self._leader_watch.watch(node_id, [job.place for job in jobs], is_repeatable=operation.repeatable)
         try:
             async with watched:
                 return await operation.call(host, request)

@@ -1,13 +1,13 @@
 """Abandons calls to a leader that has been deposed and does not respond.
 
 A paused or partitioned node closes no connection, and is only declared lost after `peer.silence_s`. Its shards have new
-leaders long before that, so the waiting request is retried there, or fails, at once.
+leaders long before that, so the waiting request is retried there at once. A write that cannot be repeated waits
+longer: only the former leader can tell its outcome, and it may merely have been busy.
 """
 
 from __future__ import annotations
 
 import asyncio
-import math
 from collections.abc import Sequence
 from types import TracebackType
 from typing import Final, Self
@@ -22,21 +22,34 @@ PATIENCE_S: Final = 2.0
 """How long a deposed but reachable leader may take to respond. It learns the outcome of a write from its
 successor, within a few syncs on a slow disk.
 """
+_GRACE_S: Final = 1.5
+"""How long a deposed leader may stay silent before a call that cannot be repeated is abandoned. Together with the
+election, this is within the failover target of 3 s.
+"""
 
 
 class WatchedCall:
     """The context of one call. If it is abandoned, its body is cancelled and it raises TimeoutError."""
 
-    __slots__ = ("_began_s", "_elsewhere_since_s", "_leaders", "_limit", "_node_id", "_patience_s", "_places", "_watch")
+    __slots__ = (
+        "_began_s",
+        "_is_repeatable",
+        "_leaders",
+        "_limit",
+        "_node_id",
+        "_overdue_since_s",
+        "_places",
+        "_watch",
+    )
 
-    def __init__(self, watch: LeaderWatch, node_id: str, places: Sequence[Placement], patience_s: float) -> None:
-        self._patience_s = patience_s
+    def __init__(self, watch: LeaderWatch, node_id: str, places: Sequence[Placement], *, is_repeatable: bool) -> None:
+        self._is_repeatable = is_repeatable
         self._watch = watch
         self._node_id = node_id
         self._places = places
         self._leaders = [watch.routing.known_leader(place) for place in places]
         self._began_s = watch.now_s()
-        self._elsewhere_since_s: float | None = None
+        self._overdue_since_s: float | None = None
         self._limit = asyncio.timeout(None)
 
     @property
@@ -68,11 +81,13 @@ class WatchedCall:
             leader = routing.known_leader(place)
             # Only a leader learned after the call began counts; an earlier belief may be outdated.
             if leader in (None, before, self._node_id):
-                self._elsewhere_since_s = None
+                self._overdue_since_s = None
                 return
-        if self._elsewhere_since_s is None:
-            self._elsewhere_since_s = now_s
-        if routing.is_silent(self._node_id) or now_s - self._elsewhere_since_s >= self._patience_s:
+        is_silent = routing.is_silent(self._node_id)
+        if self._overdue_since_s is None or not (self._is_repeatable or is_silent):
+            self._overdue_since_s = now_s
+        patience_s = (0.0 if is_silent else PATIENCE_S) if self._is_repeatable else _GRACE_S
+        if now_s - self._overdue_since_s >= patience_s:
             self._limit.reschedule(self._watch.loop_time())
 
 
@@ -86,9 +101,9 @@ class LeaderWatch:
         """The oldest first."""
         self._timer: asyncio.TimerHandle | None = None
 
-    def watch(self, node_id: str, places: Sequence[Placement], *, is_long: bool = False) -> WatchedCall:
-        """Return the context for a call to the presumed leader of some shards. A long one ends only on silence."""
-        return WatchedCall(self, node_id, places, math.inf if is_long else PATIENCE_S)
+    def watch(self, node_id: str, places: Sequence[Placement], *, is_repeatable: bool = True) -> WatchedCall:
+        """Return the context for a call to the presumed leader of some shards."""
+        return WatchedCall(self, node_id, places, is_repeatable=is_repeatable)
 
     def loop_time(self) -> float:
         """Return the loop's time, seconds."""
