@@ -1,4 +1,4 @@
-"""Colocated namespaces on real nodes: the upgrade that allows them, the released SDK, and quorum loss."""
+"""Colocated namespaces on real nodes: mixed releases, the released SDK, and quorum loss."""
 
 from __future__ import annotations
 
@@ -11,7 +11,6 @@ import pytest
 
 from server.tests.cluster.harness import Cluster, until
 from server.tests.cluster.test_recovery import applied, lose, planned, surveyed
-from themis import ThemisClient
 from tools import previous
 
 pytestmark = pytest.mark.slow
@@ -37,27 +36,25 @@ with themis.ThemisClient(sys.argv[1:], namespace="acme") as db:
 """
 
 
-def test_colocation_is_refused_until_the_last_node_is_upgraded(tmp_path: Path) -> None:
+def test_a_cluster_of_two_releases_serves_a_colocated_tenant(tmp_path: Path) -> None:
     with Cluster.formed(tmp_path, program=str(previous.prepare().program)) as cluster:
-        first, _, last = cluster.nodes
-        for node in cluster.nodes:
-            if node is last:
-                assert f"{last.id} runs 0.4" in cluster.ask(first, "POST", "/namespaces", json=_ACME).json()["detail"]
-                assert "placement" in cluster.ask(last, "POST", "/namespaces", json=_ACME).json()["detail"]
-            cluster.stop(node)
-            cluster.install(node)
-            cluster.start(node)
-            cluster.whole()
+        upgraded = cluster.nodes[0]
+        cluster.stop(upgraded)
+        cluster.install(upgraded)
+        cluster.start(upgraded)
+        cluster.whole()
 
-        until(lambda: cluster.ask(first, "POST", "/namespaces", json=_ACME).status_code == 201, "colocation")
-        with ThemisClient([last.endpoint], namespace="acme") as db:
-            db.put("document", "things", "a", {"n": 1})
-            assert db.get("document", "things", "a") == {"n": 1}
+        cluster.ask(upgraded, "POST", "/namespaces", json=_ACME).raise_for_status()
+        count = "UPSERT {_key: 'a'} INSERT {_key: 'a', n: 1} UPDATE {n: OLD.n + 1} IN things RETURN NEW.n"
+        for expected, node in enumerate(cluster.nodes, 1):
+            answer = cluster.ask(node, "POST", "/query/aql", json={"namespace": "acme", "query": count})
+            assert answer.json().get("results") == [expected], answer.text
 
 
 def test_a_lagging_follower_serves_the_released_sdk_nothing_stale_and_is_recovered(tmp_path: Path) -> None:
-    released = previous.prepare()
-    environment = {**os.environ, "PYTHONPATH": str(released.home / "clients/python/src")}
+    released = previous.known("0.4")  # the last SDK that does not know placements
+    previous.unpack(released, tmp_path)
+    environment = {**os.environ, "PYTHONPATH": str(tmp_path / "clients/python/src")}
     with Cluster.formed(tmp_path / "cluster", settings={"catalog.default_placement": "colocated"}) as cluster:
         *others, follower = cluster.nodes
         command = [sys.executable, "-c", _RELEASED_CLIENT, *[node.endpoint for node in reversed(cluster.nodes)]]

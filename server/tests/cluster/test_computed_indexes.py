@@ -110,6 +110,7 @@ def check_attribute_index(db):
     assert not db.create_index("users", ["length(cm)"]).expressions
 
 
+@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_an_index_of_release_0_4_keeps_its_meaning_and_new_kinds_wait_for_the_upgrade(tmp_path):
     release = previous.prepare("0.4")
@@ -123,7 +124,7 @@ def test_an_index_of_release_0_4_keeps_its_meaning_and_new_kinds_wait_for_the_up
         _backup(release.admin, cluster, "create", tmp_path / "backups")
         for node in cluster.nodes:
             cluster.stop(node)
-            cluster.install(node)
+            cluster.install(node, str(previous.prepare("0.5").program))
             cluster.start(node)
             cluster.whole()
             for body in [{"fields": ["UPPER(a)"]}, {"fields": ["a"], "where": "b"}] if node is cluster.nodes[0] else ():
@@ -132,6 +133,12 @@ def test_an_index_of_release_0_4_keeps_its_meaning_and_new_kinds_wait_for_the_up
 
         check_attribute_index(db)
         until(lambda: cluster.ask(cluster.nodes[0], "POST", path, json={"fields": ["_key"]}).is_success, "the upgrade")
+        for node in cluster.nodes:
+            cluster.stop(node)
+            cluster.install(node)
+            cluster.start(node)
+            cluster.whole()
+        check_attribute_index(db)
         _backup(ADMIN, cluster, "restore", tmp_path / "backups", "--overwrite")
         check_attribute_index(db)
         assert db.create_index("users", ["UPPER(mail)"], wait=True).expressions

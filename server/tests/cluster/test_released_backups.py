@@ -11,7 +11,7 @@ from server.tests import backup_data
 from server.tests.cluster.harness import ADMIN, Cluster, client
 from tools import node_keys, previous
 
-_RELEASES = previous.RELEASES[previous.RELEASES.index("0.4") :]
+_RELEASES = [name for name in previous.RELEASES[previous.RELEASES.index("0.4") :] if name in previous.TESTED]
 
 
 def _backup(program: Path, cluster: Cluster, *arguments: object) -> None:

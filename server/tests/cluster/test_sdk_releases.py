@@ -202,8 +202,12 @@ def test_this_sdk_uses_the_indexes_schemas_and_points_of_the_server_before(older
         assert db.query("FOR one IN things RETURN one.a") == [1]
 
 
-def test_the_release_before_refuses_placement_and_scope(older: str) -> None:
-    with ThemisClient([older], namespace="unplaced") as db:
+@pytest.mark.full
+def test_release_0_4_refuses_placement_and_scope() -> None:
+    with (
+        scratch_node.running("sdk-releases-unplaced", previous.prepare("0.4").program) as endpoint,
+        ThemisClient([endpoint], namespace="unplaced") as db,
+    ):
         with pytest.raises(BadRequest, match="placement"):
             db.create_namespace("unplaced", placement="colocated")
         assert db.create_namespace("unplaced").placement is None
