@@ -9,13 +9,12 @@ import signal
 import pytest
 from hypothesis import HealthCheck, settings
 
-from tools import node_keys
-from tools.matrices import is_due, is_sampled
+from tools import matrices, node_keys
+from tools.runs import record
+from tools.runs.plugins import Recorder, Sampler
 
 # No property is refuted by a machine that is busy with something else.
-settings.register_profile(
-    "repository", deadline=None, suppress_health_check=[HealthCheck.too_slow], derandomize=is_sampled()
-)
+settings.register_profile("repository", deadline=None, suppress_health_check=[HealthCheck.too_slow])
 settings.load_profile("repository")
 
 # A shell starts what it sends to the background deaf to Ctrl-C, and so would be all that the tests start and interrupt.
@@ -30,26 +29,20 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     group.addoption("--encrypted", action="store_true", help="encrypt the nodes that tests start")
 
 
+@pytest.hookimpl(tryfirst=True)  # before Hypothesis reads its seed
 def pytest_configure(config: pytest.Config) -> None:
-    """Apply them."""
+    """Apply the options, and the variables that `./themis test` sets."""
     if config.getoption("--encrypted"):
         os.environ[node_keys.VARIABLE] = "1"
-
-
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Reduce the tests to the sample, unless `-k` or `-m` selects them."""
-    if is_sampled() and not config.option.keyword and not config.option.markexpr:
-        config.hook.pytest_deselected(items=[item for item in items if not _is_in_sample(item)])
-        items[:] = filter(_is_in_sample, items)
+    if matrices.is_sampled() and not config.option.keyword and not config.option.markexpr:
+        config.pluginmanager.register(Sampler())
+    if matrices.ROTATION_VARIABLE in os.environ and config.getoption("hypothesis_seed", None) is None:
+        config.option.hypothesis_seed = str(matrices.SEED)
+    # A pytest that a test starts is not part of the run.
+    if record.VARIABLE in os.environ and "PYTEST_CURRENT_TEST" not in os.environ:
+        config.pluginmanager.register(Recorder(config, os.environ[record.VARIABLE]))
 
 
 def pytest_collection_finish() -> None:
     """Keep the garbage collector from traversing all modules and test items again and again."""
     gc.freeze()
-
-
-def _is_in_sample(item: pytest.Item) -> bool:
-    if item.get_closest_marker("full"):
-        return False
-    is_slow = item.get_closest_marker("slow") or item.config.getoption("--all-slow")
-    return not is_slow or bool(item.get_closest_marker("core")) or is_due(item.nodeid)

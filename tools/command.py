@@ -124,7 +124,12 @@ def _parser() -> argparse.ArgumentParser:
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     test.add_argument("names", metavar="NAME", nargs="*", help="a part, see below (default: all)")
-    test.add_argument("--full", action="store_true", help="run every test and whole matrices, which takes hours")
+    test.add_argument(
+        "--full", action="store_true", help="run every test, which takes hours; resumes an earlier run of the same tree"
+    )
+    test.add_argument(
+        "--carry-over", action="store_true", help="like --full, but also skip what passed before the tree changed"
+    )
     test.set_defaults(verb=_test, passes_on=True)
 
     conformance = verbs.add_parser(
@@ -325,7 +330,7 @@ def _test(options: argparse.Namespace, rest: list[str]) -> int:
         return 2
     names = options.names or known
     bootstrap.ensure("tests", needs(names))
-    return run_suite(names, rest, full=options.full)
+    return run_suite(names, rest, full=options.full or options.carry_over, carry_over=options.carry_over)
 
 
 def _conformance(options: argparse.Namespace, _rest: list[str]) -> int:

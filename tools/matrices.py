@@ -1,18 +1,49 @@
-"""Selects the slow tests and matrix cases that `./themis test` samples. Other runs include everything."""
+"""Selects the slow tests, matrix cases and seeds of `./themis test`. Other runs include all tests and cases."""
 
 from __future__ import annotations
 
 import hashlib
 import os
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Final, TypeVar
+
+from tools import tree
 
 T = TypeVar("T")
 
-ROTATION: Final = 1
-"""Selects the sample. It is in the tree so that CI runs what its author ran; raise it by one with each feature."""
 ONE_OF: Final = 16
 VARIABLE: Final = "TEST_ONE_OF"
+ROTATION_VARIABLE: Final = "TEST_ROTATION"
+_SOURCES: Final = {
+    "server/src": "*.py",
+    "server/native/src": "*.rs",
+    "clients/python/src": "*.py",
+    "clients/javascript/src": "*.ts",
+    "clients/java/src/main": "*.java",
+    "admin-ui/src": "*.ts*",
+}
+_ROTATION_BYTES: Final = 2048
+_SEEDS_PER_ROTATION: Final = 1000
+
+
+def rotation_of(root: Path) -> int:
+    """Return the rotation of a tree, which moves by one for every 2 KiB that the product's sources grow or shrink.
+
+    A hash would draw a new sample after every edit, so that any attempt at a fix would take the failing test out of it.
+    """
+    sizes = (path.stat().st_size for folder, pattern in _SOURCES.items() for path in (root / folder).rglob(pattern))
+    return sum(sizes) // _ROTATION_BYTES
+
+
+ROTATION: Final = int(os.environ.get(ROTATION_VARIABLE) or rotation_of(tree.ROOT))
+"""Selects the sample and the seeds. It depends on the tree alone, so CI runs what its author ran."""
+SEED: Final = ROTATION * _SEEDS_PER_ROTATION
+
+
+def seeds(count: int) -> range:
+    """Return seeds that no other rotation has."""
+    return range(SEED, SEED + count)
 
 
 def one_of(environment: Mapping[str, str] = os.environ) -> int:

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import heapq
+import re
 import xml.etree.ElementTree as ET
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
+_PYTEST_NAME = re.compile(r"([\w.-]*\btest_\w+)((?:\.\w+)*)(::.*)")
 _FAILURES_SHOWN = 10
 _LINES_SHOWN = 12
 _LINE_SHOWN = 300
@@ -28,6 +30,17 @@ def failures(reports: Iterable[Path]) -> list[str]:
     found = [failure for report in reports for failure in _failures(ET.parse(report).getroot())]
     left_out = len(found) - _FAILURES_SHOWN
     return [*found[:_FAILURES_SHOWN], *([f"and {left_out} more"] if left_out > 0 else [])]
+
+
+def failed_names(reports: Iterable[Path]) -> list[str]:
+    """Name all failed tests. Those of pytest get their node IDs."""
+    roots = (ET.parse(report).getroot() for report in reports)
+    return [_node_id(failure.partition("\n")[0]) for root in roots for failure in _failures(root)]
+
+
+def _node_id(name: str) -> str:
+    match = _PYTEST_NAME.fullmatch(name)
+    return f"{match[1].replace('.', '/')}.py{match[2].replace('.', '::')}{match[3]}" if match else name
 
 
 def slowest(reports: Iterable[Path], count: int) -> list[tuple[float, str]]:

@@ -12,7 +12,7 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import IO, NamedTuple
 
@@ -20,6 +20,8 @@ from tools import bootstrap, matrices, programs, reports, sdks, tree
 from tools.machine import Need
 from tools.programs import Program
 from tools.progress import seconds
+from tools.runs import baseline, record
+from tools.runs.record import Entry, Outcome, Record
 from tools.scheduling import Part, Timing, overlapped
 from tools.sdks import Sdk
 
@@ -97,16 +99,19 @@ class Result:
 
 
 class Invocation(NamedTuple):
-    """How the parts are run: the arguments for their programs, and whether they run every test."""
+    """How the parts are run: the arguments for their programs, whether they run every test, and where results go."""
 
     passed_on: Sequence[str] = ()
     full: bool = False
+    record: Record | None = None
 
     def environment(self) -> dict[str, str]:
         """Return the variables of a part. The caller's own may resize a sample, but not reduce a full run."""
+        rotation = {matrices.ROTATION_VARIABLE: str(matrices.ROTATION), "TEST_FIRST_SEED": str(matrices.SEED)}
+        common = {**bootstrap.environment(), **rotation}
         if self.full:
-            return {**bootstrap.environment(), matrices.VARIABLE: "1", "TEST_SEEDS": str(_SEEDS)}
-        return {matrices.VARIABLE: str(matrices.ONE_OF), "TEST_SEEDS": str(_SAMPLED_SEEDS), **bootstrap.environment()}
+            return {**common, matrices.VARIABLE: "1", "TEST_SEEDS": str(_SEEDS)}
+        return {matrices.VARIABLE: str(matrices.ONE_OF), "TEST_SEEDS": str(_SAMPLED_SEEDS), **common}
 
 
 class ProcessExit(NamedTuple):
@@ -116,20 +121,29 @@ class ProcessExit(NamedTuple):
     cpu_s: float = 0.0
 
 
-def run_suite(names: Sequence[str], passed_on: Sequence[str], *, full: bool = False) -> int:
+def run_suite(names: Sequence[str], passed_on: Sequence[str], *, full: bool = False, carry_over: bool = False) -> int:
     """Run the named parts, show a table in the suite's own order and the sums.
 
     Args:
         names: Which parts.
         passed_on: Arguments for the parts' programs.
-        full: Whether to run every test instead of the sample.
+        full: Whether to run every test instead of the sample. Such a run resumes from its record.
+        carry_over: Whether a full run also leaves out what passed on other revisions of the tree.
 
     Returns:
         0 if everything passed, else 1.
     """
-    begun_s = time.monotonic()
-    invocation = Invocation(passed_on, full)
     chosen = [part for part in PARTS if part.name in names]
+    if passed_on:  # they may select or alter tests, so the results say nothing about a whole part
+        return _run_parts(chosen, Invocation(passed_on, full))
+    if full:
+        return _run_parts(chosen, Invocation(full=True, record=Record.of_tree(carry_over=carry_over)))
+    with tempfile.TemporaryDirectory() as folder:
+        return _run_parts(chosen, Invocation(record=Record(Path(folder, "sample.jsonl"), "sample")))
+
+
+def _run_parts(chosen: Sequence[Part], invocation: Invocation) -> int:
+    begun_s = time.monotonic()
     programs.install(program for part in chosen for program in part.programs)
     try:
         run = _run if len(chosen) == 1 else _run_captured
@@ -147,14 +161,27 @@ def run_suite(names: Sequence[str], passed_on: Sequence[str], *, full: bool = Fa
     for name, why in failures.items():
         print("\n".join([f"\nFailures in {name}:", *why]))
     _print_times(results, time.monotonic() - begun_s)
-    if not full:
+    print(f"{matrices.ROTATION_VARIABLE}={matrices.ROTATION} repeats this run's sample and seeds on a changed tree.")
+    if not invocation.full:
         print("Slow tests were sampled; --full runs them all.")
+    elif invocation.record:
+        print(invocation.record.summary([part.name for part in PARTS]))
+    if invocation.record:
+        _update_baseline(invocation.record)
     # Again in brief, since only the end of a long log may be kept.
     for name, why in failures.items():
         for failure in why:
             print(f"FAILED {name}: {' '.join(failure.split())}"[:_BRIEF_CHARACTERS])
     print(closing_line(results), flush=True)
     return 1 if any(result.failed for result in results) else 0
+
+
+def _update_baseline(results: Record) -> None:
+    """Add the test files of the parts that have passed. Each of them was unchanged, or ran whole."""
+    tests = (e for part in results.passed_parts() for e in results.passed_tests(part, tree.ROOT, time.time()).values())
+    passed = {test.file: test.file_digest for test in tests}
+    if passed and baseline.update(tree.ROOT, passed):
+        print(f"Changed test files have passed. Commit {baseline.FILE}, so that later runs sample them again.")
 
 
 def _print_times(results: Sequence[Result], took_s: float) -> None:
@@ -226,7 +253,7 @@ def judge(name: str, counts: tuple[int, int, int], *, status: int, took_s: float
 
 def _run(part: Part, invocation: Invocation) -> Result:
     print(f"\n=== {part.name}: {part.about}", flush=True)
-    result = _measured(part, invocation, None)
+    result = _recorded(part, invocation, None)
     print(f"=== {part.name}: {result.verdict} in {seconds(result.took_s)}", flush=True)
     return result
 
@@ -235,21 +262,43 @@ def _run_captured(part: Part, invocation: Invocation) -> Result:
     """Run a part beside others, and print its output when it has ended."""
     print(f"--- {part.name} has started", flush=True)
     with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as output:
-        result = _measured(part, invocation, output)
+        result = _recorded(part, invocation, output)
         output.seek(0)
         verdict = f"=== {part.name}: {result.verdict} in {seconds(result.took_s)}"
         print(f"\n=== {part.name}: {part.about}\n{output.read()}{verdict}", flush=True)
     return result
 
 
-def _measured(part: Part, invocation: Invocation, output: IO[str] | None) -> Result:
+def _recorded(part: Part, invocation: Invocation, output: IO[str] | None) -> Result:
+    """Run what the record lacks of a part, and add the result to it."""
+    results = invocation.record
+    if results is None:
+        return _measured(part, invocation, output)
+    if done := results.passed_parts().get(part.name):
+        print(f"It has already passed on revision {done.revision}.", file=output, flush=True)
+        return Result(part.name, done.passed, 0, done.skipped, 0.0)
+    resumed = results.passed_tests(part.name, tree.ROOT, time.time()).values()
+    result = _measured(part, invocation, output, len(resumed))
+    # A part that relies on tests of another revision has not passed on this one.
+    revision = next((test.revision for test in resumed if test.revision != results.revision), "")
+    outcome: Outcome = "failed" if result.failed else "passed"
+    failures = reports.failed_names(reports_of(part.name, tree.REPORTS)) or ["outside of a test"] * result.failed
+    entry = Entry(
+        f"{revision}..{results.revision}" if revision else results.revision, part.name, outcome, result.took_s
+    )
+    results.append(replace(entry, passed=result.passed, skipped=result.skipped, failures=failures))
+    return result
+
+
+def _measured(part: Part, invocation: Invocation, output: IO[str] | None, resumed: int = 0) -> Result:
     tree.REPORTS.mkdir(parents=True, exist_ok=True)
     for stale in reports_of(part.name, tree.REPORTS):
         stale.unlink()
     begun = time.monotonic()
     status, cpu_s = _execute(part, invocation, output)
+    passed, failed, skipped = read_reports(part.name, tree.REPORTS)
     return judge(
-        part.name, read_reports(part.name, tree.REPORTS), status=status, took_s=time.monotonic() - begun, cpu_s=cpu_s
+        part.name, (passed + resumed, failed, skipped), status=status, took_s=time.monotonic() - begun, cpu_s=cpu_s
     )
 
 
@@ -265,11 +314,12 @@ def _execute(part: Part, invocation: Invocation, output: IO[str] | None = None) 
         return ProcessExit(1)
     tox = [str(tree.VENV / "bin" / "tox"), "run", "-q", "-e", part.name, "-c", str(tree.ROOT / "tox.ini")]
     command = [*tox, *(("--", *invocation.passed_on) if invocation.passed_on else ())]
+    recording = {record.VARIABLE: invocation.record.variable(part.name)} if invocation.record else {}
     is_captured = output is not None
     with subprocess.Popen(
         [*(_LOW_PRIORITY if is_captured and part.timing is Timing.NONE else ()), *command],
         cwd=tree.ROOT,
-        env=invocation.environment(),
+        env=invocation.environment() | recording,
         stdin=subprocess.DEVNULL,
         stdout=output,
         stderr=output,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import subprocess
 from pathlib import Path
 
@@ -20,6 +21,11 @@ JAVA = ROOT / "clients" / "java"
 CONSOLE = ROOT / "admin-ui"
 CONFORMANCE = ROOT / "conformance"
 REPORTS = CACHE / "test"
+
+
+def digest(path: Path) -> str:
+    """Return a short digest of a file's content; empty if there is no such file."""
+    return hashlib.sha256(path.read_bytes()).hexdigest()[:12] if path.is_file() else ""
 
 
 def tracked_files(root: Path = ROOT) -> list[Path]:

@@ -21,7 +21,7 @@ CHECKERS = {"audits", "transfers", "list-append", "feed", "model", "points", "ex
 
 def play(out: Path, *flags: str) -> tuple[set[str], dict[str, int]]:
     command = [sys.executable, "-m", "robustness.chaos", "--suite", "moves", "--shards", "3", "--out", str(out), *flags]
-    command += ["--seed", "1798364785"]  # the same requests in every run; only their timing differs
+    command += ["--seed", str(matrices.SEED)]
     done = subprocess.run(command, cwd=Path(__file__).parents[2], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     (played,) = json.loads((out / "report.json").read_text())["rounds"]

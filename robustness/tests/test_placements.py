@@ -15,6 +15,7 @@ from robustness.model_based.run import Options, run
 from robustness.placement import PLACEMENTS, Placement, create_namespace
 from robustness.probe import ask_json
 from robustness.workloads.keys import KeyRing
+from tools import matrices
 from tools.cluster.state import ClusterError
 
 FAULTS = ("--minutes", "0.8", "--faults", "kill-leader,pause-leader,kill-follower,partition-bridge")
@@ -43,7 +44,7 @@ def test_five_nodes_agree_with_the_model(placement: Placement) -> None:
 @pytest.mark.parametrize("suite", SUITES)
 def test_five_nodes_survive_faults(suite: str, placement: Placement, tmp_path: Path) -> None:
     command = [sys.executable, "-m", "robustness.chaos", "--suite", suite.partition("-")[0], "--nodes", "5"]
-    command += ["--placement", placement, "--seed", "1", "--out", str(tmp_path), *SUITES[suite]]
+    command += ["--placement", placement, "--seed", str(matrices.SEED), "--out", str(tmp_path), *SUITES[suite]]
     done = subprocess.run(command, cwd=Path(__file__).parents[2], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     report = json.loads((tmp_path / "report.json").read_text())

@@ -11,14 +11,14 @@ import pytest
 
 from server.tests.encryption import need_extension
 from server.tests.process import Fleet
-from tools import node_keys
+from tools import matrices, node_keys
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     group = parser.getgroup("themis")
     group.addoption("--kills", type=int, default=8, help="how often the crash test kills the node (8)")
     group.addoption("--fuzz-requests", type=int, default=1500, help="how many requests the API fuzzer makes (1500)")
-    group.addoption("--fuzz-seed", type=int, default=20261123, help="seed of the fuzzers")
+    group.addoption("--fuzz-seed", type=int, default=matrices.SEED, help="seed of the fuzzers")
 
 
 @pytest.fixture

@@ -13,9 +13,10 @@ from pathlib import Path
 import themis_server
 from tools import bootstrap, tree
 from tools.package import building, recipes
-from tools.release import contents, licenses, maven, npm, packages, pypi
+from tools.release import contents, full_run, licenses, maven, npm, packages, pypi
 from tools.release.packages import Kind, Package
 from tools.release.results import Result, table
+from tools.runs.record import Record
 
 _WITH_SDIST = ("themis-server", "themis-python", "langchain-themisdb", "llama-index-vector-stores-themisdb")
 EXPECTED: tuple[tuple[str, Kind], ...] = (
@@ -38,6 +39,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         print("Checking. The server is compiled once more, from its sdist.", file=sys.stderr)
         built = packages.read_all(recipes.DIST)
         results = [
+            full_run.check(Record.of_tree()),
             *check_files(recipes.DIST, built),
             contents.check_paths(built, {tree.ROOT, Path.home()}),
             pypi.check_sdists(built, variables),
@@ -84,7 +86,6 @@ def _publishing_commands(built: Sequence[Package]) -> list[str]:
         return [f"dist/{package.path.name}" for package in built if package.kind in kinds]
 
     return [
-        "./themis test --full",
         f"git tag --annotate --message 'ThemisDB {themis_server.__version__}' v{themis_server.__version__}",
         ".venv/bin/twine upload \\",
         *(f"    {path} \\" for path in paths("wheel", "sdist")[:-1]),
@@ -111,7 +112,8 @@ def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="./themis release",
         description="Build all packages into dist/, check them against the rules of PyPI, npm and Maven Central, and "
-        "print the commands that publish them. Uploads nothing. Exits 1 if a check fails.",
+        "print the commands that publish them. Uploads nothing. Exits 1 if a check fails, or if this tree has not "
+        "passed ./themis test --full.",
     )
     parser.add_argument(
         "--repository-url", metavar="URL", type=_url, help="the public git repository, for the POM and package.json"

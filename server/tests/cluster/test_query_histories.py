@@ -14,9 +14,9 @@ from robustness.workloads.queries import Workload
 from server.tests.cluster.harness import Cluster, until
 from server.tests.process import Fleet
 from tools import previous
-from tools.matrices import is_sampled
+from tools.matrices import is_sampled, seeds
 
-SEEDS = range(1 if is_sampled() else 4)
+SEEDS = seeds(1 if is_sampled() else 4)
 CLIENTS = 8
 QUERIES = 12 if is_sampled() else 100
 

@@ -1,0 +1,86 @@
+"""The pytest plugins that reduce a run to the sample, and that record and resume it."""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Collection, Generator, Sequence
+from pathlib import Path
+from typing import Final
+
+import pytest
+
+from tools import matrices, tree
+from tools.runs import baseline
+from tools.runs.record import Entry, Outcome, Record
+
+_CLUSTER_TESTS: Final = "server/tests/cluster/"
+
+
+class Sampler:
+    """Keeps the quick tests, the slow ones that are due, all of a changed file, and one of every cluster test file."""
+
+    def pytest_collection_modifyitems(self, config: pytest.Config, items: list[pytest.Item]) -> None:
+        """Reduce the tests to the sample."""
+        by_file = defaultdict(list)
+        for item in items:
+            if not item.get_closest_marker("full"):
+                by_file[_file(item.nodeid)].append(item)
+        changed = baseline.changed(config.rootpath, set(by_file))
+        samples = (tests if file in changed else _sample(file, tests) for file, tests in by_file.items())
+        _deselect(config, items, set(items).difference(*samples))
+
+
+def _sample(file: str, tests: Sequence[pytest.Item]) -> Sequence[pytest.Item]:
+    if file.startswith(_CLUSTER_TESTS) and not any(map(_always_runs, tests)):
+        return matrices.sample(tests)
+    return [test for test in tests if _always_runs(test) or matrices.is_due(test.nodeid)]
+
+
+def _always_runs(test: pytest.Item) -> bool:
+    is_slow = test.get_closest_marker("slow") or test.config.getoption("--all-slow")
+    return not is_slow or bool(test.get_closest_marker("core"))
+
+
+class Recorder:
+    """Appends each result to a record, and leaves out the tests that have passed according to it."""
+
+    def __init__(self, config: pytest.Config, variable: str) -> None:
+        path, revision, carry_over, self._part, started_at = json.loads(variable)
+        self._record = Record(Path(path), revision, carry_over)
+        # As of the part's start, because all workers must collect the same tests, also one that replaces another.
+        self._passed = self._record.passed_tests(self._part, config.rootpath, started_at)
+        self._digests: dict[str, str] = {}
+        self._phases: list[pytest.TestReport] = []
+
+    def pytest_collection_modifyitems(self, config: pytest.Config, items: list[pytest.Item]) -> None:
+        """Leave out what has passed."""
+        self._digests = {file: tree.digest(config.rootpath / file) for file in {_file(item.nodeid) for item in items}}
+        _deselect(config, items, {item for item in items if item.nodeid in self._passed})
+
+    @pytest.hookimpl(wrapper=True, tryfirst=True)
+    def pytest_runtest_makereport(self, item: pytest.Item) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+        """Record a test after its teardown, which checks the logs of its nodes."""
+        report = yield
+        self._phases.append(report)
+        if report.when == "teardown":
+            phases, self._phases = self._phases, []
+            outcomes = {phase.outcome for phase in phases}
+            outcome: Outcome = "failed" if "failed" in outcomes else "skipped" if "skipped" in outcomes else "passed"
+            took_s, digest = round(sum(phase.duration for phase in phases), 3), self._digests[_file(item.nodeid)]
+            self._record.append(Entry(self._record.revision, self._part, outcome, took_s, item.nodeid, digest))
+        return report
+
+    def pytest_sessionfinish(self, session: pytest.Session) -> None:
+        """Succeed if a resumed run has nothing left to do."""
+        if self._passed and session.exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
+            session.exitstatus = pytest.ExitCode.OK
+
+
+def _file(test: str) -> str:
+    return test.partition("::")[0]
+
+
+def _deselect(config: pytest.Config, items: list[pytest.Item], unwanted: Collection[pytest.Item]) -> None:
+    config.hook.pytest_deselected(items=list(unwanted))
+    items[:] = [item for item in items if item not in unwanted]

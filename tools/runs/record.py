@@ -1,0 +1,125 @@
+"""The results of test runs: an append-only file with one JSON line for each test or part that has ended."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import hashlib
+import json
+import time
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+from typing import Final, Literal
+
+from tools import tree
+from tools.runs import baseline
+
+FILE: Final = ".cache/full-run.jsonl"
+VARIABLE: Final = "TEST_RECORD"
+"""Tells pytest the record and the part that it runs for."""
+
+Outcome = Literal["passed", "failed", "skipped"]
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """The result of one pytest test or, without `test`, of a whole part."""
+
+    revision: str
+    part: str
+    outcome: Outcome
+    took_s: float
+    test: str = ""
+    file_digest: str = ""
+    passed: int = 0
+    skipped: int = 0
+    failures: Sequence[str] = ()
+    """The names of a part's failed tests, in any language."""
+    ended_at: float = field(default_factory=time.time)
+
+    @property
+    def file(self) -> str:
+        """The test's file."""
+        return self.test.partition("::")[0]
+
+
+def revision_of(root: Path) -> str:
+    """Return a digest of the tree, committed or not. It leaves out the baseline, which a run updates."""
+    files = (path for path in tree.tracked_files(root) if path != root / baseline.FILE)
+    listing = "\n".join(f"{tree.digest(path)} {path.relative_to(root)}" for path in files)
+    return hashlib.sha256(listing.encode()).hexdigest()[:12]
+
+
+@dataclass(frozen=True, slots=True)
+class Record:
+    """The results that count for one revision of the tree."""
+
+    path: Path
+    revision: str
+    carry_over: bool = False
+    """Whether the results of other revisions count too."""
+
+    @classmethod
+    def of_tree(cls, *, carry_over: bool = False) -> Record:
+        """Return the record of this tree's full runs."""
+        return cls(tree.ROOT / FILE, revision_of(tree.ROOT), carry_over)
+
+    def variable(self, part: str) -> str:
+        """Return the value of `VARIABLE` for a part that starts now."""
+        return json.dumps([str(self.path), self.revision, self.carry_over, part, time.time()])
+
+    def append(self, entry: Entry) -> None:
+        """Add a result. Several processes may do so at once."""
+        with self.path.open("ab", buffering=0) as file:
+            # The newline comes first, so that a line that a kill cut short does not damage the next.
+            file.write(f"\n{json.dumps(asdict(entry))}".encode())
+
+    def entries(self) -> Iterator[Entry]:
+        """Yield the results, oldest first."""
+        for line in self.path.read_text(encoding="utf-8").splitlines() if self.path.exists() else ():
+            with contextlib.suppress(json.JSONDecodeError):  # cut short, so its test runs again
+                entry = Entry(**json.loads(line))
+                if self.carry_over or entry.revision == self.revision:
+                    yield entry
+
+    def passed_parts(self) -> dict[str, Entry]:
+        """Return the parts whose last result is their own pass, and not a test of a later run."""
+        latest = {entry.part: entry for entry in self.entries()}
+        return {part: entry for part, entry in latest.items() if not entry.test and entry.outcome == "passed"}
+
+    def passed_tests(self, part: str, root: Path, before: float) -> dict[str, Entry]:
+        """Return the tests of a part whose last run before a time passed, and whose file has not changed since."""
+        digest = functools.cache(lambda file: tree.digest(root / file))
+        latest = {e.test: e for e in self.entries() if e.test and e.part == part and e.ended_at < before}
+        return {test: e for test, e in latest.items() if e.outcome == "passed" and e.file_digest == digest(e.file)}
+
+    def repeats(self) -> list[str]:
+        """List what failed and later passed, and whether the tree changed in between."""
+        failed: dict[tuple[str, str], str] = {}
+        repeats: dict[tuple[str, str], str] = {}
+        for entry in self.entries():
+            if entry.outcome == "failed":
+                for name in [entry.test] if entry.test else entry.failures:
+                    failed[entry.part, name] = entry.revision
+                    repeats.pop((entry.part, name), None)
+            elif entry.outcome == "passed":
+                for key in [key for key in failed if key[0] == entry.part and entry.test in ("", key[1])]:
+                    repeats[key] = "" if failed.pop(key) == entry.revision else " (after a change)"
+        return [f"{part}: {name}{note}" for (part, name), note in repeats.items()]
+
+    def missing(self, parts: Sequence[str]) -> list[str]:
+        """Return the parts that have yet to pass."""
+        passed = self.passed_parts()
+        return [part for part in parts if part not in passed]
+
+    def summary(self, parts: Sequence[str]) -> str:
+        """Say whether the record is complete, and what passed only on a repeat."""
+        missing = self.missing(parts)
+        state = f"lacks {', '.join(missing)}" if missing else "is complete"
+        lines = [f"The record of revision {self.revision} in {FILE} {state}."]
+        if self.carry_over:
+            lines.append("It includes results of other revisions, which ./themis release does not accept.")
+        if repeats := self.repeats():
+            lines += ["Passed only on a repeat:", *(f"  {repeat}" for repeat in repeats)]
+        return "\n".join(lines)

@@ -1,0 +1,157 @@
+"""Sampling, recording and resuming, with a real pytest in a small tree."""
+
+import os
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from tools import matrices, suite, tree
+from tools.release import full_run
+from tools.runs import baseline, record
+from tools.runs.record import Record
+
+_ROOT = tree.ROOT
+_CLUSTER = "server/tests/cluster/test_nodes.py"
+_SAMPLED = """
+import pytest
+def test_plain(): ...
+@pytest.mark.full
+def test_full(): ...
+@pytest.mark.slow
+@pytest.mark.parametrize("n", range(40))
+def test_slow(n): ...
+"""
+_UNRELIABLE = """
+import os, pathlib, pytest
+def is_first(name):
+    with open(".cache/ran", "a") as file:
+        file.write(name)
+    return pathlib.Path(".cache/ran").read_text().count(name) == 1
+@pytest.fixture
+def logs():
+    yield
+    assert not is_first("b")
+def test_a():
+    is_first("a")
+class TestLogs:
+    def test_b(self, logs): ...
+def test_c():
+    if is_first("c") and os.environ.get("KILL"):
+        os.kill(os.getpid(), 9)
+"""
+_PROPERTY = """
+from hypothesis import given, strategies
+@given(strategies.integers())
+def test_it(n):
+    print("example", n)
+"""
+
+
+@pytest.fixture
+def root(tmp_path, monkeypatch):
+    for folder in (".ci", ".cache", "server/tests/cluster"):
+        (tmp_path / folder).mkdir(parents=True)
+    shutil.copy(_ROOT / "conftest.py", tmp_path)
+    (tmp_path / baseline.FILE).write_text("#\n")
+    (tmp_path / ".gitignore").write_text(".cache\n__pycache__\n.hypothesis\n")
+    subprocess.run(["git", "init", "--quiet", tmp_path], check=True)
+
+    def execute(part, invocation, _output):
+        variables = {record.VARIABLE: invocation.record.variable(part.name)} if invocation.record else {}
+        done = _pytest(tmp_path, "--junitxml=.cache/browser.xml", *invocation.passed_on, TEST_ONE_OF="1", **variables)
+        return suite.ProcessExit(done.returncode)
+
+    monkeypatch.setattr(tree, "ROOT", tmp_path)
+    monkeypatch.setattr(tree, "REPORTS", tmp_path / ".cache")
+    monkeypatch.setattr(suite, "_execute", execute)
+    monkeypatch.setattr(full_run, "PARTS", [part for part in suite.PARTS if part.name == "browser"])
+    return tmp_path
+
+
+def _pytest(root, *flags, **variables):
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("PYTEST_", "TEST_"))}
+    environment = inherited | {"PYTHONPATH": str(_ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", **variables}
+    command = [sys.executable, "-m", "pytest", "--quiet", *flags]
+    return subprocess.run(command, cwd=root, env=environment, capture_output=True, text=True, check=False)
+
+
+def _collected(root, *flags, one_of=4, rotation=matrices.ROTATION):
+    done = _pytest(root, "--collect-only", *flags, TEST_ONE_OF=str(one_of), TEST_ROTATION=str(rotation))
+    return [line for line in done.stdout.splitlines() if ".py::" in line]
+
+
+@pytest.mark.slow
+def test_a_file_is_sampled_only_after_it_has_passed_whole(root):
+    (root / "test_it.py").write_text(_SAMPLED)
+    plain, _, *slow = everything = _collected(root, one_of=1)
+    assert len(slow) == 40
+    assert suite.run_suite(["browser"], ["-k", "plain"]) == 0
+    assert _collected(root) == [plain, *slow]
+
+    assert suite.run_suite(["browser"], []) == 0
+    assert _collected(root) == [plain, *[name for name in slow if matrices.is_due(name, {"TEST_ONE_OF": "4"})]]
+    assert _collected(root, "-k", "test") == everything
+    assert full_run.check(Record.of_tree()).status == "FAILED"
+
+    (root / "test_it.py").write_text(_SAMPLED.replace("(n): ...", "(n): assert n"))
+    assert suite.run_suite(["browser"], []) == 1
+    assert _collected(root) == [plain, *slow]
+
+
+@pytest.mark.slow
+def test_the_tests_of_a_cluster_file_take_turns(root):
+    (root / _CLUSTER).write_text("def test_a(): ...\ndef test_b(): ...\n")
+    baseline.update(root, {_CLUSTER: tree.digest(root / _CLUSTER)})
+
+    samples = [_collected(root, "--all-slow", one_of=16, rotation=rotation) for rotation in (8, 9)]
+    assert samples == [[f"{_CLUSTER}::test_a"], [f"{_CLUSTER}::test_b"]]
+
+
+@pytest.mark.slow
+def test_the_examples_of_a_property_follow_the_rotation(root):
+    (root / "test_it.py").write_text(_PROPERTY)
+
+    def examples(rotation):
+        done = _pytest(root, "-s", "-p", "_hypothesis_pytestplugin", TEST_ROTATION=rotation)
+        return [line for line in done.stdout.splitlines() if line.startswith("example")]
+
+    assert examples("1") == examples("1") != examples("2")
+
+
+@pytest.mark.slow
+def test_a_full_run_resumes_after_a_kill_and_lists_its_repeats(root, monkeypatch, capsys):
+    (root / "test_it.py").write_text(_UNRELIABLE)
+    monkeypatch.setenv("KILL", "1")
+    assert suite.run_suite(["browser"], [], full=True) == 1
+    assert full_run.check(Record.of_tree()).status == "FAILED"
+    with (root / record.FILE).open("a") as file:
+        file.write('\n{"revision": "cut sh')
+
+    for _ in range(2):
+        assert suite.run_suite(["browser"], [], full=True) == 0
+        assert (root / ".cache/ran").read_text() == "abcbc"
+        output = capsys.readouterr().out
+        assert "Passed only on a repeat:\n  browser: test_it.py::TestLogs::test_b\n" in output
+        assert output.endswith("3 passed, 0 failed, 0 skipped\n")
+    assert full_run.check(Record.of_tree()).status == "ok"
+
+    (root / "product.py").touch()
+    assert full_run.check(Record.of_tree()).status == "FAILED"
+
+
+@pytest.mark.slow
+def test_results_carried_over_from_another_revision_do_not_allow_a_release(root):
+    (root / "test_it.py").write_text(_UNRELIABLE)
+    assert suite.run_suite(["browser"], [], full=True) == 1
+    (root / "product.py").touch()
+
+    assert suite.run_suite(["browser"], [], full=True, carry_over=True) == 0
+    assert (root / ".cache/ran").read_text() == "abcb"
+    assert Record.of_tree(carry_over=True).repeats() == ["browser: test_it.py::TestLogs::test_b (after a change)"]
+    assert full_run.check(Record.of_tree()).status == "FAILED"
+
+    assert suite.run_suite(["browser"], [], full=True) == 0
+    assert (root / ".cache/ran").read_text() == "abcbac"
+    assert full_run.check(Record.of_tree()).status == "ok"
