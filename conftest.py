@@ -11,7 +11,7 @@ from hypothesis import HealthCheck, settings
 
 from tools import matrices, node_keys
 from tools.runs import record
-from tools.runs.plugins import Recorder, Sampler
+from tools.runs.plugins import FileScheduler, Recorder, Sampler
 
 # No property is refuted by a machine that is busy with something else.
 settings.register_profile("repository", deadline=None, suppress_health_check=[HealthCheck.too_slow])
@@ -41,6 +41,12 @@ def pytest_configure(config: pytest.Config) -> None:
     # A pytest that a test starts is not part of the run.
     if record.VARIABLE in os.environ and "PYTEST_CURRENT_TEST" not in os.environ:
         config.pluginmanager.register(Recorder(config, os.environ[record.VARIABLE]))
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_xdist_make_scheduler(config: pytest.Config, log: object) -> FileScheduler | None:
+    """Keep the tests that share a cluster on one worker."""
+    return FileScheduler(config, log) if config.getoption("dist") == "loadfile" else None
 
 
 def pytest_collection_finish() -> None:

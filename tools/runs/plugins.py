@@ -1,4 +1,4 @@
-"""The pytest plugins that reduce a run to the sample, and that record and resume it."""
+"""The pytest plugins that sample, distribute, record and resume a run."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Final
 
 import pytest
+from xdist.scheduler import LoadFileScheduling  # type: ignore[import-untyped]
 
 from tools import matrices, tree
 from tools.runs import baseline
@@ -75,6 +76,14 @@ class Recorder:
         """Succeed if a resumed run has nothing left to do."""
         if self._passed and session.exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
             session.exitstatus = pytest.ExitCode.OK
+
+
+class FileScheduler(LoadFileScheduling):  # type: ignore[misc]  # xdist has no type information
+    """Gives each file to one worker, and also each package of cluster tests, whose files share a cluster."""
+
+    def _split_scope(self, nodeid: str) -> str:
+        folder = _file(nodeid).rpartition("/")[0]
+        return folder if folder.startswith(_CLUSTER_TESTS) else _file(nodeid)
 
 
 def _file(test: str) -> str:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
-from pathlib import Path
 from random import Random
 from typing import Any
 
@@ -26,10 +25,9 @@ def _rows(cluster: Cluster, node: int, query: str, **params: Any) -> list[Any]:
 
 
 @pytest.mark.slow
-def test_two_movers_and_an_updater_lose_and_repeat_nothing(tmp_path: Path) -> None:
-    with Cluster.formed(tmp_path / "cluster", nodes=5) as cluster, ThreadPoolExecutor(2) as pool:
+def test_two_movers_and_an_updater_lose_and_repeat_nothing(cluster: Cluster) -> None:
+    with ThreadPoolExecutor(2) as pool:
         rows = partial(_rows, cluster)
-        cluster.balanced()
         rows(0, f"FOR n IN 1..{ROWS} INSERT {{_key: TO_STRING(n), n, hits: 0}} INTO jobs")
         movers, hits, random = [pool.submit(rows, node, MOVE) for node in (1, 2)], Counter(), Random(0)
         while not all(mover.done() for mover in movers):
@@ -49,10 +47,9 @@ def test_two_movers_and_an_updater_lose_and_repeat_nothing(tmp_path: Path) -> No
     ],
     ids=["streamed", "staged"],
 )
-def test_a_long_statement_outlasts_a_leader(tmp_path: Path, text: str, target: str) -> None:
-    with Cluster.formed(tmp_path / "cluster", nodes=5) as cluster, ThreadPoolExecutor(1) as pool:
+def test_a_long_statement_outlasts_a_leader(cluster: Cluster, text: str, target: str) -> None:
+    with ThreadPoolExecutor(1) as pool:
         first, rows = cluster.nodes[0], partial(_rows, cluster, 0)
-        cluster.balanced()
         rows("FOR n IN 1..20000 INSERT {hits: 0} INTO jobs")
         rows("INSERT {_key: 'a'} INTO done")
         rows("REMOVE 'a' IN done")

@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from server.tests.cluster.harness import Cluster, until
+from server.tests.cluster.harness import until
 from themis import ThemisClient
 
 pytestmark = pytest.mark.slow
@@ -14,8 +14,8 @@ pytestmark = pytest.mark.slow
 WRITERS, ROUNDS = 20, 15
 
 
-def test_updates_and_sequences_apply_once_through_a_failover_and_a_restore(tmp_path):
-    with Cluster.formed(tmp_path / "cluster", nodes=5) as cluster, ThreadPoolExecutor(WRITERS) as pool:
+def test_updates_and_sequences_apply_once_through_a_failover_and_a_restore(cluster, tmp_path):
+    with ThreadPoolExecutor(WRITERS) as pool:
         endpoints, counts, numbers = [node.endpoint for node in cluster.nodes], [], []
 
         def connect(first=0):

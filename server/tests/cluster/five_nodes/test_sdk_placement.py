@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from itertools import count
-from pathlib import Path
 
 import pytest
 
@@ -50,10 +49,9 @@ def _use_every_model(db: ThemisClient) -> None:
     assert len(db.query_points("cpu")) == 1
 
 
-def test_requests_follow_moves_conversions_and_a_new_namespace_of_the_name(tmp_path: Path) -> None:
+def test_requests_follow_moves_conversions_and_a_new_namespace_of_the_name(cluster: Cluster) -> None:
     recorder = _Recorder()
     with (
-        Cluster.formed(tmp_path, nodes=5) as cluster,
         ThemisClient([cluster.nodes[0].endpoint], timeout=120) as operator,
         ThemisClient([cluster.nodes[0].endpoint], namespace="acme", hooks=[recorder], timeout=120) as db,
     ):
