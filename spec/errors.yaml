@@ -1217,7 +1217,7 @@ errors:
     status: 507
     title: Quota exceeded
     meaning: The write would take the namespace over its quota of stored bytes or of collections. Reads and deletes continue.
-    cause: The namespace is full, or its quota was lowered.
+    cause: The namespace is full, its quota was lowered, or it has no room for another idempotency key (`idempotency.records_max`).
     remedy: Delete data or drop a collection, or ask an operator to raise the quota; `themis-admin quota show` has the usage.
     retryable: "no"
     example:

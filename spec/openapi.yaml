@@ -334,7 +334,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [delete]}
-      x-themis-errors: [$every, $path, $urn, $write, entity_not_found, precondition_failed, foreign_key_violation, transaction_too_large]
+      x-themis-errors: [$every, $path, $urn, $write, entity_not_found, precondition_failed, foreign_key_violation, transaction_too_large, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -1885,7 +1885,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: small
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, $key, $write, entity_not_found, precondition_failed, foreign_key_violation, transaction_too_large]
+      x-themis-errors: [$every, $path, $key, $write, entity_not_found, precondition_failed, foreign_key_violation, transaction_too_large, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -3106,7 +3106,7 @@ paths:
       x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: start_query
-      x-themis-errors: [$every, $body, $write, query_limit, integer_out_of_range, namespace_not_found, rate_limited]
+      x-themis-errors: [$every, $body, $write, query_limit, integer_out_of_range, namespace_not_found, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -6065,7 +6065,9 @@ components:
         A unique key for this write: 1 to 255 visible ASCII characters, preferably a random UUID. A retry with the same key
         and content is not executed again; it gets the first response, including a failed condition, with
         `Idempotency-Replayed: true`. The same key with other content fails with idempotency_key_reused, but detection is
-        guaranteed only within one shard and collection, so never reuse a key. Keys are retained for a day by default.
+        guaranteed only within one shard and collection, so never reuse a key. Keys are retained for a day by default;
+        a namespace that has too many gets quota_exceeded for new ones. A key that is needed only for the retries of one
+        call should be `7e315db0` and 24 random lowercase hex digits: it is never refused, and is kept for up to an hour.
       required: false
       schema: {type: string, minLength: 1, maxLength: 255, pattern: '^[!-~]+$'}
       example: 5f2c1d0e-8f6b-4d0b-9a57-3a1e6f1c2b3d
@@ -9671,5 +9673,5 @@ components:
           description: With unique_violation, the duplicate value of each field.
           items: {description: 'A JSON value; one of more than 256 characters is cut, and given as a string.'}
         existing_key: {type: string, description: 'With unique_violation, the key of the document that has the value.'}
-        quota: {type: string, description: 'With quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits.'}
+        quota: {type: string, description: 'With quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits, or `idempotency_keys`.'}
         usage: {description: 'With `quota`, how much of `limit` is used.', $ref: '#/components/schemas/Count'}

@@ -61,7 +61,8 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("writes that wait for their commit", "limits.proposals_max"),
         Limit("size of those writes", "limits.proposal_bytes_max", "bytes"),
         Limit("retention of an idempotency key", "idempotency.retention_s", "s"),
-        Limit("idempotency keys of a shard; the oldest go first", "idempotency.records_max"),
+        Limit("callers' idempotency keys, per namespace and shard; more are refused", "idempotency.records_max"),
+        Limit("generated keys, per namespace and shard; the oldest go first", "idempotency.generated_records_max"),
     ),
     "Transactions": (
         Limit("writes, cascades included; and checks", "gateway.transactions.transaction:WRITES_MAX"),

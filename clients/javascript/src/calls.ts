@@ -10,7 +10,7 @@ import { type Call, type CallReply, type ClientCore, perform } from "./core.js";
 import { type ReadConsistency, STRONG } from "./consistency.js";
 import { ApiError, ConfigurationError, EncodingError } from "./errors.js";
 import type { DecimalDecoding } from "./exact_json_reader.js";
-import { newId } from "./ids.js";
+import { newIdempotencyKey } from "./ids.js";
 import { decodeJson, decodeUtf8, encodeStrict } from "./json.js";
 import type { CallOptions, IdempotencyKey, NamespaceOption, ReadOptions, WriteOptions } from "./options.js";
 import type { Shape } from "./shapes.js";
@@ -155,7 +155,7 @@ export function hasDefaultTimeout(core: ClientCore, { timeout }: CallOptions): b
 /** The Idempotency-Key of one logical write: the caller's, a new one, or none. */
 export function keyHeader(core: ClientCore, key: IdempotencyKey | undefined): Record<string, string> {
   if (key === undefined) {
-    return core.options.idempotencyKeys ? { "Idempotency-Key": newId() } : {};
+    return core.options.idempotencyKeys ? { "Idempotency-Key": newIdempotencyKey() } : {};
   }
   return key === false ? {} : { "Idempotency-Key": checkIdempotencyKey(key) };
 }

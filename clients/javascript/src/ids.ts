@@ -18,6 +18,11 @@ export function newId(): string {
   return id;
 }
 
+/** A key whose prefix tells the server that it is needed only for the retries of one call. */
+export function newIdempotencyKey(): string {
+  return `7e315db0${newId().slice(8)}`;
+}
+
 /** A random version 4 UUID (RFC 9562). */
 export function newUuid(): string {
   const id = newId();

@@ -146,7 +146,7 @@ func (c *Client) write(op string, urn Urn, request call, args Arguments) (any, e
 		request.headers["Idempotency-Key"] = key
 	case nil:
 		if c.idempotencyKeys {
-			request.headers["Idempotency-Key"] = newID()
+			request.headers["Idempotency-Key"] = "7e315db0" + newID()[8:]
 		}
 	}
 	found, err := c.perform(request)

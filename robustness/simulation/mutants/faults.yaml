@@ -590,7 +590,7 @@
   about: A retry at the new owner is applied a second time.
   changes:
     - function: themis_server.statemachine.data:DataMachine._import_record
-      old: "idempotency.import_record(overlay, self.shard, self.state, self._expiries, digest, stored, now_ms)"
+      old: "self._records.import_moved(digest, stored, version.to_unix_ms(proposed), overlay)"
       new: "pass"
   caught_by: [commands match the model, a transaction is applied once, a reported failure has no effect, a repeated request gets the same answer]
   needs: [moves]

@@ -5151,7 +5151,7 @@ export interface Problem {
 
   /**
    * With quota_exceeded and rate_limited, the name of the limit, as in
-   * QuotaLimits.
+   * QuotaLimits, or `idempotency_keys`.
    */
   readonly quota?: string;
 

@@ -161,10 +161,15 @@ def timeout_of(core: Core, timeout_s: float | None) -> float:
     return core.options.timeout_s if timeout_s is None else check_timeout(timeout_s)
 
 
+def _generated_key(core: Core) -> str:
+    """The prefix tells the server that the key is needed only for the retries of one call."""
+    return "7e315db0" + core.new_id()[8:]
+
+
 def key_header(core: Core, key: IdempotencyKey) -> dict[str, str]:
     """The Idempotency-Key of one logical write: the caller's, a new one, or none."""
     if key is None:
-        return {"Idempotency-Key": core.new_id()} if core.options.idempotency_keys else {}
+        return {"Idempotency-Key": _generated_key(core)} if core.options.idempotency_keys else {}
     if key is False:
         return {}
     return {"Idempotency-Key": check_idempotency_key(key)}

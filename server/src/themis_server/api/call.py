@@ -16,11 +16,13 @@ from themis_server._generated.errors import ErrorCode
 from themis_server._generated.operations import Operation, Param
 from themis_server._generated.patterns import rule_of
 from themis_server._generated.urn import InvalidUrn, split_urn
+from themis_server.api.key_origin import key_origin
 from themis_server.api.metering import Meter, namespace_of
 from themis_server.api.request import Request
 from themis_server.config import Limits
 from themis_server.errors import ThemisServerError, body_too_large
 from themis_server.gateway.collection_usage import CollectionUsage
+from themis_server.gateway.idempotency_keys import IdempotencyKey
 from themis_server.observability.redaction import redact_text
 from themis_server.security.rights import NOBODY
 
@@ -194,7 +196,7 @@ class Call:
         lines = self.request.headers.getall(name, None)
         return None if lines is None else ", ".join(lines)
 
-    def idempotency_key(self) -> str | None:
+    def idempotency_key(self) -> IdempotencyKey | None:
         """Return the Idempotency-Key, checked, and scoped to the user so that nobody gets another's response."""
         keys = self.request.headers.getall("Idempotency-Key", None)
         if keys is None:
@@ -211,7 +213,8 @@ class Call:
                 parameter="Idempotency-Key",
             )
         user_id = self.principal.user_id
-        return f"{user_id} {key}" if user_id else key  # a client's key has no space
+        scoped = f"{user_id} {key}" if user_id else key  # a client's key has no space
+        return IdempotencyKey(scoped, key_origin(key, self.request.headers))
 
     @contextmanager
     def reserve_body(self, body: bytes) -> Iterator[None]:

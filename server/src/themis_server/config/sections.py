@@ -506,7 +506,11 @@ class Idempotency(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True)
         int, Meta(ge=1, le=31_536_000, description="How long a repeated key returns the original response.")
     ] = 86_400
     records_max: Annotated[
-        int, Meta(ge=1, le=100_000_000, description="Maximum keys retained per shard; the oldest are evicted first.")
+        int,
+        Meta(ge=1, le=100_000_000, description="Keys chosen by callers, per namespace and shard; more are refused."),
+    ] = 10_000_000
+    generated_records_max: Annotated[
+        int, Meta(ge=1, le=100_000_000, description="Keys made by SDKs, per namespace and shard; the oldest go first.")
     ] = 100_000
 
 

@@ -6,15 +6,18 @@ A record cannot be deleted. So that of a dropped namespace serves as a pointer, 
 from __future__ import annotations
 
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.idempotency_keys import query_pool_id
 from themis_server.query.execution.journal import namespace_of, with_namespace
+from themis_server.statemachine.record_pools import KeyOrigin
 
 
 class QueryRecord:
     """One request's access to the record. Event loop only; methods raise `ThemisServerError`."""
 
-    def __init__(self, gateway: Gateway, namespace: str, key: str) -> None:
+    def __init__(self, gateway: Gateway, namespace: str, key: str, origin: KeyOrigin) -> None:
         self._gateway = gateway
         self._namespace = namespace
+        self.pool = query_pool_id(origin, namespace)
         self.name = key
         """Of the record; final after the first read."""
         self._written: dict[bytes, bytes] = {}
@@ -31,14 +34,17 @@ class QueryRecord:
             await self._gateway.catalog_sync.confirm_all()
             if created_ms == self._created_ms():
                 break
-            await records.swap(self.name, fingerprint, found, found)  # renews it: it must last as long as the next
+            # Renew it, since it must last as long as the next.
+            await records.swap(self.name, fingerprint, found, found, pool=self.pool)
             self.name += f"\n{created_ms}"
         return found
 
     async def swap(self, fingerprint: bytes, expected: bytes, wanted: bytes) -> bytes:
         """Set the value if it is the expected one; return the value afterwards."""
         stored = self.stamped(wanted)
-        found = await self._gateway.records.swap(self.name, fingerprint, self._written.get(expected, expected), stored)
+        found = await self._gateway.records.swap(
+            self.name, fingerprint, self._written.get(expected, expected), stored, pool=self.pool
+        )
         if found != stored:
             return found
         self._written = {wanted: stored}

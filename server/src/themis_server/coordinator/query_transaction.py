@@ -263,7 +263,9 @@ class QueryTransaction:
         if receipt is not None:
             assert self.record is not None
             identity = identity_of(self.record.name, receipt.fingerprint)
-            options = options._replace(identity=identity, value=self.record.stamped(receipt.value))
+            options = options._replace(
+                identity=identity, value=self.record.stamped(receipt.value), pool=self.record.pool
+            )
         context, when = self._bounded_context(), None if time_limit is None else time_limit.when()
         locked, self._locked = self._locked, None
         if request.is_dry_run or not (items or receipt):

@@ -11,6 +11,7 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.idempotency_keys import IdempotencyKey
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.growth import size_of_write
@@ -19,6 +20,7 @@ from themis_server.gateway.write import Applied, EntityWrite, WriteOptions
 from themis_server.query.errors import Number
 from themis_server.query.store import Collection, Mutation, Refusal, WriteOutcome, WriteStatus
 from themis_server.statemachine.command import Status, WriteOp
+from themis_server.statemachine.record_pools import KeyOrigin
 
 _STATUSES: Final = {
     Status.PRECONDITION_FAILED: WriteStatus.CONFLICT,
@@ -64,7 +66,9 @@ class QueryWriter:
 
     def part_key(self) -> str | None:
         """Return a new idempotency key, with which a part is retried after a failover. A single node needs none."""
-        return f"part\n{secrets.token_hex(16)}" if len(self._topology.current.nodes) > 1 else None
+        if len(self._topology.current.nodes) <= 1:
+            return None
+        return IdempotencyKey(f"part\n{secrets.token_hex(16)}", KeyOrigin.GENERATED)
 
     async def apply(
         self,

@@ -9,6 +9,7 @@ import msgspec
 from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG, Consistency, Level
+from themis_server.statemachine.record_pools import KeyOrigin
 
 
 class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -52,6 +53,7 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     now_ms: int = 0
     """For a fragment, the value of `DATE_NOW()`."""
     idempotency_key: str | None = None
+    key_origin: KeyOrigin = KeyOrigin.CALLER
     atomic: bool = False
     """Whether to fail rather than write in parts."""
     principal: Principal = NOBODY

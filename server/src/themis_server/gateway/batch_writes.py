@@ -15,6 +15,7 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.features import Feature
+from themis_server.gateway.idempotency_keys import origin_of, pool_id
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import Records
 from themis_server.gateway.resolve import CollectionHandle, Resolver
@@ -133,7 +134,8 @@ class BatchWriter:
         first = batch.groups[min(batch.groups)].handle.collection
         is_one_namespace = all([prefix.split(":")[3:4] == [first.namespace.lower()] for prefix in prefixes])
         slot = slot_of(first.id) if is_one_namespace else None
-        stored = await self._records.swap(name, _PLAN, b"", msgspec.msgpack.encode(stages), slot)
+        pool = pool_id(origin_of(batch.key), first.namespace)
+        stored = await self._records.swap(name, _PLAN, b"", msgspec.msgpack.encode(stages), slot, pool)
         recorded = msgspec.msgpack.decode(stored, type=Stages)
         known = {collection for stage in recorded for component in stage for collection in component}
         return recorded + [[[one]] for stage in stages for component in stage for one in component if one not in known]

@@ -15,6 +15,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import outcome_error
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.idempotency_keys import SERVER_POOL
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.series.writer import MODEL, raw_points
 from themis_server.statemachine.command import SUCCEEDED, Mutate, PointRow, Status, Write, WriteOp
@@ -155,6 +156,7 @@ class BulkLoader:
             builder.limits.idempotency_records_max,
             table_epoch=table_epoch,
             points=points,
+            pool=builder.limits.pool(SERVER_POOL),
             catalog_revision=handle.catalog_revision,
         )
 

@@ -10,6 +10,7 @@ import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
+from themis_server.config import Idempotency
 from themis_server.errors import (
     ErrorCode,
     ThemisServerError,
@@ -20,9 +21,11 @@ from themis_server.errors import (
     precondition_failed,
 )
 from themis_server.gateway.edge_endpoints import with_normalized_ends
+from themis_server.gateway.idempotency_keys import SERVER_POOL
 from themis_server.gateway.validation import UNVALIDATED, Validation
 from themis_server.metadata.catalog import Collection
 from themis_server.statemachine.command import SUCCEEDED, BatchPart, Mutate, Outcome, Status, Write
+from themis_server.statemachine.record_pools import KeyOrigin, Pool
 from themis_server.storage.values import NAME_BYTES_MAX
 
 ABSENT = (0,)
@@ -41,10 +44,16 @@ class WriteLimits:
     document_bytes_max: int
     idempotency_retention_ms: int
     idempotency_records_max: int
+    """For records that may be evicted."""
     command_bytes_max: int
     """Writes to one shard are split into commands of about this size."""
     atomic_bytes_max: int
     """The largest command, for writes that must not be split."""
+    caller_keys_max: int = Idempotency().records_max
+
+    def pool(self, pool_id: bytes) -> Pool:
+        """Return a pool of idempotency records with its limit."""
+        return Pool(pool_id, self.caller_keys_max if pool_id[0] == KeyOrigin.CALLER else self.idempotency_records_max)
 
 
 class CommandBuilder:
@@ -66,6 +75,7 @@ class CommandBuilder:
         catalog_revision: int = 0,
         batch: bytes = b"",
         positions: Sequence[int] = (),
+        pool: bytes = SERVER_POOL,
     ) -> Mutate:
         """Return the command for writes to one shard.
 
@@ -82,6 +92,7 @@ class CommandBuilder:
             catalog_revision: `CollectionHandle.catalog_revision`, as of which the collection has no constraints.
             batch: the `batch_fingerprint`, if the writes are items of a batch.
             positions: of the writes in that batch.
+            pool: the id of the pool for the record.
         """
         limits = self.limits
         for write in writes:
@@ -111,6 +122,7 @@ class CommandBuilder:
             merged_with=validation.merged_with,
             catalog_revision=catalog_revision,
             part=BatchPart(digest(key), batch, tuple(positions)) if batch else None,
+            pool=limits.pool(pool),
         )
 
 

@@ -12,6 +12,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import key_in_collection, outcome_error
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature
+from themis_server.gateway.idempotency_keys import origin_of, pool_id
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.retry import is_rejection
@@ -191,6 +192,7 @@ class Entities:
         command = commands.command(
             (write,),
             scoped_key,
+            pool=pool_id(origin_of(key), collection.namespace),
             table_epoch=table_epoch,
             validation=validation,
             catalog_revision=handle.catalog_revision,

@@ -5,6 +5,7 @@ from __future__ import annotations
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.commands import digest, rules_too_old
 from themis_server.gateway.features import Feature
+from themis_server.gateway.idempotency_keys import SERVER_POOL
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.transactions.service import Identity, unwrap_value, wrap_value
 from themis_server.gateway.write import WritePath
@@ -29,7 +30,13 @@ class Records:
         self._writes = writes
 
     async def swap(
-        self, name: str, fingerprint: bytes, expected: bytes | None, wanted: bytes, slot: int | None = None
+        self,
+        name: str,
+        fingerprint: bytes,
+        expected: bytes | None,
+        wanted: bytes,
+        slot: int | None = None,
+        pool: bytes = SERVER_POOL,
     ) -> bytes:
         """Set a record if it has the expected value (None: only read it); return its value afterwards, empty if absent.
 
@@ -52,6 +59,7 @@ class Records:
                 limits.idempotency_records_max,
                 table_epoch=table_epoch,
                 swap=swap,
+                pool=limits.pool(pool),
             )
             proposed = await self._writes.propose_one(self._router.owner(anchor), command)
             if isinstance(proposed, ThemisServerError):

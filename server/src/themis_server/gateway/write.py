@@ -15,6 +15,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
 from themis_server.gateway.features import Feature
 from themis_server.gateway.former_keys import FormerKeys
+from themis_server.gateway.idempotency_keys import origin_of, pool_id
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.resolve import CollectionHandle
@@ -318,6 +319,7 @@ class WritePath:
                     catalog_revision=handle.catalog_revision,
                     batch=batch,
                     positions=chunk.positions,
+                    pool=pool_id(origin_of(options.idempotency_key), collection.namespace),
                 )
                 chunks.append(chunk)
                 commands.append((chunk.shard_id, command))

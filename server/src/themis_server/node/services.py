@@ -202,9 +202,10 @@ def build_services(components: Components) -> Services:
     write_limits = WriteLimits(
         limits.body_bytes_max,
         config.idempotency.retention_s * 1000,
-        config.idempotency.records_max,
+        config.idempotency.generated_records_max,
         command_bytes_max=config.raft.entry_bytes_max // 2,
         atomic_bytes_max=limits.batch_bytes_max,
+        caller_keys_max=config.idempotency.records_max,
     )
     gateway = Gateway(
         components.freshness,

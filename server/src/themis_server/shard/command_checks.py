@@ -41,6 +41,7 @@ from themis_server.statemachine.move_commands import (
     PurgeRows,
     ReleaseRanges,
 )
+from themis_server.statemachine.record_pools import POOL_ID_BYTES, Pool
 from themis_server.statemachine.version import CLOCK_MAX, VERSION_MAX
 from themis_server.storage import values
 from themis_server.storage.attributes import is_ordinary_document
@@ -81,6 +82,8 @@ def checked_mutate(command: bytes, bytes_max: int) -> Mutate:
     mutate = _decoded(command, bytes_max, _decode_mutate)
     if len(mutate.digest) not in (0, _ID_BYTES) or not 0 <= mutate.expires_ms <= _SIGNED_64_MAX:
         raise _invalid_request("an invalid digest or expiry")
+    if not _is_valid_pool(mutate.pool):
+        raise _invalid_request("an invalid pool")
     if mutate.swap is not None and not mutate.digest:
         raise _invalid_request("a swap without a digest")
     if (part := mutate.part) is not None and (
@@ -166,7 +169,7 @@ def _is_valid_row(key: bytes, value: bytes | None) -> bool:
     elif kind == move_rows.DEPENDENCIES:
         decode_vector(value)
     elif kind == move_rows.RECORD:
-        idempotency.placements_of(value)
+        return idempotency.is_valid(value)
     return kind not in (move_rows.SCHEMA, move_rows.FENCE) or len(value) == _REVISION_BYTES
 
 
@@ -184,9 +187,14 @@ def _decoded(command: bytes, bytes_max: int, decode: Callable[[bytes], T]) -> T:
         raise _invalid_request(str(error)) from error
 
 
+def _is_valid_pool(pool: Pool | None) -> bool:
+    return pool is None or len(pool.id) == POOL_ID_BYTES
+
+
 def _is_valid_receipt(receipt: Receipt, writes: int) -> bool:
     return (
         len(receipt.digest) == len(receipt.anchor) == _ID_BYTES
+        and _is_valid_pool(receipt.pool)
         and 0 <= receipt.retention_ms <= _RETENTION_MAX_MS
         and all(0 <= entry < writes for entry in receipt.outcomes if isinstance(entry, int))
     )

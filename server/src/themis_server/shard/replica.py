@@ -52,6 +52,7 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.move_commands import Fenced, Phase
 from themis_server.statemachine.move_rows import points_within
+from themis_server.statemachine.record_pools import PoolFull
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import BatchReader, CorruptionError
 from themis_server.storage.ownership import OwnedRows, RowFilter, ShardOwnership
@@ -135,7 +136,7 @@ class Replica:
 
         Raises:
             ThemisServerError: stale_epoch, if a key belongs to another shard; schema_changed, if the documents must be
-                validated again; lock_timeout. In these cases nothing was written.
+                validated again; lock_timeout; quota_exceeded. In these cases nothing was written.
         """
         encoded = encoded or encode_command(command)
         result = await self._pending.propose(self.group, encoded)
@@ -169,6 +170,16 @@ class Replica:
                 f"a key has not belonged to {self.shard_id} since epoch {result.epoch}; nothing was written",
                 epoch=result.epoch,
                 retry_after_s=1,
+            )
+        if isinstance(result, PoolFull):
+            return ThemisServerError(
+                ErrorCode.QUOTA_EXCEEDED,
+                f"the namespace has {result.records:,} idempotency keys in {self.shard_id}, and the limit is "
+                f"{result.records_max:,}; nothing was written. Retry when the next one expires in "
+                f"{result.wait_ms // 1000 + 1:,} s, or ask an operator to raise idempotency.records_max",
+                quota="idempotency_keys",
+                usage=result.records,
+                limit=result.records_max,
             )
         assert isinstance(result, StaleSchema)
         return ThemisServerError(

@@ -15,6 +15,7 @@ import msgspec
 from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveResult
 from themis_server.statemachine.read_checks import ReadChecks
+from themis_server.statemachine.record_pools import Pool, PoolFull
 from themis_server.storage.ownership import Ownership
 from themis_server.storage.placement import PlacementKey, placement_key
 
@@ -136,6 +137,8 @@ class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     """The catalog revision that the sender had seen (see `SetWriteFence`)."""
     part: BatchPart | None = None
     """From rules version 3 on, writes are recorded and replayed one by one, instead of under `digest`."""
+    pool: Pool | None = None
+    """Of the record. From rules version 5 on, its limit replaces `records_max`."""
 
 
 class DropCollection(msgspec.Struct, array_like=True, frozen=True, tag="d"):
@@ -284,7 +287,7 @@ class Prepare(msgspec.Struct, array_like=True, frozen=True, tag="P"):
 
 
 class Receipt(msgspec.Struct, array_like=True, frozen=True):
-    """The idempotency record that a `Commit` stores; `digest` and `fingerprint` are as in `Mutate`."""
+    """The idempotency record that a `Commit` stores; `digest`, `fingerprint` and `pool` are as in `Mutate`."""
 
     digest: bytes
     fingerprint: bytes
@@ -295,6 +298,7 @@ class Receipt(msgspec.Struct, array_like=True, frozen=True):
     outcomes: tuple[Outcome | int, ...]
     """The outcomes to record. A number stands for the outcome of that write of the `Commit`."""
     value: bytes = b""
+    pool: Pool | None = None
 
 
 class Commit(msgspec.Struct, array_like=True, frozen=True, tag="C"):
@@ -589,6 +593,5 @@ class TransactionResult(NamedTuple):
     lease: int = 0
 
 
-Result = (
-    MutateResult | KeyReused | WrongShard | StaleSchema | Locked | Fenced | StepResult | MoveResult | TransactionResult
-)
+Rejection = KeyReused | PoolFull | WrongShard | StaleSchema | Locked | Fenced
+Result = MutateResult | StepResult | MoveResult | TransactionResult | Rejection

@@ -31,7 +31,6 @@ from themis_server.statemachine.command import (
     PointRow,
     Prepare,
     Push,
-    Receipt,
     RegisterCollections,
     RenewReservation,
     Resolve,
@@ -107,7 +106,7 @@ class DataMachine:
         start, end = keys.dropped_range(shard)
         self._dropped = {int.from_bytes(key[-4:]) for key, _ in reader.scan(start, end)}
         self._owned = OwnedRanges(reader, shard)
-        self._expiries = idempotency.ExpiryQueue(shard)
+        self._records = idempotency.RecordWriter(shard, reader, self.state)
         self._statistics = StatsMaintainer(shard)
         self._indexes = IndexMaintainer(shard, reader, legacy_geo=self.state.rules < rules.GEO_SHAPES)
         self._points = PointWriter(shard)
@@ -124,7 +123,7 @@ class DataMachine:
             self._schemas,
             self._dependencies,
             ReadValidator(shard, self._indexes, self._owned, self._dropped),
-            self._store_receipt,
+            self._records,
         )
         parts = ShardParts(
             self.state,
@@ -276,12 +275,14 @@ class DataMachine:
                     return KeyReused()
                 outcomes = tuple([Outcome(status, at) for status, at in record.outcomes])
                 return MutateResult(outcomes, True, self.state.last_version)
+            if full := self._records.refusal(command.pool, now_ms):
+                return self._misrouted(command) or full
         result = self._execute(command, proposed, overlay)
         if not isinstance(result, _Executed):
             return result
         if command.digest:
             record = _record_of(command, result.outcomes)
-            self._store_record(command.digest, record, command.records_max, now_ms, overlay)
+            self._records.store(command.digest, record, command.pool, command.records_max, now_ms, overlay)
         return MutateResult(result.outcomes, False, self.state.last_version)
 
     def _mutate_part(
@@ -290,6 +291,8 @@ class DataMachine:
         """Replay the items of a batch that have an outcome, from whichever shard, and execute the others."""
         if earlier is not None and earlier.batch != part.fingerprint:
             return KeyReused()
+        if earlier is None and (full := self._records.refusal(command.pool, now_ms)):
+            return self._misrouted(command) or full
         known = {} if earlier is None else dict(zip(earlier.positions, earlier.outcomes, strict=True))
         new = {at: write for at, write in zip(part.positions, command.writes, strict=True) if at not in known}
         if new:
@@ -300,7 +303,7 @@ class DataMachine:
             known.update(zip(new, result.outcomes, strict=True))
             record = replace(_record_of(rest, result.outcomes), batch=part.fingerprint, positions=tuple(new))
             record = record if earlier is None else idempotency.merged(earlier, record)
-            self._store_record(part.digest, record, command.records_max, now_ms, overlay)
+            self._records.store(part.digest, record, command.pool, command.records_max, now_ms, overlay)
         return MutateResult(tuple([Outcome(*known[at]) for at in part.positions]), not new, self.state.last_version)
 
     def _execute(self, command: Mutate, proposed: int, overlay: Overlay) -> _Executed | Result:
@@ -362,29 +365,15 @@ class DataMachine:
         value = b"" if record is None else record.value
         if idempotency.checksum(value) != swap.expected:
             return MutateResult((Outcome(Status.PRECONDITION_FAILED, 0),), value=value)
+        if record is None and (full := self._records.refusal(command.pool, now_ms)):
+            return full
         outcomes = (Outcome(Status.CHECKED, 0),)
-        self._store_record(command.digest, _record_of(command, outcomes), command.records_max, now_ms, overlay)
+        record = _record_of(command, outcomes)
+        self._records.store(command.digest, record, command.pool, command.records_max, now_ms, overlay)
         return MutateResult(outcomes)
 
-    def _store_record(self, digest: bytes, record: Record, records_max: int, now_ms: int, overlay: Overlay) -> None:
-        idempotency.store_record(
-            overlay,
-            self.shard,
-            self.state,
-            self._expiries,
-            digest=digest,
-            record=record,
-            now_ms=now_ms,
-            records_max=records_max,
-        )
-
-    def _store_receipt(self, receipt: Receipt, outcomes: tuple[Outcome, ...], now_ms: int, overlay: Overlay) -> None:
-        record = Record(receipt.fingerprint, now_ms + receipt.retention_ms, outcomes, receipt.anchor, receipt.value)
-        self._store_record(receipt.digest, record, receipt.records_max, now_ms, overlay)
-
     def _import_record(self, digest: bytes, stored: bytes, proposed: int, overlay: Overlay) -> None:
-        now_ms = version.to_unix_ms(proposed)
-        idempotency.import_record(overlay, self.shard, self.state, self._expiries, digest, stored, now_ms)
+        self._records.import_moved(digest, stored, version.to_unix_ms(proposed), overlay)
 
     def _apply_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         bytes_max = command.document_bytes_max

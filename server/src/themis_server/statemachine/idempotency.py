@@ -1,7 +1,8 @@
 """Idempotency records: results of writes, stored in the replicated state so that any leader can replay them.
 
-A record is evicted when it expires or when there are more than `records_max`, earliest expiry first. Each write that
-adds a record evicts up to two, so no single entry pays for a full cleanup.
+A record stays until it expires, or until its pool evicts it (see `record_pools`). Before rules version 5 there are no
+pools, and all records share one limit. Each write that adds a record deletes a few that are due, so no single entry
+pays for a full cleanup.
 
 The record of a batch has outcomes by position. An outcome stays true wherever its entity moves, so the records that
 two shards have of one batch can be merged.
@@ -9,23 +10,21 @@ two shards have of one batch can be merged.
 
 from __future__ import annotations
 
-from bisect import bisect_left, insort
 from hashlib import blake2b
 from itertools import compress
 
 import msgspec
 
+from themis_server.statemachine import rules
+from themis_server.statemachine.expiry_queue import DIGEST, ExpiryQueue, expiry_of
 from themis_server.statemachine.machine import MachineState
+from themis_server.statemachine.record_pools import EVICTIONS_PER_WRITE, POOL_ID_BYTES, Pool, PoolFull, RecordPools
 from themis_server.storage import keys
-from themis_server.storage.engine import Overlay
+from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.placement import PlacementKey, placement_hashes
 
-_EVICTIONS_PER_WRITE = 2
 _UUID_BYTES = 16
-_EXPIRY_AT = len(keys.idempotency_expiry_range(0)[0])
-_PREFETCH = 500
-"""How many keys of the expiry index are read at once."""
 
 
 class Record(msgspec.Struct, array_like=True, frozen=True):
@@ -46,43 +45,8 @@ class Record(msgspec.Struct, array_like=True, frozen=True):
     """
     positions: tuple[int, ...] = ()
     """Of each outcome in the batch."""
-
-
-class ExpiryQueue:
-    """An in-memory prefix of a shard's expiry index, from which `_evict` takes the next records.
-
-    Scanning storage each time would get ever slower: the scan has to skip the tombstones of evicted records until a
-    compaction, and everything written earlier in the same batch.
-    """
-
-    __slots__ = ("_end", "_keys", "_until")
-
-    def __init__(self, shard: int) -> None:
-        self._keys: list[bytes] = []
-        """Every key of the expiry index below `_until`, in order."""
-        self._until, self._end = keys.idempotency_expiry_range(shard)
-
-    def add(self, key: bytes) -> None:
-        """Track an added record."""
-        if key < self._until:
-            insort(self._keys, key)
-            if len(self._keys) > 2 * _PREFETCH:
-                self._until = self._keys[_PREFETCH]
-                del self._keys[_PREFETCH:]
-
-    def discard(self, key: bytes) -> None:
-        """Stop tracking a removed record."""
-        at = bisect_left(self._keys, key)
-        if at < len(self._keys) and self._keys[at] == key:
-            del self._keys[at]
-
-    def first(self, overlay: Overlay, count: int) -> list[bytes]:
-        """Return the keys of the records that expire next, at most `count`."""
-        if len(self._keys) < count and self._until < self._end:
-            found = [key for key, _ in overlay.scan(self._until, self._end, _PREFETCH)]
-            self._keys += found
-            self._until = self._end if len(found) < _PREFETCH else found[-1] + b"\0"
-        return self._keys[:count]
+    pool: bytes = b""
+    """The id of its pool, from rules version 5 on."""
 
 
 _encoder = msgspec.msgpack.Encoder()
@@ -108,6 +72,11 @@ def placements_of(stored: bytes) -> list[PlacementKey]:
     return _split(_decoder.decode(stored).uuids)
 
 
+def is_valid(stored: bytes) -> bool:
+    """Whether a record from another shard can be stored; raises if it cannot be decoded."""
+    return len(_decoder.decode(stored).pool) in (0, POOL_ID_BYTES)
+
+
 def part_within(ranges: HashRanges, stored: bytes) -> bytes | None:
     """Return what the owner of some ranges needs of a stored record: of a batch, only the items in them."""
     record = _decoder.decode(stored)
@@ -119,7 +88,7 @@ def part_within(ranges: HashRanges, stored: bytes) -> bytes | None:
     starts = compress(range(0, len(record.uuids), _UUID_BYTES), wanted)
     uuids = b"".join([record.uuids[at : at + _UUID_BYTES] for at in starts])
     outcomes, positions = tuple(compress(record.outcomes, wanted)), tuple(compress(record.positions, wanted))
-    return _encoder.encode(Record(b"", record.expires_ms, outcomes, uuids, b"", record.batch, positions))
+    return _encode(Record(b"", record.expires_ms, outcomes, uuids, b"", record.batch, positions, record.pool))
 
 
 def _split(uuids: bytes) -> list[PlacementKey]:
@@ -148,79 +117,82 @@ def _items(record: Record) -> dict[int, tuple[tuple[int, int], bytes]]:
     return dict(zip(record.positions, zip(record.outcomes, _split(record.uuids), strict=True), strict=True))
 
 
-def import_record(
-    overlay: Overlay, shard: int, state: MachineState, expiries: ExpiryQueue, digest: bytes, stored: bytes, now_ms: int
-) -> None:
-    """Store a record that comes with a moved range, merged with the shard's own."""
-    record = _decoder.decode(stored)
-    if (own := load_record(overlay, shard, digest, now_ms)) is not None:
-        record = merged(own, record) if record.expires_ms > now_ms else own
-    _put(overlay, shard, state, expiries, digest, record.expires_ms, _encode(record, state))
-    state.oldest_expiry_ms = min(state.oldest_expiry_ms, record.expires_ms)
-
-
-def store_record(
-    overlay: Overlay,
-    shard: int,
-    state: MachineState,
-    expiries: ExpiryQueue,
-    *,
-    digest: bytes,
-    record: Record,
-    now_ms: int,
-    records_max: int,
-) -> None:
-    """Store a request's outcomes, and evict a few records that are due."""
-    _put(overlay, shard, state, expiries, digest, record.expires_ms, _encode(record, state))
-    _evict(overlay, shard, state, expiries, now_ms, records_max)
-
-
-def _encode(record: Record, state: MachineState) -> bytes:
+def _encode(record: Record, rules_version: int = rules.NEWEST) -> bytes:
     """Leave out unused fields at the end, so that older rules versions store the bytes that their releases do."""
-    if record.batch:
+    if record.pool:
         return _encoder.encode(record)
-    appended = (record.uuids, record.value) if record.value else (record.uuids,) if state.rules else ()
+    if record.batch:
+        return _encoder.encode(msgspec.structs.astuple(record)[:-1])
+    appended = (record.uuids, record.value) if record.value else (record.uuids,) if rules_version else ()
     return _encoder.encode((record.fingerprint, record.expires_ms, record.outcomes, *appended))
 
 
-def _put(
-    overlay: Overlay,
-    shard: int,
-    state: MachineState,
-    expiries: ExpiryQueue,
-    digest: bytes,
-    expires_ms: int,
-    stored: bytes,
-) -> None:
-    key = keys.idempotency(shard, digest)
-    old = overlay.get(key)
-    if old is None:
-        state.records += 1
-    else:
-        expired = keys.idempotency_expiry(shard, _decoder.decode(old).expires_ms, digest)
-        overlay.delete(expired)
-        expiries.discard(expired)
-    overlay.put(key, stored)
-    expiry = keys.idempotency_expiry(shard, expires_ms, digest)
-    overlay.put(expiry, b"")
-    expiries.add(expiry)
+class RecordWriter:
+    """Stores and evicts the records of one shard."""
 
+    def __init__(self, shard: int, reader: Reader, state: MachineState) -> None:
+        self._shard = shard
+        self._state = state
+        self._pools = RecordPools(shard, reader)
+        self._unpooled = ExpiryQueue(*keys.idempotency_expiry_range(shard))
 
-def _evict(
-    overlay: Overlay, shard: int, state: MachineState, expiries: ExpiryQueue, now_ms: int, records_max: int
-) -> None:
-    if state.records <= records_max and state.oldest_expiry_ms > now_ms:
-        return
-    due = expiries.first(overlay, _EVICTIONS_PER_WRITE + 1)
-    removed = 0
-    for key in due[:_EVICTIONS_PER_WRITE]:
-        expires_ms = int.from_bytes(key[_EXPIRY_AT : _EXPIRY_AT + 8])
-        if expires_ms > now_ms and state.records <= records_max:
-            break
-        overlay.delete(key)
-        expiries.discard(key)
-        overlay.delete(keys.idempotency(shard, key[_EXPIRY_AT + 8 :]))
-        state.records -= 1
-        removed += 1
-    rest = due[removed:]
-    state.oldest_expiry_ms = int.from_bytes(rest[0][_EXPIRY_AT : _EXPIRY_AT + 8]) if rest else 0
+    def refusal(self, pool: Pool | None, now_ms: int) -> PoolFull | None:
+        """Return why there is no room for a new key, or None."""
+        return None if pool is None else self._pools.refusal(pool, now_ms)
+
+    def store(
+        self, digest: bytes, record: Record, pool: Pool | None, unpooled_max: int, now_ms: int, overlay: Overlay
+    ) -> None:
+        """Store a request's outcomes, and evict a few records that are due."""
+        if pool is None or self._state.rules < rules.RECORD_POOLS:
+            self._put(digest, record, overlay)
+            self._evict_unpooled(now_ms, unpooled_max, overlay)
+            return
+        expires_ms = pool.expiry(record.expires_ms, now_ms)
+        self._put(digest, msgspec.structs.replace(record, expires_ms=expires_ms, pool=pool.id), overlay)
+        self._pools.evict(pool, now_ms, overlay)
+        if self._state.records:  # any record from before the upgrade may be a caller's, so they only expire
+            self._evict_unpooled(now_ms, self._state.records, overlay)
+
+    def import_moved(self, digest: bytes, stored: bytes, now_ms: int, overlay: Overlay) -> None:
+        """Store a record that comes with a moved range, merged with the shard's own, even if its pool is full."""
+        record = _decoder.decode(stored)
+        if (own := load_record(overlay, self._shard, digest, now_ms)) is not None:
+            both = msgspec.structs.replace(merged(own, record), pool=own.pool or record.pool)
+            record = both if record.expires_ms > now_ms else own
+        self._put(digest, record, overlay)
+        self._state.oldest_expiry_ms = min(self._state.oldest_expiry_ms, record.expires_ms)
+
+    def _put(self, digest: bytes, record: Record, overlay: Overlay) -> None:
+        key = keys.idempotency(self._shard, digest)
+        if (stored := overlay.get(key)) is not None:
+            old = _decoder.decode(stored)
+            if old.pool:
+                self._pools.remove(old.pool, digest, old.expires_ms, overlay)
+            else:
+                self._remove_unpooled(keys.idempotency_expiry(self._shard, old.expires_ms, digest), overlay)
+        overlay.put(key, _encode(record, self._state.rules))
+        if record.pool:
+            self._pools.add(record.pool, digest, record.expires_ms, overlay)
+        else:
+            expiry = keys.idempotency_expiry(self._shard, record.expires_ms, digest)
+            overlay.put(expiry, b"")
+            self._unpooled.add(expiry)
+            self._state.records += 1
+
+    def _remove_unpooled(self, expiry: bytes, overlay: Overlay) -> None:
+        overlay.delete(expiry)
+        self._unpooled.discard(expiry)
+        self._state.records -= 1
+
+    def _evict_unpooled(self, now_ms: int, records_max: int, overlay: Overlay) -> None:
+        state = self._state
+        if state.records <= records_max and state.oldest_expiry_ms > now_ms:
+            return
+        due = self._unpooled.first(overlay, EVICTIONS_PER_WRITE + 1)
+        for key in due[:EVICTIONS_PER_WRITE]:
+            if expiry_of(key) > now_ms and state.records <= records_max:
+                break
+            self._remove_unpooled(due.pop(0), overlay)
+            overlay.delete(keys.idempotency(self._shard, key[DIGEST]))
+        state.oldest_expiry_ms = expiry_of(due[0]) if due else 0

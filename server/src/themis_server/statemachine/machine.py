@@ -29,9 +29,9 @@ class MachineState(msgspec.Struct, array_like=True):
     membership: bytes = b""
     """The group's members as of the applied index, as the Raft core encodes them; empty until the first change."""
     records: int = 0
-    """How many idempotency records there are."""
+    """How many idempotency records have no pool."""
     oldest_expiry_ms: int = 0
-    """No idempotency record expires before this; saves a lookup on every write. 0 if unknown."""
+    """None of those expires before this; saves a lookup on every write. 0 if unknown."""
     rules: int = rules.FIRST
     """The active rules version (see `statemachine.rules`)."""
 

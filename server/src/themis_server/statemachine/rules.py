@@ -34,6 +34,8 @@ need them.
    - claims and copies have a version vector (see `index_dependencies`)
    - the source of a move keeps a manifest of the range, and purges by it (see `move_manifest`)
    - indexes may have expressions, a predicate, and the field `_key`
+5  release 0.6
+   - idempotency records belong to pools, each with its own limit (see `record_pools`)
 """
 
 from __future__ import annotations
@@ -56,6 +58,7 @@ READ_CHECKS: Final = 4
 INDEX_DEPENDENCIES: Final = 4
 COMPUTED_INDEXES: Final = 4
 MOVE_MANIFESTS: Final = 4
-NEWEST: Final = 4
-SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5"}
+RECORD_POOLS: Final = 5
+NEWEST: Final = 5
+SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5", 5: "0.6"}
 """The release that all nodes must run before each rules version is activated."""

@@ -10,8 +10,6 @@ deleted. Nothing here depends on clocks agreeing. The whole protocol: docs/inter
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 import msgspec
 
 from themis_server.statemachine import idempotency, intents, rules
@@ -28,7 +26,6 @@ from themis_server.statemachine.command import (
     Outcome,
     Prepare,
     Push,
-    Receipt,
     RenewReservation,
     Resolve,
     Result,
@@ -51,9 +48,6 @@ from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.placement import PlacementKey
-
-StoreReceipt = Callable[[Receipt, tuple[Outcome, ...], int, Overlay], None]
-"""Stores an idempotency record with these outcomes, given the entry's Unix time in ms."""
 
 
 class Horizon(msgspec.Struct, array_like=True):
@@ -89,7 +83,7 @@ class Participant:
         schemas: SchemaRevisions,
         dependencies: IndexDependencies,
         reads: ReadValidator,
-        store_receipt: StoreReceipt,
+        records: idempotency.RecordWriter,
     ) -> None:
         self._shard = shard
         self._state = state
@@ -98,7 +92,7 @@ class Participant:
         self._schemas = schemas
         self._reads = reads
         self._dependencies = dependencies
-        self._store_receipt = store_receipt
+        self._records = records
         self._horizon = load_horizon(reader, shard)
         self.intents: tuple[Intent, ...] = tuple(
             [stored.summary(version) for version, stored in intents.load_intents(reader, shard)]
@@ -217,6 +211,8 @@ class Participant:
             return StepResult(StepStatus.REPLAYED, state.last_version, replayed, value=earlier.value)
         if (rejection := self._rejection(command, () if receipt is None else (receipt.anchor,), overlay)) is not None:
             return rejection
+        if receipt is not None and (full := self._records.refusal(receipt.pool, now_ms)):
+            return full
         if command.write_set.reads is not None:
             try:
                 self._reads.validate(command.write_set.reads, overlay)
@@ -234,7 +230,9 @@ class Participant:
             self._dependencies.record(command.write_set.writes, participants, overlay)
         if receipt is not None:
             reported = tuple([outcomes[entry] if isinstance(entry, int) else entry for entry in receipt.outcomes])
-            self._store_receipt(receipt, reported, now_ms, overlay)
+            expires_ms = now_ms + receipt.retention_ms
+            record = idempotency.Record(receipt.fingerprint, expires_ms, reported, receipt.anchor, receipt.value)
+            self._records.store(receipt.digest, record, receipt.pool, receipt.records_max, now_ms, overlay)
         return StepResult(StepStatus.COMMITTED, state.last_version, outcomes, command.intents)
 
     def push(self, command: Push, overlay: Overlay) -> Result:

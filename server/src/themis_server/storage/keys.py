@@ -16,7 +16,7 @@
       'G' shard:2 'L' number:8                the move log: a key that changed in the range during the move
       'G' shard:2 'T' collection:4            the tally of a collection's rows in the range
       'I' shard:2 digest:16                   the result of an idempotent write
-      'J' shard:2 expires_ms:8 digest:16      the same records by expiry time
+      'J' shard:2 expires_ms:8 digest:16      the records without a pool, by expiry time
       'O' shard:2 collection:4                the collection's indexes and their backfill progress
       'U' shard:2 collection:4                the schema that writes to the collection must be validated against
       'M' group:2                             state machine position: applied index and term, last version
@@ -32,7 +32,9 @@
       'Q' shard:2 'H'                         the horizon of transaction records
       'Q' shard:2 'I' version:8               a transaction's write intents and locks
       'Q' shard:2 'T' transaction:16          the record of a transaction whose home this shard is
-      'V' shard:2                             reserved: part of a shard's state, not written yet
+      'V' shard:2 'P' pool:9                  a pool of idempotency records: their number and earliest expiry
+      'V' shard:2 'X' pool:9 expires_ms:8 digest:16
+                                              the records of that pool by expiry time
 
     raft/   (the log; 'L' is synced before a write is acknowledged)
       'L' group:2 index:8                     log entry: checksum + encoded entry
@@ -300,6 +302,16 @@ def idempotency_expiry(shard: int, expires_ms: int, digest: bytes) -> bytes:
 def idempotency_expiry_range(shard: int) -> tuple[bytes, bytes]:
     """[start, end) of a shard's idempotency records by expiry."""
     return _GROUP.pack(b"J", shard), after_prefix(_GROUP.pack(b"J", shard))
+
+
+def record_pool(shard: int, pool: bytes) -> bytes:
+    """Key of the summary of a pool of idempotency records; with an empty `pool`, the prefix of all."""
+    return _GROUP.pack(b"V", shard) + b"P" + pool
+
+
+def pool_expiry_prefix(shard: int, pool: bytes) -> bytes:
+    """Key prefix of a pool's records by expiry; the time and the digest follow."""
+    return _GROUP.pack(b"V", shard) + b"X" + pool
 
 
 def machine_state(group: int) -> bytes:

@@ -17,6 +17,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway import session
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.idempotency_keys import IdempotencyKey
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action
@@ -25,6 +26,7 @@ from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.write import Applied, EntityWrite, WriteOptions
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.statemachine.command import Status, Write, WriteOp
+from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.storage import values
 from themis_server.timeseries.tags import identify_series
 
@@ -136,6 +138,17 @@ async def test_a_record_has_its_latest_value_after_moving_away_and_back():
                 assert await swap(name, b"f", b"v" * value, b"v" * (value + 1)) == b"v" * (value + 1)
             await control.move(source, target)
         assert [await swap(name, b"f", None, b"") for name in names] == [b"vvv"] * len(names)
+
+
+async def test_a_moved_record_stays_in_its_pool():
+    async with InProcess() as node, moving(node) as control:
+        gateway, key = node.gateway, IdempotencyKey("import-1", KeyOrigin.CALLER)
+        batch = [put(number, 1) for number in NUMBERS]
+        await write(gateway, batch, key, independent=True)
+        await control.move(1, 2)
+        for number in range(gateway.writes.commands.limits.idempotency_records_max + 5):
+            await write(gateway, batch[::4], IdempotencyKey(str(number), KeyOrigin.UNKNOWN), independent=True)
+        assert all([one.replayed for one in await write(gateway, batch, key, independent=True)])
 
 
 def announce_when_awaited(control, node):

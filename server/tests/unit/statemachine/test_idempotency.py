@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, NOW_MS, SHARD, MachineHarness, delete, put
-from themis_server.statemachine import idempotency
+from themis_server.statemachine import expiry_queue, idempotency
 from themis_server.statemachine.command import (
     CompareAndSwap,
     KeyReused,
@@ -174,7 +174,7 @@ def test_records_that_make_room_are_not_searched_for_each_time() -> None:
     assert records(fed) == {number.to_bytes(16) for number in range(2900, 3000)}
 
 
-class ScanningExpiryQueue(idempotency.ExpiryQueue):
+class ScanningExpiryQueue(expiry_queue.ExpiryQueue):
     """What `Expiries` stands for: a search from the beginning, each time."""
 
     def first(self, overlay: Overlay, count: int) -> list[bytes]:
@@ -188,9 +188,9 @@ class ScanningExpiryQueue(idempotency.ExpiryQueue):
 def test_the_records_that_expire_next_are_the_same_as_by_a_search(
     history: list[tuple[int, int, int, int]], restart_at: int
 ) -> None:
-    with mock.patch.object(idempotency, "_PREFETCH", 3):
+    with mock.patch.object(expiry_queue, "_PREFETCH", 3):
         feds = MachineHarness(), MachineHarness()
-        feds[1].machine._expiries = ScanningExpiryQueue(SHARD)  # type: ignore[attr-defined]
+        feds[1].machine._records._unpooled = ScanningExpiryQueue(b"", b"")  # type: ignore[attr-defined]
         for at, (number, kept_ms, passed_ms, records_max) in enumerate(history):
             if at == restart_at:
                 feds = MachineHarness(feds[0].engine), feds[1]

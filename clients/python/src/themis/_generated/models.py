@@ -4753,7 +4753,7 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """With unique_violation, the key of the document that has the value."""
 
     quota: str | None = None
-    """With quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits."""
+    """With quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits, or `idempotency_keys`."""
 
     usage: int | None = None
     """With `quota`, how much of `limit` is used."""

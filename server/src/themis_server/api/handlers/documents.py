@@ -21,6 +21,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway import session
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
+from themis_server.gateway.idempotency_keys import origin_of
 from themis_server.gateway.resolve import Action
 
 
@@ -55,7 +56,10 @@ class DocumentHandlers:
         call.use(request.namespace)
         if isinstance(update := statement.result, DocumentUpdate):
             call.urns = [self._urn(call, update)]
-        return await self.respond(statement, call, raw, replace(request, principal=call.principal, idempotency_key=key))
+        request = replace(
+            request, principal=call.principal, idempotency_key=key and str(key), key_origin=origin_of(key)
+        )
+        return await self.respond(statement, call, raw, request)
 
     def _urn(self, call: Call, update: DocumentUpdate) -> str:
         """Return the URN for the audit log."""

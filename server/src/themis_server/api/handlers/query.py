@@ -71,7 +71,8 @@ class QueryHandlers:
         key = call.idempotency_key()
         parse = partial(QueryRequestParser.parse, raw=raw, token=token)
         request = await self.parser.run(call, raw, parse)
-        request = msgspec.structs.replace(request, principal=call.principal, idempotency_key=key)
+        # No SDK generates a key for a query, so it is the caller's whatever it looks like.
+        request = msgspec.structs.replace(request, principal=call.principal, idempotency_key=key and str(key))
         call.use_for_query(request.namespace)
         return await self.respond(call, raw, request)
 

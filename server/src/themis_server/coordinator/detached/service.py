@@ -27,9 +27,11 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, shutting_down
 from themis_server.gateway.commands import digest
 from themis_server.gateway.features import Feature
+from themis_server.gateway.idempotency_keys import origin_of, query_pool_id
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.peer.identity import Identity
 from themis_server.security.rights import Principal
+from themis_server.statemachine.record_pools import KeyOrigin
 
 STATUS: Final = "query.detached.status"
 ROWS: Final = "query.detached.rows"
@@ -83,7 +85,9 @@ class DetachedQueries:
         await self._access.require(request.principal, "reader", request.namespace)
         query_id = f"detached-{digest(key or secrets.token_hex()).hex()}"
         request_digest = digest(repr((request.namespace, request.text, request.params)))
-        record = StatusRecord(self._gateway.records, query_id)
+        # Readers start these too, and must not use up the room of the namespace's writers.
+        pool = query_pool_id(origin_of(key) if key else KeyOrigin.GENERATED, f"{request.namespace}\ndetached")
+        record = StatusRecord(self._gateway.records, query_id, pool)
         is_new = key is None or (await record.read() is None and query_id not in self._executions)
         if is_new and (started := await self._start(replace(request, query_id=query_id), request_digest, record)):
             return started, False

@@ -8,6 +8,7 @@ import msgspec
 
 from themis_server.coordinator.query_info import QueryInfo
 from themis_server.errors import ErrorCode
+from themis_server.gateway.idempotency_keys import SERVER_POOL
 from themis_server.gateway.records import Records
 from themis_server.metadata.catalog_records import NamespaceId
 
@@ -53,7 +54,8 @@ _decode: Final = msgspec.msgpack.Decoder(DetachedStatus).decode
 class StatusRecord:
     """The record of one query. Methods raise `ThemisServerError`."""
 
-    def __init__(self, records: Records, query_id: str) -> None:
+    def __init__(self, records: Records, query_id: str, pool: bytes = SERVER_POOL) -> None:
+        self._pool = pool
         self._records = records
         self._name = f"\ndetached\n{query_id}"  # no idempotency key has a newline
         self._stored = b""
@@ -74,5 +76,5 @@ class StatusRecord:
 
     async def _swap(self, status: DetachedStatus) -> bool:
         wanted = msgspec.msgpack.encode(status)
-        self._stored = await self._records.swap(self._name, _FINGERPRINT, self._stored, wanted)
+        self._stored = await self._records.swap(self._name, _FINGERPRINT, self._stored, wanted, pool=self._pool)
         return self._stored == wanted

@@ -22,6 +22,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway import session
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.idempotency_keys import IdempotencyKey
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.transactions.read_set import MISSING
@@ -171,7 +172,8 @@ class DocumentRunner:
         gateway = self._gateway
         context, provenance = gateway.context(principal=request.principal), Provenance(gateway.routing.me)
         began_s = self._now_s()
-        updated = await self._updater.update(context, update, request.idempotency_key, provenance)
+        key = request.idempotency_key and IdempotencyKey(request.idempotency_key, request.key_origin)
+        updated = await self._updater.update(context, update, key, provenance)
         result = self._result([_row(update, updated)], self._now_s() - began_s, updated=1)
         return FirstResponse(_encode(result), session.render(provenance.session), updated.replayed)
 

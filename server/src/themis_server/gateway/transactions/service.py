@@ -23,6 +23,7 @@ from themis_server.gateway.commands import CommandBuilder, digest, fingerprint, 
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.features import Feature
 from themis_server.gateway.former_keys import FormerKeys
+from themis_server.gateway.idempotency_keys import SERVER_POOL, origin_of, pool_id
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.resolve import CollectionHandle
@@ -100,6 +101,8 @@ class Options(NamedTuple):
     reservation: bytes = b""
     is_cascade_step: bool = False
     """It is part of a large delete, so it may write what that has made read-only (see `cascades.guard`)."""
+    pool: bytes = SERVER_POOL
+    """Of the record under an `identity`, unless there is a key."""
 
 
 DeleteInParts = Callable[[Item, ThemisServerError, Provenance], Awaitable[Applied | ThemisServerError | None]]
@@ -152,6 +155,15 @@ class _Request:
     doubt: ThemisServerError | None = None
     """Why an earlier attempt may have committed."""
     stale_attempts: int = 0
+
+    @property
+    def pool(self) -> bytes:
+        """The pool of its record: that of a namespace that it writes to, not of one that it may only read."""
+        if (key := self.options.idempotency_key) is None or not self.items:
+            return self.options.pool
+        written = next((item for item in self.items if item.write.op != WriteOp.CHECK), None)
+        namespace = (written or self.items[0]).handle.collection.namespace
+        return pool_id(origin_of(key), namespace if written else f"{namespace}\nchecks")
 
     @property
     def anchor(self) -> PlacementKey:
@@ -320,7 +332,7 @@ class TransactionService:
             if identity is None:
                 return None
             retention = self.limits.idempotency_retention_ms, self.limits.idempotency_records_max
-            return Receipt(*identity, *retention, reported(outcomes), _encode(recorded))
+            return Receipt(*identity, *retention, reported(outcomes), _encode(recorded), self.limits.pool(request.pool))
 
         replayed, outcomes = False, reported(dict[bytes, Outcome]())
         if transaction.writes or transaction.reads or identity is not None or transaction.failures:

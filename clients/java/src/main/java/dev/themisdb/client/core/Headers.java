@@ -42,7 +42,8 @@ final class Headers {
     if (key != null) {
       headers.put(IDEMPOTENCY_KEY, key);
     } else if (!none && core.options.idempotencyKeys()) {
-      headers.put(IDEMPOTENCY_KEY, Core.newId());
+      // The prefix tells the server that the key is needed only for the retries of one call.
+      headers.put(IDEMPOTENCY_KEY, "7e315db0" + Core.newId().substring(8));
     }
   }
 }

@@ -59,8 +59,8 @@ import org.jspecify.annotations.Nullable;
  * @param values with unique_violation, the duplicate value of each field; null if absent
  * @param existingKey with unique_violation, the key of the document that has the value; null if
  *     absent
- * @param quota with quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits; null
- *     if absent
+ * @param quota with quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits, or
+ *     {@code idempotency_keys}; null if absent
  * @param usage with {@code quota}, how much of {@code limit} is used; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -153,8 +153,8 @@ public record Problem(
    * @param values with unique_violation, the duplicate value of each field; null if absent
    * @param existingKey with unique_violation, the key of the document that has the value; null if
    *     absent
-   * @param quota with quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits;
-   *     null if absent
+   * @param quota with quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits, or
+   *     {@code idempotency_keys}; null if absent
    * @param usage with {@code quota}, how much of {@code limit} is used; null if absent
    */
   public Problem {
@@ -499,8 +499,8 @@ public record Problem(
    * @param values with unique_violation, the duplicate value of each field; null if absent
    * @param existingKey with unique_violation, the key of the document that has the value; null if
    *     absent
-   * @param quota with quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits;
-   *     null if absent
+   * @param quota with quota_exceeded and rate_limited, the name of the limit, as in QuotaLimits, or
+   *     {@code idempotency_keys}; null if absent
    * @param usage with {@code quota}, how much of {@code limit} is used; null if absent
    */
   public Problem(

@@ -1,0 +1,156 @@
+"""Pools of idempotency records, which keep one tenant's writes from evicting the records of another.
+
+A pool has the records of one tenant and one `KeyOrigin` in a shard, with its own limit and expiry index.
+"""
+
+from __future__ import annotations
+
+import struct
+from dataclasses import dataclass
+from enum import IntEnum
+from heapq import heappop, heappush
+from typing import Final, NamedTuple
+
+from themis_server.statemachine.expiry_queue import DIGEST, ExpiryQueue, expiry_of
+from themis_server.storage import keys
+from themis_server.storage.engine import Overlay, Reader
+
+POOL_ID_BYTES: Final = 9
+"""The origin, and a hash of the tenant."""
+EVICTIONS_PER_WRITE: Final = 2
+_GENERATED_RETENTION_MS: Final = 3_600_000
+_SUMMARY: Final = struct.Struct(">QQ")
+
+
+class KeyOrigin(IntEnum):
+    """Who made an idempotency key, which decides what a full pool does. The numbers are stored."""
+
+    SERVER = 0
+    """For locks, and the steps of work that has been admitted. The pool has no limit."""
+    CALLER = 1
+    """A full pool refuses new keys. Those of all the following origins evict their oldest."""
+    GENERATED = 2
+    """For the retries of one call. Kept for an hour at most."""
+    UNKNOWN = 3
+    """Probably generated, by an SDK that does not mark its keys."""
+    UNKNOWN_UUID = 4
+    """Likewise, but a random UUID. Only one generated key in 64 is, so a caller's own lasts that much longer."""
+
+
+class Pool(NamedTuple):
+    """Where a command stores its record, and how many records may be there."""
+
+    id: bytes
+    records_max: int
+
+    def expiry(self, wanted_ms: int, now_ms: int) -> int:
+        """Return when a new record expires."""
+        return min(wanted_ms, now_ms + _GENERATED_RETENTION_MS) if self.id[0] == KeyOrigin.GENERATED else wanted_ms
+
+
+class PoolFull(NamedTuple):
+    """The result of a command whose new key has no room; nothing was written or recorded."""
+
+    records: int
+    records_max: int
+    wait_ms: int
+    """Until the next record expires."""
+
+
+@dataclass(slots=True)
+class _PoolState:
+    key: bytes
+    prefix: bytes
+    records: int
+    oldest_ms: int
+    expiries: ExpiryQueue
+
+
+class RecordPools:
+    """Counts, indexes and evicts a shard's records that have a pool. Every decision follows from the stored state."""
+
+    def __init__(self, shard: int, reader: Reader) -> None:
+        self._shard = shard
+        self._pools: dict[bytes, _PoolState] = {}
+        self._heap: list[tuple[int, bytes]] = []
+        """(time, pool), for every pool with a time no later than its earliest expiry."""
+        self._scheduled: dict[bytes, int] = {}
+        """The time of each pool's valid entry in the heap."""
+        prefix = keys.record_pool(shard, b"")
+        for key, summary in reader.scan(prefix, keys.after_prefix(prefix)):
+            self._open(key[len(prefix) :], *_SUMMARY.unpack(summary))
+
+    def refusal(self, pool: Pool, now_ms: int) -> PoolFull | None:
+        """Return why a pool takes no new record, or None."""
+        state = self._pools.get(pool.id) if pool.id[0] == KeyOrigin.CALLER else None
+        if state is None or state.records < pool.records_max or state.oldest_ms <= now_ms:
+            return None
+        return PoolFull(state.records, pool.records_max, state.oldest_ms - now_ms)
+
+    def add(self, pool_id: bytes, digest: bytes, expires_ms: int, overlay: Overlay) -> None:
+        """Account for a stored record."""
+        state = self._pools.get(pool_id) or self._open(pool_id, 0, expires_ms)
+        key = state.prefix + expires_ms.to_bytes(8) + digest
+        overlay.put(key, b"")
+        state.expiries.add(key)
+        state.records += 1
+        if expires_ms < state.oldest_ms:
+            state.oldest_ms = expires_ms
+            self._schedule(pool_id, expires_ms)
+        overlay.put(state.key, _SUMMARY.pack(state.records, state.oldest_ms))
+
+    def remove(self, pool_id: bytes, digest: bytes, expires_ms: int, overlay: Overlay) -> None:
+        """Account for a record that is deleted or replaced."""
+        state = self._pools[pool_id]
+        key = state.prefix + expires_ms.to_bytes(8) + digest
+        overlay.delete(key)
+        state.expiries.discard(key)
+        state.records -= 1
+        if state.records:
+            state.oldest_ms = expiry_of(state.expiries.first(overlay, 1)[0])
+            overlay.put(state.key, _SUMMARY.pack(state.records, state.oldest_ms))
+        else:
+            overlay.delete(state.key)
+            del self._pools[pool_id]
+
+    def evict(self, written: Pool, now_ms: int, overlay: Overlay) -> None:
+        """Delete a few records: the excess of the pool that was written to, or else the expired ones of any."""
+        for _ in range(EVICTIONS_PER_WRITE):
+            pool_id = written.id if self._has_excess(written, now_ms) else self._next_expired(now_ms)
+            if pool_id is None:
+                return
+            (key,) = self._pools[pool_id].expiries.first(overlay, 1)
+            overlay.delete(keys.idempotency(self._shard, key[DIGEST]))
+            self.remove(pool_id, key[DIGEST], expiry_of(key), overlay)
+
+    def _has_excess(self, pool: Pool, now_ms: int) -> bool:
+        state = self._pools.get(pool.id)
+        if state is None or state.records <= pool.records_max:
+            return False
+        return pool.id[0] >= KeyOrigin.GENERATED or state.oldest_ms <= now_ms
+
+    def _next_expired(self, now_ms: int) -> bytes | None:
+        """Return the pool with the earliest expiry, if that has passed."""
+        while self._heap and self._heap[0][0] <= now_ms:
+            at_ms, pool_id = self._heap[0]
+            state = self._pools.get(pool_id)
+            if state is not None and state.oldest_ms == at_ms:
+                return pool_id
+            heappop(self._heap)
+            if self._scheduled.get(pool_id) == at_ms:
+                del self._scheduled[pool_id]
+                if state is not None:
+                    self._schedule(pool_id, state.oldest_ms)
+        return None
+
+    def _schedule(self, pool_id: bytes, at_ms: int) -> None:
+        if pool_id not in self._scheduled or at_ms < self._scheduled[pool_id]:
+            self._scheduled[pool_id] = at_ms
+            heappush(self._heap, (at_ms, pool_id))
+
+    def _open(self, pool_id: bytes, records: int, oldest_ms: int) -> _PoolState:
+        prefix = keys.pool_expiry_prefix(self._shard, pool_id)
+        expiries = ExpiryQueue(prefix + oldest_ms.to_bytes(8), keys.after_prefix(prefix))
+        self._pools[pool_id] = _PoolState(keys.record_pool(self._shard, pool_id), prefix, records, oldest_ms, expiries)
+        self._schedule(pool_id, oldest_ms)
+        return self._pools[pool_id]

@@ -1,0 +1,80 @@
+"""Every kind of keyed request is replayed whatever else is written, and refused whole when there is no room."""
+
+import secrets
+from uuid import uuid4
+
+import httpx
+import pytest
+
+from server.tests.process import Fleet
+from themis import ThemisClient, ThemisError
+
+LIMIT = 4
+WRITES = {
+    "put": lambda db, key: db.put("document", "rows", "a", {"n": 1}, idempotency_key=key),
+    "constrained": lambda db, key: db.put("document", "uniques", "a", {"n": 1}, idempotency_key=key),
+    "update": lambda db, key: db.collection("rows").update("a", inc={"n": 1}, idempotency_key=key),
+    "update_where": lambda db, key: db.collection("rows").update_where({"is": 1}, inc={"n": 1}, idempotency_key=key),
+    "batch": lambda db, key: db.batch_put(
+        "document", "rows", {"a": {}, "b": {}}, idempotency_key=key
+    ).raise_for_errors(),
+    "query": lambda db, key: db.with_options(query_idempotency_key=key).query("INSERT {} INTO rows"),
+    "journaled": lambda db, key: db.with_options(query_idempotency_key=key).query(
+        "INSERT {} INTO rows RETURN MD5(NEW)"
+    ),
+}
+
+
+@pytest.fixture(scope="module")
+def endpoint(tmp_path_factory):
+    settings = {"shards.count": 1, "idempotency.records_max": LIMIT, "idempotency.generated_records_max": LIMIT}
+    with Fleet(tmp_path_factory.mktemp("idempotency")) as fleet:
+        yield fleet.start(settings=settings).endpoint
+
+
+@pytest.mark.filterwarnings("ignore:the query wrote in parts")
+@pytest.mark.parametrize("kind", WRITES)
+def test_a_full_namespace_replays_its_keys_and_refuses_only_new_ones(endpoint, kind):
+    write, keys = WRITES[kind], [f"invoice-{kind}", str(uuid4()), uuid4().hex, secrets.token_hex(16)]
+    with ThemisClient(endpoint, kind) as db, ThemisClient(endpoint, f"{kind}_neighbor") as neighbor:
+
+        def revisions():
+            return [db.query(f"FOR d IN {name} SORT d._key RETURN d._rev") for name in ("rows", "uniques")]
+
+        for client in (db, neighbor):
+            for name in ("rows", "uniques"):
+                client.put("document", name, "a", {"is": 1, "n": 0})
+        db.create_index("uniques", ["n"], unique=True)
+        for key in keys:
+            write(db, key)
+        for _ in range(LIMIT):
+            write(neighbor, str(uuid4()))
+            for client in (db, db, neighbor):
+                write(client, None)
+        before = revisions()
+
+        for key in keys:
+            write(db, key)
+        with pytest.raises(ThemisError, match=r"idempotency\.records_max"):
+            write(db, str(uuid4()))
+        assert revisions() == before
+
+
+@pytest.mark.parametrize("agent", ["themis-python/0.5.0", "themis-java/0.1.0 shop", "Mozilla/5.0"])
+def test_unmarked_keys_of_older_sdks_are_never_refused_and_evict_only_their_own_kind(endpoint, agent):
+    headers = {"User-Agent": agent, "Accept": "application/json, application/problem+json", "X-Request-Id": "r"}
+    tenant, entity = f"t{secrets.token_hex(4)}", uuid4()
+    with httpx.Client(base_url=endpoint, headers=headers, timeout=60) as client:
+
+        def is_replayed(namespace, key):
+            path = f"/entity/urn:themis:document:{namespace}:rows:{entity}"
+            response = client.put(path, json={}, headers={"Idempotency-Key": key}).raise_for_status()
+            return "Idempotency-Replayed" in response.headers
+
+        own = [(tenant, "invoice-1"), (tenant, str(uuid4())), (tenant, uuid4().hex), (f"{tenant}_quiet", "f" * 32)]
+        assert not any([is_replayed(*one) for one in own])
+        for number in range(2 * LIMIT):
+            for key in (f"{number:032x}", f"{number:032x}.0.{number:016x}"):
+                assert [is_replayed(tenant, key) for _ in range(2)] == [False, True]
+            assert not is_replayed(f"{tenant}_busy", uuid4().hex)
+        assert all([is_replayed(*one) for one in own])
