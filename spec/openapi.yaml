@@ -5184,7 +5184,7 @@ paths:
           description: The user was removed.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/Dropped'}
+              schema: {$ref: '#/components/schemas/UserRemoved'}
               examples:
                 typical:
                   value: {dropped: ann}
@@ -7250,7 +7250,7 @@ components:
       description: What was dropped.
       required: [dropped]
       properties:
-        dropped: {description: The name., $ref: '#/components/schemas/UserName'}  # also any Name
+        dropped: {description: The name., $ref: '#/components/schemas/Name'}
     EntityList:
       type: object
       description: A page of entities.
@@ -9030,6 +9030,12 @@ components:
       minLength: 1
       maxLength: 254
       pattern: "^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$"
+    UserRemoved:
+      type: object
+      description: The user that was removed.
+      required: [dropped]
+      properties:
+        dropped: {description: The name., $ref: '#/components/schemas/UserName'}
     NamespaceOrAll:
       type: string
       description: The name of a namespace, or `*` for all.

@@ -51,6 +51,8 @@ _CALLED: Final = {
     ("vectorSearch", "k"): "top_k",
     ("vectorSearch", "filter"): "metadata_filter",
 }
+# Required arguments that a release took under another keyword.
+_ALIASES: Final = {("removeUser", "user"): "name"}
 
 # What a caller can do something about: it is not there, it is there already, somebody else was faster.
 _TOLD_STATUSES: Final = frozenset({404, 409, 410, 412})
@@ -113,6 +115,8 @@ class _Emitter:
         returned = type_text(self.api, method.result_type, is_request=False)
         about = textwrap.indent(self._about(method), "    ")
         body = self._body(method)
+        for argument, alias in _aliases(method).items():
+            body = f"    {argument} = resolve_alias({argument}={argument}, {alias}={alias})\n{body}"
         if method.operation.operation_id in _NAMESPACE_FIRST:
             body = f"    namespace, collection = resolve_collection_arguments(names, namespace, collection)\n{body}"
         return f"def {method.name}({self._signature(method)}) -> {returned}:\n{about}\n{body}"
@@ -129,7 +133,10 @@ class _Emitter:
             elif isinstance(argument.type, Array) and isinstance(argument.type.item, Scalar):
                 kind += " | Array"
             text = f"{_name(method, argument)}: {kind}"
-            if argument.required:
+            if alias := _aliases(method).get(argument.name):
+                by_position.append(f"{text} | None = None")
+                by_name.append(f"{alias}: {kind} | None = None")
+            elif argument.required:
                 by_position.append(text)
             elif (operation_id, argument.name) in _POSITIONAL:
                 by_position.append(f"{text} | None = None")
@@ -241,6 +248,7 @@ class _Emitter:
         for paragraph in self._in_python(operation.description).split("\n\n"):
             parts += ["", *_filled(paragraph)]
         arguments = [(_name(method, each), each.description) for each in method.arguments]
+        arguments += [(alias, f"An alias of `{name}`.") for name, alias in _aliases(method).items()]
         if operation.operation_id in _NAMESPACE_FIRST and not of_handle:
             arguments.insert(0, ("*names", "The collection, or its namespace and the collection."))
         if arguments:
@@ -281,7 +289,7 @@ _IMPORTS: Final = {
     "themis.points": ("resolve_collection_arguments", "decode_series"),
     "themis.provisioning": ("has_expressions", "or_existing", "until_converted", "until_ready"),
     "themis.schemas": ("Shape", "to_json_schema"),
-    "themis.arguments": ("encode_values", "namespace_of", "read_options"),
+    "themis.arguments": ("encode_values", "namespace_of", "read_options", "resolve_alias"),
     "themis.urn": ("Urn",),
 }
 
@@ -310,6 +318,10 @@ def _name(method: Method, argument: Argument) -> str:
     if leads_to_it or (operation.operation_id, argument.name) in _NAMED:
         return "name"
     return _CALLED.get((operation.operation_id, argument.name), argument.name)
+
+
+def _aliases(method: Method) -> dict[str, str]:
+    return {name: alias for (operation, name), alias in _ALIASES.items() if operation == method.operation.operation_id}
 
 
 def _is_urn(argument: Argument) -> bool:

@@ -44,7 +44,7 @@ class SchemaComparison:
 
     def breaks(self, old: dict[str, Any], new: dict[str, Any], where: str) -> Iterator[str]:
         """Yield what breaks between the two schemas; `where` names the place in messages."""
-        if self.direction == "response" and new.get("$ref") == _EXTENSIBLE:
+        if self.direction == "response" and old.get("$ref") == new.get("$ref") == _EXTENSIBLE:
             yield from SchemaComparison(self.old_document, self.new_document, "request").breaks(old, new, where)
             return
         old, new = resolve(self.old_document, old), resolve(self.new_document, new)
@@ -52,9 +52,11 @@ class SchemaComparison:
         yield from self._enums(old, new, where)
         for keyword, greater_is_narrower in _BOUNDS.items():
             yield from self._bound(keyword, greater_is_narrower, old, new, where)
+        narrow, wide = (old, new) if self.direction == "request" else (new, old)
         for keyword in _EXACT:
-            is_wider = keyword not in new or (keyword == "pattern" and _adds_suffix(old.get(keyword, ""), new[keyword]))
-            if old.get(keyword) != new.get(keyword) and not (is_wider and self.direction == "request"):
+            is_lifted = keyword not in new and self.direction == "request"
+            is_subset = keyword == "pattern" and _adds_suffix(narrow.get(keyword, ""), wide.get(keyword, ""))
+            if old.get(keyword) != new.get(keyword) and not (is_lifted or is_subset):
                 yield f"{where}: {keyword} changed from {old.get(keyword)!r} to {new.get(keyword)!r}"
         yield from self._members(old, new, where)
         yield from self._items(old, new, where)

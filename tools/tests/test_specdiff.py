@@ -459,6 +459,14 @@ def test_an_addition_is_allowed(name: str, published: Document) -> None:
     assert breaking_changes(published, changed) == []
 
 
+def test_a_name_in_a_response_may_not_become_a_user_name(published: Document) -> None:
+    changed = copy.deepcopy(published)
+    schema(changed, "Dropped")["properties"]["dropped"]["$ref"] = "#/components/schemas/UserName"
+    widened = "dropCollection: the response 200.dropped: maxLength is widened from 63 to 254"
+    assert widened in breaking_changes(published, changed)
+    assert breaking_changes(changed, published) == []
+
+
 def test_the_present_specification_is_compatible_with_what_was_published(capsys: pytest.CaptureFixture[str]) -> None:
     assert main([]) == 0, capsys.readouterr().out
 

@@ -151,6 +151,7 @@ import {
   isShardChanged,
   isUser,
   isUserList,
+  isUserRemoved,
   isVectorMatches,
   isVersionInfo,
 } from "./shapes.js";
@@ -2951,7 +2952,7 @@ export abstract class OperationMethods {
    */
   async removeUser(user: string, options: CallOptions = {}): Promise<string> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "removeUser", isDropped, options, {
+    const response = await invoke(this.#core, "removeUser", isUserRemoved, options, {
       path: {
         user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
       },

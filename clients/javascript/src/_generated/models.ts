@@ -4244,6 +4244,12 @@ export interface ReplicasSet {
   readonly epoch: number;
 }
 
+/** The user that was removed. */
+export interface UserRemoved {
+  /** The name. */
+  readonly dropped: string;
+}
+
 /** The credentials of a user. */
 export interface Login {
   /** The name. */

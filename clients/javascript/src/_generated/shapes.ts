@@ -153,6 +153,7 @@ import type {
   UnusedIndex,
   User,
   UserList,
+  UserRemoved,
   VectorMatch,
   VectorMatches,
   VersionInfo,
@@ -1103,6 +1104,10 @@ export const isUser: Shape<User> = record<User>({
 
 export const isUserList: Shape<UserList> = record<UserList>({
   items: list(isUser),
+});
+
+export const isUserRemoved: Shape<UserRemoved> = record<UserRemoved>({
+  dropped: text,
 });
 
 export const isGrantList: Shape<GrantList> = record<GrantList>({

@@ -134,3 +134,11 @@ def _reject_single_key(items: Iterable[Any]) -> None:
     # A string is an iterable of strings: 36 one-letter uuids are never what was meant.
     if isinstance(items, str | Urn):
         raise ConfigurationError("a batch takes a list, not a single name")
+
+
+def resolve_alias(**spellings: str | None) -> str:
+    """Return a required argument that has several keywords. Raise `TypeError` unless exactly one is given."""
+    given = [value for value in spellings.values() if value is not None]
+    if len(given) != 1:
+        raise TypeError(f"give exactly one of the arguments {' and '.join(spellings)}")
+    return given[0]

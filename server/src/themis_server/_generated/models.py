@@ -275,6 +275,7 @@ __all__ = [
     "User",
     "UserCreate",
     "UserList",
+    "UserRemoved",
     "VectorMatch",
     "VectorMatches",
     "VectorMetric",
@@ -3952,6 +3953,13 @@ class ReplicasSet(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     epoch: int
     """The epoch of the topology that names this owner."""
+
+
+class UserRemoved(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """The user that was removed."""
+
+    dropped: str
+    """The name."""
 
 
 class Login(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):

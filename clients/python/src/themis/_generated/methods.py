@@ -121,6 +121,7 @@ from themis._generated.models import (
     User,
     UserCreate,
     UserList,
+    UserRemoved,
     VectorMatch,
     VectorMatches,
     VectorMetric,
@@ -135,7 +136,7 @@ from themis.options import Consistency, IdempotencyKey, check_choice, check_name
 from themis.points import resolve_collection_arguments, decode_series
 from themis.provisioning import has_expressions, or_existing, until_converted, until_ready
 from themis.schemas import Shape, to_json_schema
-from themis.arguments import encode_values, namespace_of, read_options
+from themis.arguments import encode_values, namespace_of, read_options, resolve_alias
 
 __all__ = ["OperationMethods"]
 
@@ -2504,23 +2505,25 @@ class OperationMethods(Methods):
             )
         )
 
-    def remove_user(self, user: str, *, timeout: float | None = None) -> str:
+    def remove_user(self, user: str | None = None, *, name: str | None = None, timeout: float | None = None) -> str:
         """Remove a user.
 
         Its sessions, tokens and running queries end. Repeating the request returns user_not_found.
 
         Args:
             user: The name of the user.
+            name: An alias of `user`.
 
         Raises:
             NotFound: There is no user of this name.
             Conflict: The change would leave an enforcing cluster without an admin of all namespaces who can get in.
         """
+        user = resolve_alias(user=user, name=name)
         answer = self._run(
             call_operation(
                 self._core,
                 "removeUser",
-                Dropped,
+                UserRemoved,
                 timeout,
                 path={
                     "user": check_text(

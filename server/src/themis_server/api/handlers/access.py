@@ -116,7 +116,7 @@ class AccessHandlers:
         call.query()
         (name,) = call.path_values()
         await self._users.remove(call.principal, name)
-        return Response(200, _encode(models.Dropped(dropped=name)))
+        return Response(200, _encode(models.UserRemoved(dropped=name)))
 
     async def set_password(self, call: Call) -> Response:
         """Set the password of a user."""

@@ -6,13 +6,13 @@ import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.AccessMode;
 import dev.themisdb.client.generated.AccessRefusalList;
 import dev.themisdb.client.generated.AccessState;
-import dev.themisdb.client.generated.Dropped;
 import dev.themisdb.client.generated.ErrorCode;
 import dev.themisdb.client.generated.Grant;
 import dev.themisdb.client.generated.GrantList;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.User;
 import dev.themisdb.client.generated.UserList;
+import dev.themisdb.client.generated.UserRemoved;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -129,7 +129,7 @@ abstract class AsyncAccessCalls extends AsyncTokenCalls {
             "[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?",
             "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -");
     request.path("user", user, userForm);
-    return run(() -> request.send(core(), Dropped.class, Dropped::dropped));
+    return run(() -> request.send(core(), UserRemoved.class, UserRemoved::dropped));
   }
 
   /**
