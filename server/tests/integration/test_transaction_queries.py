@@ -204,6 +204,32 @@ def test_an_atomic_statement_runs_again_while_its_points_change(db):
         atomic.query("LET found = POINTS('cpu') FOR s IN cpu FILTER LENGTH(found) REMOVE s IN cpu")
 
 
+def test_allow_phantoms_keeps_a_statement_atomic_without_validating_its_scans(db):
+    atomic, options = db.with_options(atomic=True), "OPTIONS {allowPhantoms: true}"
+    for number in range(4):  # a repeated statement may run inline
+        db.append_points("cpu", [{"time": number, "load": 0.5}])
+        client = atomic.with_options(query_idempotency_key="first") if number == 0 else atomic
+        client.query(f"LET found = POINTS('cpu') FOR s IN cpu FILTER LENGTH(found) REMOVE s IN cpu {options}")
+        assert db.query("RETURN LENGTH(cpu)") == [0]
+    with pytest.raises(ApiError, match="must be atomic"):
+        atomic.query(f"FOR n IN 0..10000 INSERT {{}} INTO items {options}")
+    with pytest.raises(ApiError, match="remove allowPhantoms"), db.transaction() as tx:
+        tx.query(f"INSERT {{}} INTO items {options}")
+    assert db.query("RETURN LENGTH(items)") == [10]
+
+
+@pytest.mark.parametrize(("removes", "left"), [(False, {"n": None}), (True, {})])
+def test_a_schema_chooses_what_a_null_in_a_patch_does(db, removes, left):
+    schema, items = {"properties": {"n": {"default": 7}}}, db.collection("items")
+    with pytest.raises(ApiError, match="must be true or false"):
+        items.set_schema(schema | {"x-null-removes": str(removes)})
+    items.set_schema(schema | {"x-null-removes": removes})
+    items.patch("k1", {"n": None, "at": None})
+    with db.transaction() as tx:
+        tx.collection("items").patch("k2", {"n": None, "at": None})
+    assert items.get("k1") == items.get("k2") == left
+
+
 def text_of(value) -> str:
     return urlsafe_b64encode(msgspec.msgpack.encode(value)).decode()
 

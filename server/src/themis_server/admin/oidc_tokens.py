@@ -62,7 +62,8 @@ class OidcTokens:
         if isinstance(events := claims.get("events"), dict) and _LOGOUT_EVENT in events:
             raise TokenRefused("the token is a logout token; send an access token or an ID token")
         audiences = {claims["aud"]} if isinstance(claims["aud"], str) else set(claims["aud"])
-        if is_login or self._settings.audience not in audiences:
+        is_for_api = self._settings.audience in audiences or claims.get("azp") in self._settings.trusted_clients
+        if is_login or not is_for_api:
             self._check_id_token(claims, audiences)
         return self._principal(claims)
 
@@ -117,6 +118,8 @@ class OidcTokens:
             raise TokenRefused("the token's exp or sub is not valid")
         if expires_s * 1000 <= self._now_ms():
             raise TokenRefused("the token has expired; get a new one from the provider")
+        if claims.get("email_verified") in (False, "false") and not settings.trust_unverified_email:
+            claims = {**claims, "email": None}  # it may be somebody else's
         name = _claim(claims, settings.user_claim)
         if name in (None, ""):  # a service has no e-mail address
             name = claims["sub"]
@@ -165,8 +168,6 @@ def _has_overage(claims: dict[str, Any], name: str) -> bool:
 
 def _claim(claims: dict[str, Any], name: str) -> object:
     """Return a claim by its name, which may be a URL, or else by a path such as `realm_access.roles`."""
-    if name == "email" and claims.get("email_verified") in (False, "false"):
-        return None  # it may be somebody else's
     if name in claims:
         return claims[name]
     found: object = claims

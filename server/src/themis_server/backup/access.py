@@ -42,6 +42,10 @@ _WAS_REVOKED: Final = "grants that stay revoked"
 _FOREIGN: Final = (
     "grants not restored, since their namespace may be another tenant's; give them with `themis-admin grant`"
 )
+_NARROWED: Final = (
+    "users whose grants on all namespaces cover only the restored ones, since the cluster has other data; "
+    "widen them with `themis-admin grant`, or restore with --with-access"
+)
 _TOO_MANY_GRANTS: Final = f"grants not restored, since their user has {GRANTS_MAX} (the limit); revoke some"
 _LOST_TOKENS: Final = "users with API tokens that stay revoked or narrowed; `themis-admin token create` issues new ones"
 
@@ -49,12 +53,17 @@ _LOST_TOKENS: Final = "users with API tokens that stay revoked or narrowed; `the
 class AccessRestore:
     """One attempt to restore the access records of a backup. It can be repeated. Event loop only."""
 
-    def __init__(self, catalog: Catalog, access: Access, namespaces: Set[str]) -> None:
-        """`namespaces`: those in the cluster that belong to the tenants of the backup."""
+    def __init__(self, catalog: Catalog, access: Access, namespaces: Set[str], *, keeps_global_grants: bool) -> None:
+        """`namespaces`: those in the cluster that belong to the tenants of the backup.
+
+        Unless `keeps_global_grants`, new users get no access to the protected data of other tenants.
+        """
         self._catalog = catalog
         self._live = catalog.access
         self._access = access
         self._namespaces = {ALL, *namespaces}
+        has_others = any([one.namespace not in namespaces for one in catalog.by_id.values()])
+        self._narrows = has_others and self._live.mode == "enforced" and not keeps_global_grants
         self._notes: defaultdict[str, list[str]] = defaultdict(list)
 
     async def restore_users(self) -> list[str]:
@@ -93,6 +102,8 @@ class AccessRestore:
         grants = tuple([grant for grant in user.grants if not self._is_foreign(grant.namespace)])
         for grant in sorted(set(user.grants) - set(grants)):
             self._note_grant(_FOREIGN, name, grant)
+        if self._narrows and any([grant.namespace == ALL for grant in grants]):
+            grants = self._narrowed(name, grants)
         kept = {}
         for token_id, token in tokens.items():
             scope = tuple([namespace for namespace in token.scope.namespaces if not self._is_foreign(namespace)])
@@ -102,6 +113,16 @@ class AccessRestore:
             self._notes[_LOST_TOKENS].append(name)
         puts = [Put(TOKENS + token_id, msgspec.json.encode(token)) for token_id, token in kept.items()]
         return [Put(USERS + name, msgspec.json.encode(replace(user, grants=grants))), *puts]
+
+    def _narrowed(self, name: str, grants: Sequence[Grant]) -> tuple[Grant, ...]:
+        """Replace each grant on all namespaces by one on each restored namespace. An operator's has no such form."""
+        self._notes[_NARROWED].append(name)
+        own = [grant for grant in grants if grant.namespace != ALL]
+        roles = [grant.role for grant in grants if grant.namespace == ALL and grant.role != "operator"]
+        own += sorted({Grant(namespace, role) for namespace in self._namespaces - {ALL} for role in roles} - set(own))
+        for grant in own[GRANTS_MAX:]:
+            self._note_grant(_TOO_MANY_GRANTS, name, grant)
+        return tuple(sorted(own[:GRANTS_MAX]))
 
     def _update(self, name: str, user: UserRecord, tokens: dict[str, TokenRecord]) -> list[Put]:
         live = self._live.users[name]
@@ -115,7 +136,7 @@ class AccessRestore:
         for grant in sorted(set(user.grants) - grants):
             if grant in revoked_since:
                 self._note_grant(_WAS_REVOKED, name, grant)
-            elif grant.namespace not in self._namespaces:
+            elif grant.namespace not in self._namespaces or (self._narrows and grant.namespace == ALL):
                 self._note_grant(_FOREIGN, name, grant)
             elif len(grants) >= GRANTS_MAX:
                 self._note_grant(_TOO_MANY_GRANTS, name, grant)

@@ -47,6 +47,8 @@ class Plan(msgspec.Struct, frozen=True):
     is_partial: bool
     """Whether it is of one collection; the options of its namespace then stay as they are."""
     is_of_namespace: bool = False
+    with_access: bool | msgspec.UnsetType = msgspec.UNSET
+    """See `Selection`. It is unset rather than false, so that a restore that release 0.5 began keeps its id."""
 
     @property
     def id(self) -> str:
@@ -99,7 +101,7 @@ def plan_restore(repository: Repository, backup: BackupId, selection: Selection)
     definitions = replace(definitions, collections=collections)
     is_partial, is_of_namespace = selection.collection is not None, selection.namespace is not None
     plan = Plan(manifest.id, manifest.release, definitions, expectations, is_partial, is_of_namespace)
-    return PlannedRestore(plan, chunks, notes)
+    return PlannedRestore(replace(plan, with_access=True) if selection.with_access else plan, chunks, notes)
 
 
 def _expiry_notes(definition: CollectionDefinition, *, is_left_out: bool) -> Iterator[str]:

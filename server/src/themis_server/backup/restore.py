@@ -165,7 +165,9 @@ class Restorer:
         owned = {
             name for name in definitions.namespaces if is_new or not namespaces.other_tenant(catalog, definitions, name)
         }
-        access = AccessRestore(catalog, definitions.access, owned)
+        access = AccessRestore(
+            catalog, definitions.access, owned, keeps_global_grants=is_new or plan.with_access is True
+        )
         notes = await access.restore_users()
         # The users of one namespace include no admin of the cluster.
         return notes + await access.restore_mode(may_change=is_new and not plan.is_of_namespace)

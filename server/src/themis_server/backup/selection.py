@@ -29,6 +29,8 @@ class Selection(NamedTuple):
     """Whether to take what was dropped although its name is in use again."""
     dropped_until_ms: float = math.inf
     """Later drops are ignored."""
+    with_access: bool = False
+    """Whether restored grants on all namespaces may also cover data that is not from the backup."""
 
     @property
     def is_everything(self) -> bool:

@@ -40,6 +40,14 @@ class Oidc(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     client_secret: Annotated[
         str, Meta(extra={"secret": True}, description="The secret of client_id. Empty: it is a public client.")
     ] = ""
+    trusted_clients: Annotated[
+        tuple[str, ...],
+        Meta(description="Other clients (`azp`) whose tokens may have client_id in `aud` in place of audience."),
+    ] = ()
+    trust_unverified_email: Annotated[
+        bool,
+        Meta(description="Use the claim `email` although `email_verified` is false. Safe only if users cannot set it."),
+    ] = False
     scopes: Annotated[tuple[str, ...], Meta(description="The scopes that the console asks for, besides `openid`.")] = (
         "profile",
     )

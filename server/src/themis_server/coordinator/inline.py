@@ -330,7 +330,7 @@ class InlineExecutor:
                 if request.validates_reads:
                     record_reads(run, store, request.transaction)
                 plan = plan_query(statement, run, last)
-                if not plan.can_inline:
+                if not plan.can_inline or (request.validates_reads and plan.writes.allows_phantoms):
                     raise NeedsWorker
                 if seed and plan.depends_on is None:
                     run.random = run.key_random = Random(seed)

@@ -306,7 +306,7 @@ def _refuse_written_series(items: Sequence[Item], series: Container[int]) -> Non
         if write.op != WriteOp.CHECK and handle.collection.id in series:
             detail = (
                 f"an atomic query cannot validate POINTS() of {handle.collection.name}, which it also writes; "
-                "read the points in a query of their own, or leave out atomic"
+                "read the points in a query of their own, or add OPTIONS {allowPhantoms: true}"
             )
             raise ThemisServerError(ErrorCode.QUERY_UNSUPPORTED, detail)
 

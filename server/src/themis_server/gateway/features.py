@@ -33,6 +33,7 @@ class Feature(Enum):
     RECORDS = "queries with an Idempotency-Key or the option exclusive", "0.4"
     FOREIGN_KEYS = "foreign keys and graphs with integrity", "0.4"
     PATCHED_NULLS = "patches that store null", "0.5"
+    NULL_REMOVES = "schemas with x-null-removes", "0.6"
     HASHED_ROW_KEYS = "references to rows whose primary key is not a valid name", "0.5"
     LARGE_CASCADES = "deletes whose cascades exceed one transaction", "0.5"
     TRANSACTIONS = "transactions", "0.4"

@@ -32,7 +32,7 @@ from themis_server.schema.cost import SchemaCost, estimate, total
 from themis_server.schema.defaults import Defaults, TooLarge, without_default
 from themis_server.schema.generated import UUID, extend_patch, generate_attributes, with_additions
 from themis_server.schema.keys import InvalidPrimaryKey, row_key
-from themis_server.schema.nulls import null_paths, nulls_to_store
+from themis_server.schema.nulls import NULL_REMOVES, null_paths, nulls_to_store
 from themis_server.schema.patterns import Deadline
 from themis_server.schema.subschemas import InvalidSchema, pointer_of
 from themis_server.schema.validator import VIOLATIONS_MAX, CompiledSchema, Violation
@@ -251,7 +251,7 @@ class Schema:
                 changes = with_additions(changes, given, extended)
                 merged = orjson.loads(patch.merge(stored, changes))
         violations = self.violations(merged, uuid)
-        if not stores_nulls or b"null" not in changes:
+        if not stores_nulls or b"null" not in changes or (self.record.schema or {}).get(NULL_REMOVES) is True:
             return PreparedPatch(changes, violations)
         keys = [key for key in self.record.foreign_keys if key.on_delete == OnDelete.SET_NULL]
         references = {tuple(field.split(".")) for key in keys for field in key.fields}  # they stay cleared anyway

@@ -202,7 +202,7 @@ class AtomicExecutor:
         if self._run.recorder is not None and any(one.code in _VIOLATIONS for one in self._findings.refusals.values()):
             raise UnsupportedError(
                 "an atomic query cannot validate why ignoreErrors skips some of these rows; "
-                "filter them instead, or leave out atomic"
+                "filter them instead, or add OPTIONS {allowPhantoms: true}"
             )
         if not written and self._journal is None and not self._reads():
             return decode_rows(json)

@@ -108,6 +108,9 @@ def execute_query(
         statement = _parameterized(statement, run)
     with reporting_reads(run, statement.transaction):
         plan = plan_query(statement, run)
+    if statement.validates_reads and plan.writes.allows_phantoms:
+        statement = msgspec.structs.replace(statement, validates_reads=False)
+        return execute_query(statement, store, now_ms=now_ms, random=random, spill=spill)
     profiler = Profiler(number_steps(plan.block)) if statement.profile else None
 
     def compiler(block: Block) -> Callable[[], Iterator[Any]]:

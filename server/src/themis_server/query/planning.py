@@ -250,6 +250,9 @@ def _build_plan(statement: Statement, run: Run, choices: Choices, default: Plan 
     unoptimized = block = with_volatile_scans(block)
     writes = summarize_writes(block)
     if statement.transaction is not None:
+        if writes.allows_phantoms:
+            detail = "a transaction validates all its reads; remove allowPhantoms, or run the query by itself"
+            raise QueryError(Number.INVALID_OPTIONS_ATTRIBUTE, detail)
         block = with_null_revisions(block)
     enabled = enabled_rules(statement.rules)
     if statement.is_snapshot:

@@ -30,7 +30,7 @@ from themis_server.query.execution.tracking_store import ContentionError, Tracki
 from themis_server.query.execution.write_buffer import Findings, NotAtomic, with_revisions
 from themis_server.query.execution.write_log import WriteLog
 from themis_server.query.execution.writer import Conflict
-from themis_server.query.parts.executor import Compiler, PartsExecutor
+from themis_server.query.parts.executor import SPLIT_ROWS_HINT, Compiler, PartsExecutor
 from themis_server.query.planner.steps import Block
 from themis_server.query.planner.write_analysis import fans_out, modifications
 from themis_server.query.planner.write_inputs import overwritten_inputs
@@ -223,10 +223,11 @@ class WriteExecutor:
             else:
                 return self._stream() if rows is None else rows
         # Each operation must commit before the next one has its revisions.
-        if any([earlier.kind == "remove" for _, earlier in overwritten_inputs(self._block)]):
+        moves_data = any([earlier.kind == "remove" for _, earlier in overwritten_inputs(self._block)])
+        if moves_data and not parts.may_split_rows:
             raise UnsupportedError(
                 f"the query moves data, which it can only do in transactions, but {why.reason}; nothing was written, "
-                f"so {why.remedy}"
+                f"so {why.remedy}{SPLIT_ROWS_HINT}"
             )
         parts.dry_run()
         return self._stream()

@@ -6,12 +6,15 @@ Removing a required attribute would be refused, and one with a default would get
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from typing import Any
+from typing import Any, Final
 
 from themis_server.schema.subschemas import pointer_of
 from themis_server.schema.validator import Violation
 
 AttributePath = tuple[str, ...]
+
+NULL_REMOVES: Final = "x-null-removes"
+"""If this keyword is true at the top of a schema, patches store no nulls."""
 
 
 def null_paths(patch: Mapping[str, Any], outer: AttributePath = ()) -> Iterator[AttributePath]:

@@ -123,6 +123,11 @@ ACCEPTED: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
         {"iss": "accounts.google.com", "email": "ida@example.org", "email_verified": True},
     ),
     "keycloak": ({"user_claim": "email"}, {"aud": ["themis", "account"], "azp": "job", "groups": ["staff"]}),
+    "trusted client": ({"trusted_clients": ("wiki",)}, {"aud": "console", "azp": "wiki", "groups": ["staff"]}),
+    "trusted address": (
+        {"groups_claim": "email", "trust_unverified_email": True},
+        {"email": "ida@example.org", "email_verified": False},
+    ),
     "zitadel": ({}, {"aud": ["wiki", "console"], "azp": "console", "groups": {"staff": {"17": "example.org"}}}),
 }
 
@@ -138,6 +143,14 @@ async def test_an_unverified_address_gives_no_name_or_grant(issuer: MockIssuer) 
     tokens = issuer.tokens(user_claim="email", groups_claim="email")
     principal = await tokens.verify(issuer.sign(email="ida@example.org", email_verified=False))
     assert (principal.user, principal.external.grants) == ("oidc:u1", ())
+
+
+@pytest.mark.parametrize(
+    ("aud", "azp", "is_login"), [("wiki", "wiki", False), ("console", "blog", False), ("console", "wiki", True)]
+)
+async def test_a_trusted_client_admits_no_other_token(issuer: MockIssuer, aud: str, azp: str, is_login: bool) -> None:
+    with pytest.raises(TokenRefused):
+        await issuer.tokens(trusted_clients=("wiki",)).verify(issuer.sign(aud=aud, azp=azp), is_login=is_login)
 
 
 async def test_a_login_needs_a_token_for_the_console(issuer: MockIssuer) -> None:

@@ -161,6 +161,21 @@ async def test_restores_without_users(source: Node, target: Node, repository: Re
     assert await documents(target, selection.new_name or "app") == {1: b"{}"}
 
 
+@pytest.mark.parametrize("with_access", [False, True])
+async def test_restored_users_reach_other_protected_data_only_on_request(
+    source: Node, target: Node, repository: Repository, with_access: bool
+) -> None:
+    await target.catalog.ensure(prefix("salaries", "payroll"), target.clock.unix_ms())
+    await target.add("owner", CLUSTER_ADMIN)
+    await target.users.set_mode(SYSTEM, "enforced")
+    manifest, notes = await back_up(source, repository), list[str]()
+    expected = {CLUSTER_ADMIN} if with_access else {Grant("app", "admin"), Grant("other", "admin")}
+    for _ in range(2):
+        await restore(target, repository, manifest, Selection(with_access=with_access), notes=notes, overwrite=True)
+        assert target.grants() == source.grants() | {"owner": {CLUSTER_ADMIN}, "root": expected}
+    assert ("--with-access: root" in str(notes)) is not with_access
+
+
 async def test_namespaces_move_to_another_cluster_with_their_users(
     source: Node, target: Node, repository: Repository
 ) -> None:

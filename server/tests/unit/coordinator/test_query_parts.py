@@ -174,6 +174,24 @@ async def test_a_query_that_cannot_be_divided_is_refused_before_it_writes(text, 
 
 
 @pytest.mark.parametrize(
+    ("text", "inserted"),
+    [
+        ("LET a = (FOR j IN jobs REMOVE j IN jobs @ RETURN OLD) INSERT {v: SUM(a[*].n)} INTO log", [105]),
+        ("FOR j IN jobs REMOVE j IN jobs COLLECT AGGREGATE v = SUM(j.n) INSERT {v} INTO log @", [105]),
+        ("FOR j IN jobs REMOVE j IN jobs FOR i IN 1..(j.n == 1 ? 9 : 1) INSERT {v: 1} INTO log @", [1] * 22),
+        ("FOR j IN jobs REMOVE j IN jobs INSERT OLD INTO done INSERT {v: LENGTH(MD5(NEW))} INTO log @", [32] * JOBS),
+    ],
+)
+async def test_split_rows_runs_a_move_that_is_otherwise_refused(text, inserted):
+    async with database() as db:
+        with pytest.raises(QueryError, match="splitRows"):
+            await db.query(text.replace("@", ""), writes_max=FEW)
+        output = await db.query(text.replace("@", "OPTIONS {splitRows: true}"), writes_max=FEW)
+        assert output.execution.stats.writes_in_parts
+        assert (await db.rows("jobs"), [row["v"] for row in (await db.rows("log")).values()]) == ({}, inserted)
+
+
+@pytest.mark.parametrize(
     ("text", "transaction_writes"),
     [
         ("FOR j IN jobs FILTER j.n != 3 REMOVE j IN jobs", 1),

@@ -2,6 +2,7 @@
 
 import asyncio
 from contextlib import asynccontextmanager
+from dataclasses import replace
 from itertools import count
 from random import Random
 
@@ -80,6 +81,18 @@ async def paused(call, method="_count_written"):
 
 async def finished(node):
     await asyncio.gather(*[task for _, task in node.gateway.cascades.jobs.values()])
+
+
+async def test_a_node_can_refuse_large_cascades(db):
+    await trips(db)
+    before, service = await contents(db), db.node.gateway.cascades.context.service
+    service.limits = replace(service.limits, allows_large_cascades=False)
+    with pytest.raises(ThemisServerError) as deleted:
+        await db.delete("trips/a")
+    with pytest.raises(RefusedWriteError) as removed:
+        await db.query("FOR t IN trips SORT t._key DESC REMOVE t IN trips", writes_max=FEW)
+    assert deleted.value.code == removed.value.refusal.code == ErrorCode.TRANSACTION_TOO_LARGE
+    assert await contents(db) == before
 
 
 ACTIONS = {"a": CASCADE, "b": CASCADE, "r": RESTRICT, "s": SET_NULL}

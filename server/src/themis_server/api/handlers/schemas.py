@@ -29,6 +29,7 @@ from themis_server.metadata import indexes, schema_calls, schemas
 from themis_server.metadata.foreign_key_changes import plan_schema
 from themis_server.metadata.schemas import Schema, SchemaRecord
 from themis_server.schema.generated import NOW, UUID
+from themis_server.schema.nulls import NULL_REMOVES
 from themis_server.schema.subschemas import InvalidSchema
 from themis_server.schema.validator import is_usable_by_0_3
 from themis_server.shard.schema_validation import FIRST_MAX
@@ -89,6 +90,12 @@ class SchemaHandlers:
             self._gateway.require(Feature.SCHEMA_SYNTAX)
         if record.foreign_keys:
             self._gateway.require(Feature.FOREIGN_KEYS)
+        null_removes = (record.schema or {}).get(NULL_REMOVES, False)
+        if not isinstance(null_removes, bool):
+            detail = f"{NULL_REMOVES} must be true or false, not {null_removes!r:.100}"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/schema/{NULL_REMOVES}")
+        if null_removes:
+            self._gateway.require(Feature.NULL_REMOVES)
 
         async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)

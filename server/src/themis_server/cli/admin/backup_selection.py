@@ -22,6 +22,7 @@ def selection_of(options: argparse.Namespace) -> Selection:
         namespace=options.namespace,
         new_name=options.new_name,
         without_expiry=options.without_expiry,
+        with_access=options.with_access,
         without_access=options.without_access,
         dropped=options.dropped,
         dropped_until_ms=round(options.to.timestamp() * 1000) if options.dropped and options.to else math.inf,

@@ -355,7 +355,11 @@ def _add_backups(commands: _Actions) -> None:
     restore.add_argument(
         "--dropped", action="store_true", help="take the one that was dropped last, though its name is in use again"
     )
-    restore.add_argument(
+    with_users = restore.add_mutually_exclusive_group()
+    with_users.add_argument(
+        "--with-access", action="store_true", help="keep grants on all namespaces, even if the cluster has other data"
+    )
+    with_users.add_argument(
         "--without-access", action="store_true", help="leave out users, grants, tokens and the access mode"
     )
     restore.add_argument(

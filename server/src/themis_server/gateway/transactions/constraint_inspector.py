@@ -55,6 +55,7 @@ class ConstraintInspector:
             await self._catalog_sync.confirm_all()
         keys, found = self._catalog.foreign_keys, []
         has_large = is_enabled(Feature.LARGE_CASCADES, self._shards.routing.topology.current)
+        has_large &= self._service.limits.allows_large_cascades
         for number in collections:
             collection = self._catalog.by_id.get(number)
             fields = [] if collection is None else list(map(constraint_fields, collection.constraining_indexes))

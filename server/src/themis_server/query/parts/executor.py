@@ -44,18 +44,21 @@ from themis_server.query.store import CommitStatus, Operation, Refusal, Transact
 _PROGRESS_STEP: Final = 1000
 _SPILL_AT: Final = 0.15
 """Operators spill from this share of the memory limit, which leaves the rest for the index of the staged writes."""
+SPLIT_ROWS_HINT: Final = (
+    ". OPTIONS {splitRows: true} commits its writes separately, but an interruption can then lose data"
+)
 
 Compiler = Callable[[Block], Callable[[], Iterator[Any]]]
 """Given a variant of the query's plan, returns a function that evaluates it from the start."""
 
 
-def too_large_for_parts(problem: str, limits: TransactionLimits) -> RefusedWriteError:
+def too_large_for_parts(problem: str, limits: TransactionLimits, hint: str = "") -> RefusedWriteError:
     """Return the error for a query whose writes cannot be divided safely."""
     detail = (
         f"the query exceeds one transaction ({limits.writes_max:,} documents, {limits.bytes_max:,} bytes) and cannot "
         f"write in parts: {problem}; nothing was written, so write fewer documents at a time, children before parents"
     )
-    return RefusedWriteError(Refusal("transaction_too_large", detail, {"limit": limits.writes_max}))
+    return RefusedWriteError(Refusal("transaction_too_large", detail + hint, {"limit": limits.writes_max}))
 
 
 class _Evaluation(NamedTuple):
@@ -89,6 +92,7 @@ class PartsExecutor:
         self._compiler = compiler
         self._changes = changes = list(modifications(block))
         self._ignoring = {number for number, change in enumerate(changes) if change.options.ignore_errors}
+        self.may_split_rows = any([change.options.split_rows for change in changes])
         collections = [change.collection for change in changes]
         constraints = store.constraints(collections)
         revisions = Revisions(run.key_random.choice(PLACEHOLDER_PREFIXES), run.spill)
@@ -163,7 +167,7 @@ class PartsExecutor:
             self._run.store, self._sources = self._store, None
 
     def _execute_coarsest(self, before_commit: Callable[[], None]) -> Iterable[Any] | None:
-        """Use the largest source rows that fit. They are given up only where no data can get lost between writes."""
+        """Use the largest source rows that fit. Give them up only on request, or if no data can get lost."""
         is_lossless = len(self._changes) == 1 or all(map(only_adds, self._changes))
         tried = None
         for is_fine in (False, True):
@@ -178,8 +182,8 @@ class PartsExecutor:
                 problem = str(error)
             if not self._has_dependencies():
                 return None
-        if not is_lossless:
-            raise IndivisibleError(problem)
+        if not (is_lossless or self.may_split_rows):
+            raise too_large_for_parts(problem, self._context.limits, SPLIT_ROWS_HINT)
         return self._execute(None, before_commit)
 
     def find_offenders(self) -> bool:

@@ -404,6 +404,10 @@ class ModifyOptions(Node, frozen=True):
     version_attribute: str = ""
     """If set, a document is written only if the new value of this attribute is greater."""
     exclusive: bool = False
+    allow_phantoms: bool = False
+    """Whether an atomic query validates only what it reads by key, like any other."""
+    split_rows: bool = False
+    """Whether the writes of one source row may commit separately, if the query is otherwise refused."""
 
 
 class ExampleField(Node, frozen=True):

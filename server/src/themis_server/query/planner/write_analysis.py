@@ -60,6 +60,7 @@ class WriteSummary(NamedTuple):
     computes_with_revisions: bool
     computes_with_read_revisions: bool
     """The same if the documents that it reads are uncommitted too."""
+    allows_phantoms: bool
 
 
 def summarize_writes(block: Block) -> WriteSummary:
@@ -74,6 +75,7 @@ def summarize_writes(block: Block) -> WriteSummary:
         any([change.options.ignore_errors for change in changes]),
         any([change.kind != "remove" for change in changes]) and computes_with_revisions(block),
         computes_with_revisions(block, reads_uncommitted=True),
+        any([change.options.allow_phantoms for change in changes]),
     )
 
 

@@ -75,7 +75,8 @@ class CascadeManager:
         """
         version, root = error.fields.get("version"), item.entity_key
         is_large = error.code == ErrorCode.TRANSACTION_TOO_LARGE and item.write.op == WriteOp.DELETE
-        if not is_large or not isinstance(version, int) or not self._router.has(Feature.LARGE_CASCADES):
+        is_allowed = self.context.service.limits.allows_large_cascades and self._router.has(Feature.LARGE_CASCADES)
+        if not is_large or not isinstance(version, int) or not is_allowed:
             return error
         await self.context.catalog_sync.confirm_all()
         if root not in self._records.by_root and not error.replayed:
