@@ -1924,6 +1924,7 @@ paths:
         - $ref: '#/components/parameters/ChangeTypes'
         - $ref: '#/components/parameters/KeyPrefix'
         - $ref: '#/components/parameters/ChangeFilter'
+        - $ref: '#/components/parameters/ChangeArrayMatching'
         - $ref: '#/components/parameters/ChangesWith'
         - $ref: '#/components/parameters/ChangesLimit'
         - $ref: '#/components/parameters/ChangesWait'
@@ -1963,6 +1964,7 @@ paths:
         - $ref: '#/components/parameters/ChangeTypes'
         - $ref: '#/components/parameters/KeyPrefix'
         - $ref: '#/components/parameters/ChangeFilter'
+        - $ref: '#/components/parameters/ChangeArrayMatching'
         - $ref: '#/components/parameters/ChangesWith'
         - $ref: '#/components/parameters/ChangesLimit'
         - $ref: '#/components/parameters/ChangesWait'
@@ -2006,6 +2008,7 @@ paths:
         - $ref: '#/components/parameters/ChangeTypes'
         - $ref: '#/components/parameters/KeyPrefix'
         - $ref: '#/components/parameters/ChangeFilter'
+        - $ref: '#/components/parameters/ChangeArrayMatching'
         - $ref: '#/components/parameters/ChangesWith'
         - name: heartbeat_ms
           in: query
@@ -5999,6 +6002,13 @@ components:
       required: false
       schema: {type: string, maxLength: 254}
       example: E
+    ChangeArrayMatching:
+      name: array_matching
+      in: query
+      description: With `elements`, the filter matches the elements of arrays, as in MongoDB. Otherwise they compare as a whole.
+      required: false
+      schema: {type: string, enum: [elements, whole, checked]}
+      example: elements
     ChangeFilter:
       name: filter
       in: query
@@ -6550,10 +6560,17 @@ components:
           maxItems: 20000
           items: {type: string, description: Those of one statement.}
         token: {type: string, description: 'The token of its reservation, which the request releases.'}
+    ArrayMatching:
+      type: string
+      enum: [elements, whole, checked]
+      description: |
+        How a filter matches arrays. `elements` is recommended: as in MongoDB, a comparison also matches an element, and a path
+        continues into arrays. `whole` compares an array as one value. `checked` selects what `whole` does, but a find or count
+        warns if `elements` would differ, and a write fails at a document that only `whole` selects.
     DocumentReadOp: {type: string, enum: [find, find_one, count, translate], description: The kind of a read.}
     DocumentRead:
       type: object
-      description: A read by filter. `limit` and `after` are for `find` only, and `count` and `translate` take no `sort` or `fields`.
+      description: A read by filter. `limit` and `after` are for `find` only, and `count` and `translate` take only the filter.
       additionalProperties: false
       required: [op, collection]
       properties:
@@ -6575,6 +6592,9 @@ components:
         after: {type: string, description: 'The `next` of the previous page, which had the same filter and sort.'}
         consistency: {description: 'The read consistency level. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.'}
+        array_matching: {description: 'How the filter matches arrays. Default: checked.', $ref: '#/components/schemas/ArrayMatching'}
+        skip: {type: integer, format: int32, minimum: 0, maximum: 1000000, description: 'The number of matches to leave out first, counted from `after`. Default: 0.'}
+        projection: {type: object, additionalProperties: {}, description: 'Instead of `fields`: by path, 1 to include it, 0 to exclude it, or a `$slice` of a count or of `[start, count]`.'}
     DocumentWriteOp: {type: string, enum: [update, update_where, delete_where], description: The kind of a write.}
     DocumentWrite:
       type: object
@@ -6591,6 +6611,7 @@ components:
         if_match: {description: 'For `update`, the version that the document must have.', $ref: '#/components/schemas/ExpectedVersion'}
         upsert: {type: boolean, description: 'For `update`, whether to create a missing document. Default: false.'}
         model: {description: 'For `update`, the model of a collection that `upsert` creates. Default: document.', $ref: '#/components/schemas/Model'}
+        array_matching: {description: 'How the filter and an object in `pull` match arrays. Default: checked.', $ref: '#/components/schemas/ArrayMatching'}
     DocumentChanges:
       type: object
       description: Update operators, each by dotted path. No path may be changed twice, or lie within another.
@@ -6604,9 +6625,9 @@ components:
         inc: {type: object, additionalProperties: {}, description: 'Numbers or decimal strings to add exactly. A missing or null attribute counts as 0.'}
         min: {type: object, additionalProperties: {}, description: 'Values to store if they are less than the current ones.'}
         max: {type: object, additionalProperties: {}, description: 'Values to store if they are greater than the current ones.'}
-        push: {type: object, additionalProperties: {}, description: 'An element to append to each array, or several as `{"$each": [...]}`.'}
+        push: {type: object, additionalProperties: {}, description: 'An element to append to each array, or several as `{"$each": [...]}`, optionally with `$position`, `$sort` and `$slice`.'}
         add_to_set: {type: object, additionalProperties: {}, description: 'Like `push`, for elements that the array lacks.'}
-        pull: {type: object, additionalProperties: {}, description: 'An element to remove wherever it occurs, or several as `{"$each": [...]}`.'}
+        pull: {type: object, additionalProperties: {}, description: 'An element to remove wherever it occurs, several as `{"$each": [...]}`, or a condition on the elements.'}
         set_on_insert: {type: object, additionalProperties: {}, description: 'Values to store only if `upsert` creates the document.'}
     SequenceValue:
       type: object
@@ -7719,6 +7740,7 @@ components:
           minItems: 1
           maxItems: 16
           items: {type: string, minLength: 1, maxLength: 1024, description: A top-level attribute.}
+        array_matching: {description: 'How the filter matches arrays. Unless it is `elements`, they compare as a whole.', $ref: '#/components/schemas/ArrayMatching'}
     VectorMetric:
       type: string
       description: |

@@ -140,8 +140,9 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
             "writes that a vector or full-text index may lag before it is rebuilt", "derived.search_index:LOG_KEYS_MAX"
         ),
         Limit("results of a vector search", "VectorSearch/k/maximum"),
-        Limit("comparisons in its filter", "coordinator.document_filters:COMPARISONS_MAX"),
-        Limit("nesting of its filter", "coordinator.document_filters:DEPTH_MAX", "levels"),
+        Limit("comparisons in its filter", "query.filters.parser:COMPARISONS_MAX"),
+        Limit("nesting of its filter", "query.filters.parser:DEPTH_MAX", "levels"),
+        Limit("patterns in its filter, together", "query.filters.parser:PATTERN_LENGTH_MAX", "characters"),
         Limit("text of a hybrid search", "VectorSearch/text/maxLength", "characters"),
         Limit("text attributes of a hybrid search", "VectorSearch/text_attributes/maxItems"),
     ),

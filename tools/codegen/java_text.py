@@ -117,6 +117,8 @@ def listed(prefix: str, items: Sequence[str], suffix: str, indent: str) -> str:
 def _component(item: str, indent: str, room: int) -> str:
     if len(indent) + len(item) + room <= LINE_LENGTH:
         return f"{indent}{item}"
+    if item.startswith("List.of("):
+        return listed("List.of(", item.removeprefix("List.of(")[:-1].split(", "), ")" + " " * room, indent).rstrip()
     # @Nullable belongs to the type and stays with it.
     pieces = re.findall(r"@(?!Nullable)\w+(?:\([^)]*\))?(?= )|\S.*", item)
     if len(pieces) < 2 or max(len(piece) for piece in pieces) + len(indent) + 4 + room > LINE_LENGTH:

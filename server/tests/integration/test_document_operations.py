@@ -9,7 +9,7 @@ import pytest
 
 from server.tests.conformance import SpecClient
 from server.tests.integration.cases import name
-from server.tests.process import Fleet
+from server.tests.process import Fleet, wait_for
 from themis import ForeignKeyDefinition, ThemisClient
 
 pytestmark = pytest.mark.slow
@@ -108,8 +108,9 @@ def test_pages_and_counts_use_indexes(items):
         ({"tags": {"$has": 7}}, ["at"]),
         ({"name": {"$startsWith": "n2"}}, ["name"]),
     ]:
-        pages = items.pages(filter=where, sort=sort, limit=10)
-        read[str((where, sort))] = max(documents_read(next(pages)) for _ in range(5))
+        for matching in ("checked", "elements"):
+            pages = items.pages(filter=where, sort=sort, limit=10, array_matching=matching)
+            read[str((where, sort, matching))] = max(documents_read(next(pages)) for _ in range(5))
     assert max(read.values()) <= 30, read
     assert documents_read(items.read("find_one", filter={"topic": 1})) <= 2
     counted = items.read("count", filter={"age": {"$lt": 18}})
@@ -144,6 +145,70 @@ def test_writes_by_filter_go_beyond_one_transaction(items):
         written = items.write(op, headers={"Idempotency-Key": name()}, filter={"n": {"$gt": 0}}, **members)
         assert written["results"] == [10_001]
     assert items.read("count")["results"] == [1]
+
+
+@pytest.mark.parametrize("index", [None, "labels", "labels[*]"])
+def test_a_read_warns_exactly_if_matching_by_elements_would_differ(items, index):
+    items.db.query(
+        "FOR n IN 1..3000 INSERT {n, labels: n == 1500 ? ['bug', 'ui'] : n % 500 ? 'idea' : 'bug'} INTO items"
+    )
+    if index:
+        items.db.create_index("items", [index], wait=True)
+    for condition, whole, elements in [("bug", 5, 6), ({"$nin": ["idea", "ui"]}, 6, 5), ({"$ne": "idea"}, 6, 6)]:
+        asked = {"filter": {"labels": condition}}
+        for result in (
+            items.read(**asked),
+            items.read(**asked, limit=9),
+            items.in_transaction("read", "find", **asked),
+        ):
+            assert (len(result["results"]), len(result["extra"]["warnings"])) == (whole, whole != elements)
+        for matching, count in [("whole", whole), ("elements", elements)]:
+            result = items.read("count", **asked, array_matching=matching)
+            assert (result["results"], result["extra"]["warnings"]) == ([count], [])
+
+
+def test_no_write_changes_a_document_that_only_whole_arrays_select(items):
+    items.db.collection("items").put_many({f"k{n}": {"n": n, "flags": ["old"]} for n in range(10_500)})
+    (last,) = items.read("find_one", skip=10_499)["results"]
+    kept = items.write("update", key=last["_key"], changes={"push": {"flags": "hold"}})["results"]
+    everything = {"$nor": [{"flags": "hold"}]}
+    one = {**everything, "n": last["n"]}
+    for op, members in [("update_where", {"changes": {"set": {"seen": True}}}), ("delete_where", {})]:
+        for failure in (
+            items.write(op, "query_failed", filter=one, **members),
+            items.in_transaction("write", op, expect="query_failed", filter=one, **members),
+            items.write(op, "query_failed", filter=everything, **members),
+        ):
+            assert f"{last['_id']} was not changed" in failure["detail"]
+    items.write("delete_where", filter=everything, array_matching="elements")
+    assert items.read()["results"] == kept
+    assert items.write("delete_where", filter=everything, array_matching="whole")["results"] == [1]
+
+
+def test_matching_by_elements_looks_up_a_primary_key(items):
+    items.db.create_collection("items", "relational")
+    items.db.set_schema("items", {}, primary_key=["year", "n"])
+    items.db.query("FOR n IN 1..50 INSERT {year: 2026, n} INTO items")
+    asked = {"filter": {"year": 2026, "n": 7}, "array_matching": "elements"}
+    wait_for(lambda: documents_read(items.read(**asked)) == 1, "a key lookup")
+    assert [one["n"] for one in items.read(**asked)["results"]] == [7]
+
+
+def test_a_checked_write_goes_beyond_one_transaction(items):
+    items.db.collection("items").put_many([{"n": n} for n in range(10_002)])
+    assert items.write("delete_where", filter={"n": {"$ne": 0}})["results"] == [10_001]
+
+
+@pytest.mark.parametrize("asked", [{}, {"sort": ["-n"]}, {"filter": {"n": {"$gt": 5}}}])
+def test_skip_and_projections_agree_with_a_whole_page(items, asked):
+    items.db.query("FOR n IN 1..1100 INSERT {n, log: [0, 1, n]} INTO items")
+    rows = [{"_key": one["_key"], "log": [one["n"]]} for one in items.read(**asked, limit=2000)["results"]]
+    asked = {**asked, "projection": {"n": 0, "_id": 0, "_rev": 0, "log": {"$slice": -1}}}
+    page = items.read(**asked, skip=999, limit=3)
+    assert page["results"] == rows[999:1002]
+    assert items.read(**asked, after=page["next"], skip=1)["results"] == rows[1003:]
+    assert items.read("find_one", **asked, skip=7)["results"] == [rows[7]]
+    assert items.read(**asked, skip=1100, limit=3)["results"] == []
 
 
 def test_a_cursor_is_bound_to_its_collection_filter_and_sort(items):

@@ -32,6 +32,7 @@ import {
   type AdminHistory,
   type AdminMetrics,
   type AdminTopology,
+  ArrayMatching,
   type AuditPage,
   type AuditVerification,
   type Caller,
@@ -583,6 +584,12 @@ export interface VectorSearchOptions extends CallOptions, NamespaceOption {
    * Their BM25 scores are added.
    */
   readonly textAttributes?: readonly string[];
+
+  /**
+   * How the filter matches arrays. Unless it is `elements`, they compare as a
+   * whole.
+   */
+  readonly arrayMatching?: ArrayMatching;
 }
 
 /** Options of `downsamplePoints`. */
@@ -2064,6 +2071,7 @@ export abstract class OperationMethods {
       "textAttribute",
       "analyzer",
       "textAttributes",
+      "arrayMatching",
     ]);
     const response = await invoke(this.#core, "vectorSearch", isVectorMatches, options, {
       body: {
@@ -2078,6 +2086,7 @@ export abstract class OperationMethods {
         text_attribute: options.textAttribute,
         analyzer: options.analyzer,
         text_attributes: options.textAttributes,
+        array_matching: ifDefined(checkChoice, options.arrayMatching, "array matching", Object.values(ArrayMatching)),
         namespace: namespaceOf(this.#core, options.namespace),
       },
     });

@@ -36,6 +36,31 @@ export type OpenapiDocument = Record<string, unknown>;
  */
 export type Figures = Record<string, unknown>;
 
+/**
+ * How a filter matches arrays. `elements` is recommended: as in MongoDB, a
+ * comparison also matches an element, and a path continues into arrays. `whole`
+ * compares an array as one value. `checked` selects what `whole` does, but a
+ * find or count warns if `elements` would differ, and a write fails at a
+ * document that only `whole` selects.
+ */
+export const ArrayMatching = {
+  /** `elements`. */
+  ELEMENTS: "elements",
+  /** `whole`. */
+  WHOLE: "whole",
+  /** `checked`. */
+  CHECKED: "checked",
+} as const;
+
+/**
+ * How a filter matches arrays. `elements` is recommended: as in MongoDB, a
+ * comparison also matches an element, and a path continues into arrays. `whole`
+ * compares an array as one value. `checked` selects what `whole` does, but a
+ * find or count warns if `elements` would differ, and a write fails at a
+ * document that only `whole` selects.
+ */
+export type ArrayMatching = (typeof ArrayMatching)[keyof typeof ArrayMatching];
+
 /** The kind of a read. */
 export const DocumentReadOp = {
   /** `find`. */
@@ -812,7 +837,7 @@ export interface TransactionRequest {
 
 /**
  * A read by filter. `limit` and `after` are for `find` only, and `count` and
- * `translate` take no `sort` or `fields`.
+ * `translate` take only the filter.
  */
 export interface DocumentRead {
   /** What to do. */
@@ -851,6 +876,20 @@ export interface DocumentRead {
    * Default: 5000.
    */
   readonly max_lag_ms?: number;
+
+  /** How the filter matches arrays. Default: checked. */
+  readonly array_matching?: ArrayMatching;
+
+  /**
+   * The number of matches to leave out first, counted from `after`. Default: 0.
+   */
+  readonly skip?: number;
+
+  /**
+   * Instead of `fields`: by path, 1 to include it, 0 to exclude it, or a
+   * `$slice` of a count or of `[start, count]`.
+   */
+  readonly projection?: Record<string, unknown>;
 }
 
 /**
@@ -876,14 +915,18 @@ export interface DocumentChanges {
   /** Values to store if they are greater than the current ones. */
   readonly max?: Record<string, unknown>;
 
-  /** An element to append to each array, or several as `{"$each": [...]}`. */
+  /**
+   * An element to append to each array, or several as `{"$each": [...]}`,
+   * optionally with `$position`, `$sort` and `$slice`.
+   */
   readonly push?: Record<string, unknown>;
 
   /** Like `push`, for elements that the array lacks. */
   readonly add_to_set?: Record<string, unknown>;
 
   /**
-   * An element to remove wherever it occurs, or several as `{"$each": [...]}`.
+   * An element to remove wherever it occurs, several as `{"$each": [...]}`, or
+   * a condition on the elements.
    */
   readonly pull?: Record<string, unknown>;
 
@@ -925,6 +968,9 @@ export interface DocumentWrite {
    * document.
    */
   readonly model?: Model;
+
+  /** How the filter and an object in `pull` match arrays. Default: checked. */
+  readonly array_matching?: ArrayMatching;
 }
 
 /** A number of a sequence. */
@@ -2431,6 +2477,12 @@ export interface VectorSearch {
    * Their BM25 scores are added.
    */
   readonly text_attributes?: readonly string[];
+
+  /**
+   * How the filter matches arrays. Unless it is `elements`, they compare as a
+   * whole.
+   */
+  readonly array_matching?: ArrayMatching;
 }
 
 /** A match of a vector search. */

@@ -28,6 +28,7 @@ __all__ = [
     "AdminMetrics",
     "AdminShard",
     "AdminTopology",
+    "ArrayMatching",
     "AuditChain",
     "AuditEvent",
     "AuditKind",
@@ -301,6 +302,13 @@ OpenapiDocument: TypeAlias = msgspec.Raw
 
 Figures: TypeAlias = msgspec.Raw
 """Metrics by name, with the unit as the name's suffix. Names may be added at any time."""
+
+ArrayMatching: TypeAlias = Literal["elements", "whole", "checked"]
+"""How a filter matches arrays. `elements` is recommended: as in MongoDB, a comparison also matches an element,
+and a path continues into arrays. `whole` compares an array as one value. `checked` selects what `whole` does,
+but a find or count warns if `elements` would differ, and a write fails at a document that only `whole`
+selects.
+"""
 
 DocumentReadOp: TypeAlias = Literal["find", "find_one", "count", "translate"]
 """The kind of a read."""
@@ -641,9 +649,7 @@ class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
 
 
 class DocumentRead(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """A read by filter. `limit` and `after` are for `find` only, and `count` and `translate` take no `sort` or
-    `fields`.
-    """
+    """A read by filter. `limit` and `after` are for `find` only, and `count` and `translate` take only the filter."""
 
     op: DocumentReadOp
     """What to do."""
@@ -680,6 +686,17 @@ class DocumentRead(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     max_lag_ms: Annotated[int, msgspec.Meta(ge=0, le=3600000)] | msgspec.UnsetType = msgspec.UNSET
     """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
 
+    array_matching: ArrayMatching | msgspec.UnsetType = msgspec.UNSET
+    """How the filter matches arrays. Default: checked."""
+
+    skip: Annotated[int, msgspec.Meta(ge=0, le=1000000)] | msgspec.UnsetType = msgspec.UNSET
+    """The number of matches to leave out first, counted from `after`. Default: 0."""
+
+    projection: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
+    """Instead of `fields`: by path, 1 to include it, 0 to exclude it, or a `$slice` of a count or of `[start,
+    count]`.
+    """
+
 
 class DocumentChanges(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """Update operators, each by dotted path. No path may be changed twice, or lie within another."""
@@ -700,13 +717,15 @@ class DocumentChanges(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_
     """Values to store if they are greater than the current ones."""
 
     push: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
-    """An element to append to each array, or several as `{"$each": [...]}`."""
+    """An element to append to each array, or several as `{"$each": [...]}`, optionally with `$position`, `$sort` and
+    `$slice`.
+    """
 
     add_to_set: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
     """Like `push`, for elements that the array lacks."""
 
     pull: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
-    """An element to remove wherever it occurs, or several as `{"$each": [...]}`."""
+    """An element to remove wherever it occurs, several as `{"$each": [...]}`, or a condition on the elements."""
 
     set_on_insert: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
     """Values to store only if `upsert` creates the document."""
@@ -746,6 +765,9 @@ class DocumentWrite(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
 
     model: Model | msgspec.UnsetType = msgspec.UNSET
     """For `update`, the model of a collection that `upsert` creates. Default: document."""
+
+    array_matching: ArrayMatching | msgspec.UnsetType = msgspec.UNSET
+    """How the filter and an object in `pull` match arrays. Default: checked."""
 
 
 class SequenceValue(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2214,6 +2236,9 @@ class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
         | msgspec.UnsetType
     ) = msgspec.UNSET
     """Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores are added."""
+
+    array_matching: ArrayMatching | msgspec.UnsetType = msgspec.UNSET
+    """How the filter matches arrays. Unless it is `elements`, they compare as a whole."""
 
 
 class VectorMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Final
+from typing import Final
 
 import msgspec
 from msgspec import UNSET
@@ -12,17 +12,19 @@ from themis_server._generated.names import InvalidName, Key, key_of
 from themis_server.api.codec import DocumentRules, check_document, decode_body
 from themis_server.api.query_requests import QueryRequestParser
 from themis_server.coordinator.documents import statements
-from themis_server.coordinator.documents.statements import DocumentStatement, PageShape
+from themis_server.coordinator.documents.projection import Projection, parse_fields, parse_projection
+from themis_server.coordinator.documents.statements import DocumentStatement, PageShape, Selection
 from themis_server.coordinator.documents.updater import DocumentUpdate
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import QualifiedName
-from themis_server.query.update_operators import UpdateOperatorError, parse_changes
+from themis_server.query.update_operators import UpdateOperatorError, parse_changes, with_array_matching
 
-_COMMON_MEMBERS: Final = ("op", "namespace", "collection", "consistency", "max_lag_ms")
+_COMMON_MEMBERS: Final = ("op", "namespace", "collection", "consistency", "max_lag_ms", "array_matching")
 _MEMBERS: Final = {
-    "find": ("filter", "sort", "fields", "limit", "after"),
-    "find_one": ("filter", "sort", "fields"),
+    "find": ("filter", "sort", "fields", "projection", "skip", "limit", "after"),
+    "find_one": ("filter", "sort", "fields", "projection", "skip"),
     "count": ("filter",),
     "translate": ("filter",),
     "update": ("key", "changes", "if_match", "upsert", "model"),
@@ -48,31 +50,31 @@ class DocumentRequestParser:
     def read(self, raw: bytes, token: str | None) -> tuple[DocumentStatement, QueryRequest]:
         """Parse a `DocumentRead`; `token` is the session token, if any."""
         body = decode_body(_read_decoder, raw, strict=self._strict)
-        collection, where = self._target(body, raw)
-        sort, fields = body.sort or [], None if body.fields is UNSET else body.fields
+        selection = self._target(body, raw)
+        sort, projection, skip = body.sort or [], _projection(body), body.skip or 0
         if body.op == "count":
-            statement = statements.count(collection, where)
+            statement = statements.count(selection)
         elif body.op == "translate":
-            statement = statements.translate(collection, where)
+            statement = statements.translate(selection)
         elif body.op == "find_one":
-            statement = statements.find_one(collection, where, sort, fields)
+            statement = statements.find_one(selection, sort, projection, skip)
         else:
             after = None if body.after is UNSET else body.after
-            statement = statements.find(collection, where, sort, fields, body.limit or None, after)
+            statement = statements.find(selection, sort, projection, body.limit or None, after, skip)
+        if projection is not None and (projection.excluded or projection.slices):
+            statement = statement._replace(feature=Feature.ARRAY_OPERATORS)
         options = models.QueryOptions(consistency=body.consistency, max_lag_ms=body.max_lag_ms)
         return statement, self._request(statement, options, token)
 
     def write(self, raw: bytes, token: str | None) -> tuple[DocumentStatement, QueryRequest]:
         """Parse a `DocumentWrite`."""
         body = decode_body(_write_decoder, raw, strict=self._strict)
-        collection, where = self._target(body, raw)
+        selection = self._target(body, raw)
         is_delete = body.op == "delete_where"
-        statement = statements.delete_where(collection, where) if is_delete else _update(body, collection, where)
+        statement = statements.delete_where(selection) if is_delete else _update(body, selection)
         return statement, self._request(statement, models.QueryOptions(), token)
 
-    def _target(
-        self, body: models.DocumentRead | models.DocumentWrite, raw: bytes
-    ) -> tuple[QualifiedName, dict[str, Any]]:
+    def _target(self, body: models.DocumentRead | models.DocumentWrite, raw: bytes) -> Selection:
         """Validate what all bodies share, and return the collection and the filter."""
         check_document(raw, self._body_rules)
         allowed = _MEMBERS[body.op]
@@ -82,7 +84,8 @@ class DocumentRequestParser:
         where = {} if body.filter is UNSET else msgspec.json.decode(body.filter)
         if not isinstance(where, dict):
             raise _invalid('filter must be an object, such as {"lang": "en"}', "filter")
-        return QualifiedName(body.namespace or "default", body.collection), where
+        collection = QualifiedName(body.namespace or "default", body.collection)
+        return Selection(collection, where, body.array_matching or "checked")
 
     def _request(self, statement: DocumentStatement, options: models.QueryOptions, token: str | None) -> QueryRequest:
         params = _encode(statement.params)
@@ -96,16 +99,30 @@ class DocumentRequestParser:
         return self._queries.from_model(query, params, token)
 
 
-def _update(body: models.DocumentWrite, collection: QualifiedName, where: dict[str, Any]) -> DocumentStatement:
-    json = _encode(body.changes or {})
+def _projection(body: models.DocumentRead) -> Projection | None:
+    if body.projection is UNSET:
+        return None if body.fields is UNSET else parse_fields(body.fields)
+    if body.fields is not UNSET:
+        raise _invalid("fields and projection cannot be combined: give one of them", "projection")
+    if not isinstance(mapping := msgspec.json.decode(body.projection), dict):
+        raise _invalid('projection must be an object, such as {"password": 0}', "projection")
+    return parse_projection(mapping)
+
+
+def _update(body: models.DocumentWrite, selection: Selection) -> DocumentStatement:
+    collection = selection.collection
     try:
+        json = with_array_matching(_encode(body.changes or {}), selection.array_matching)
         changes = parse_changes(json)
     except UpdateOperatorError as error:
         raise _invalid(str(error), "changes") from None
     if not body.upsert and any([change.operator == "set_on_insert" for change in changes]):
         raise _invalid("set_on_insert has no effect without upsert: set upsert, or use set", "changes")
     if body.op == "update_where":
-        return statements.update_where(collection, where, json)
+        statement = statements.update_where(selection, json)
+        # The query may run on an older node, which would take a condition for an element.
+        is_new = any([change.edit and change.operand.startswith(b"{") for change in changes])
+        return statement._replace(feature=Feature.ARRAY_OPERATORS) if is_new else statement
     if body.key is UNSET:
         raise _invalid("update needs the key of a document", "key")
     if_match = None if body.if_match is UNSET else body.if_match

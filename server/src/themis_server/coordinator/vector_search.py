@@ -7,7 +7,7 @@ from itertools import chain
 from operator import itemgetter
 from typing import Any, Final, Literal, NamedTuple
 
-from themis_server.coordinator.document_filters import Condition, as_aql, parse
+from themis_server.coordinator.document_filters import as_aql, parse, with_matching
 from themis_server.coordinator.generated_queries import GeneratedQueries
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
@@ -16,6 +16,8 @@ from themis_server.indexes.fulltext.analyzers import ANALYZERS, strings_in
 from themis_server.metadata.catalog import Collection
 from themis_server.query.errors import Number
 from themis_server.query.execution.vector_search import DEFAULT_RECALL
+from themis_server.query.filters.conditions import Condition
+from themis_server.query.filters.elements import ArrayMatching
 from themis_server.query.store import VectorQuery
 from themis_server.security.rights import Principal
 
@@ -81,6 +83,7 @@ class VectorSearch:
         metric: Metric,
         recall: float,
         words: TextQuery | None = None,
+        array_matching: ArrayMatching = "checked",
     ) -> list[Any]:
         """Return the `k` nearest documents as objects with `urn`, `score` and `doc`, nearest first.
 
@@ -95,11 +98,12 @@ class VectorSearch:
             metric: the similarity measure.
             recall: the fraction of the true nearest neighbors that must be found.
             words: a full-text query for hybrid search; scores then come from reciprocal rank fusion.
+            array_matching: how the filter matches arrays.
 
         Raises:
             ThemisServerError: the query fails, or no document has such a vector or text.
         """
-        conditions = parse(where)
+        conditions = with_matching(parse(where), array_matching)
         if words is not None and words.analyzer not in ANALYZERS:
             detail = f"unknown analyzer {words.analyzer!r}: use one of {', '.join(sorted(ANALYZERS))}"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/analyzer")

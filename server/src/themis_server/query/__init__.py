@@ -34,6 +34,8 @@ the unoptimized one.
     indexing/           the index entries of documents; expressions and predicates of indexes
     scatter/            index reads on a node that lacks some shards
     graph/              traversals and path searches
+    filters/            JSON filters in the style of MongoDB
+    update_operators    `inc`, `push` and the like; `array_updates` has their conditions and modifiers
     geometry/           geospatial predicates and measures
     check_constraints   CHECK constraints written as AQL expressions
     vector_check        errors for vector searches that cannot match

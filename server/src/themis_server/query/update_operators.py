@@ -5,7 +5,6 @@ Only the objects and arrays on a changed path are parsed. Everything else keeps 
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Sequence
 from decimal import Decimal
 from itertools import pairwise
@@ -14,8 +13,12 @@ from typing import Any, Final, NamedTuple
 import msgspec
 from msgspec import Raw
 
+from themis_server.query.array_updates import ArrayEdit, checked_pull, conditional_pull, modified_push
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
+from themis_server.query.filters.conditions import position_of
+from themis_server.query.filters.elements import ArrayMatching
+from themis_server.query.filters.parser import FilterError, mentions_operator
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, is_numeric_text
 from themis_server.query.values.decimals import EXACT, from_decimal, to_decimal
 from themis_server.query.values.order import sort_key
@@ -23,8 +26,8 @@ from themis_server.storage import exact_json
 
 PATHS_MAX: Final = 1000
 _PATH_DEPTH_MAX: Final = 64
-_POSITION: Final = re.compile(r"0|[1-9][0-9]{0,8}")
 _EACH: Final = "$each"
+_MONGODB_OPERATORS: Final = ("$set", "$unset", "$inc", "$push", "$pull", "$addToSet", "$setOnInsert")
 _NULL: Final = b"null"
 _TYPES: Final = {
     b"{": "an object",
@@ -50,7 +53,9 @@ class FieldChange(NamedTuple):
     path: tuple[str, ...]
     operator: str
     operand: bytes
-    """As JSON. For the operators on arrays, the array of their elements."""
+    """As JSON. For the operators on arrays, the array of their elements, unless there is more to it."""
+    edit: ArrayEdit | None = None
+    """Replaces the operator, for a `push` with modifiers and a `pull` of an object or by a condition."""
 
     def error(self, problem: object) -> UpdateOperatorError:
         """Return an error that names this change."""
@@ -88,11 +93,13 @@ def _operands(operator: str, json: Raw) -> dict[str, Raw]:
 
 
 def _validated(change: FieldChange) -> FieldChange:
-    path, operator, operand = change
+    path, operator, operand, _ = change
     if not all(path) or len(path) > _PATH_DEPTH_MAX:
         raise change.error(f"a path must have 1 to {_PATH_DEPTH_MAX} non-empty names, separated by dots")
     if any([name == "$" or name.startswith("$[") for name in path]):
         raise change.error('positional operators are not supported; give the position, as in "lines.0.n"')
+    if path[0] in _MONGODB_OPERATORS:
+        raise change.error(f"that is an operator, not a path; give it as one of {', '.join(_OPERATORS)}")
     if path[0] in SYSTEM_ATTRIBUTES:
         raise change.error(f"{path[0]} cannot be changed; leave it out")
     if operator == "inc" and not _is_numeric(operand):
@@ -101,12 +108,42 @@ def _validated(change: FieldChange) -> FieldChange:
         raise change.error(f"the value must be a number or a string, not {_type(operand)}")
     if operator not in ("push", "add_to_set", "pull"):
         return change
+    try:
+        return _array_change(change)
+    except FilterError as problem:
+        raise change.error(problem) from None
+
+
+def _array_change(change: FieldChange) -> FieldChange:
+    operator, operand = change.operator, change.operand
     members = _decode_object(operand) if operand.startswith(b"{") else {}
-    if not any([name.startswith("$") for name in members]):
+    has_modifiers = any([name.startswith("$") for name in members])
+    if operator == "pull" and members and _EACH not in members:
+        value = exact_json.decode(operand)
+        if has_modifiers or mentions_operator(value):
+            return change._replace(edit=conditional_pull(value))
+        return change._replace(operand=b"[%b]" % operand, edit=checked_pull(value))
+    if not has_modifiers:
         return change._replace(operand=b"[%b]" % operand)
-    if list(members) != [_EACH] or not bytes(members[_EACH]).startswith(b"["):
-        raise change.error(f'give one element, or several as {{"{_EACH}": [...]}}; there are no other modifiers')
-    return change._replace(operand=bytes(members[_EACH]))
+    if not (elements := bytes(members.pop(_EACH, b""))).startswith(b"["):
+        raise change.error(f'give one element, or several as {{"{_EACH}": [...]}}; modifiers need {_EACH}')
+    if not members:
+        return change._replace(operand=elements)
+    if operator != "push":
+        raise change.error(f"it takes {_EACH} and no other modifiers")
+    return change._replace(edit=modified_push(_decode_array(elements), exact_json.decode(_encode(members))))
+
+
+def with_array_matching(json: bytes, matching: ArrayMatching) -> bytes:
+    """Spell out whether each plain object in `pull` is a condition or an element; raises `UpdateOperatorError`."""
+    if matching == "checked" or "pull" not in (operators := _decode_object(json)):
+        return json
+    pulled: dict[str, Any] = _operands("pull", operators["pull"])
+    for path, operand in pulled.items():
+        value = exact_json.decode(operand)
+        if isinstance(value, dict) and not mentions_operator(value) and not any(name[:1] == "$" for name in value):
+            pulled[path] = {"$and" if matching == "elements" else _EACH: [operand]}
+    return _encode({**operators, "pull": pulled})
 
 
 def apply_changes(document: bytes | None, changes: Sequence[FieldChange]) -> bytes:
@@ -116,7 +153,7 @@ def apply_changes(document: bytes | None, changes: Sequence[FieldChange]) -> byt
         if document is None or change.operator != "set_on_insert":
             try:
                 _apply(root, change)
-            except (UpdateOperatorError, QueryError) as problem:
+            except (UpdateOperatorError, FilterError, QueryError) as problem:
                 raise change.error(problem) from None
     return _encode(root)
 
@@ -142,7 +179,10 @@ def _apply(parent: Any, change: FieldChange) -> None:
     if change.operator == "unset" and isinstance(parent, dict):
         parent.pop(slot, None)
     elif not (only_removes and current == _NULL):
-        parent[slot] = Raw(_OPERATORS[change.operator](current, change.operand))
+        if change.edit is None:
+            parent[slot] = Raw(_OPERATORS[change.operator](current, change.operand))
+        else:
+            parent[slot] = Raw(_encode(change.edit(_elements(current))))
 
 
 def _member(parent: Any, name: str) -> tuple[str | int, Any]:
@@ -150,7 +190,7 @@ def _member(parent: Any, name: str) -> tuple[str | int, Any]:
     slot: str | int
     if isinstance(parent, dict):
         slot, value = name, parent.get(name, _NULL)
-    elif _POSITION.fullmatch(name) and int(name) < len(parent):
+    elif position_of(name) is not None and int(name) < len(parent):
         slot, value = int(name), parent[int(name)]
     else:
         raise UpdateOperatorError(f"{name[:100]!r} is not a position in an array of length {len(parent)}")

@@ -6,6 +6,7 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 from __future__ import annotations
 
 from themis._generated.models import (
+    ArrayMatching,
     Collection,
     CollectionSchema,
     EdgeDirection,
@@ -526,6 +527,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
         text_attribute: str | None = None,
         analyzer: str | None = None,
         text_attributes: list[str] | Array | None = None,
+        array_matching: ArrayMatching | None = None,
         timeout: float | None = None,
     ) -> list[VectorMatch]:
         """Find the nearest neighbors of a vector.
@@ -553,6 +555,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
             analyzer: The full-text analyzer, such as `text_de`. Default: `text_en`.
             text_attributes: Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores
                 are added.
+            array_matching: How the filter matches arrays. Unless it is `elements`, they compare as a whole.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -570,6 +573,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
             text_attribute=text_attribute,
             analyzer=analyzer,
             text_attributes=text_attributes,
+            array_matching=array_matching,
             collection=self.name,
             namespace=self.namespace,
             timeout=timeout,

@@ -18,6 +18,7 @@ from themis._generated.models import (
     AdminHistory,
     AdminMetrics,
     AdminTopology,
+    ArrayMatching,
     AuditPage,
     AuditVerification,
     Caller,
@@ -1398,6 +1399,7 @@ class AsyncOperationMethods(AsyncMethods):
         text_attribute: str | None = None,
         analyzer: str | None = None,
         text_attributes: list[str] | Array | None = None,
+        array_matching: ArrayMatching | None = None,
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> list[VectorMatch]:
@@ -1427,6 +1429,7 @@ class AsyncOperationMethods(AsyncMethods):
             analyzer: The full-text analyzer, such as `text_de`. Default: `text_en`.
             text_attributes: Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores
                 are added.
+            array_matching: How the filter matches arrays. Unless it is `elements`, they compare as a whole.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -1453,6 +1456,9 @@ class AsyncOperationMethods(AsyncMethods):
                     text_attribute=text_attribute,
                     analyzer=analyzer,
                     text_attributes=None if text_attributes is None else as_builtin(text_attributes),
+                    array_matching=None
+                    if array_matching is None
+                    else check_choice(array_matching, "array_matching", ("elements", "whole", "checked")),
                     namespace=namespace_of(self._core, namespace),
                 ),
             )

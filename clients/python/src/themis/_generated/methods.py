@@ -18,6 +18,7 @@ from themis._generated.models import (
     AdminHistory,
     AdminMetrics,
     AdminTopology,
+    ArrayMatching,
     AuditPage,
     AuditVerification,
     Caller,
@@ -1394,6 +1395,7 @@ class OperationMethods(Methods):
         text_attribute: str | None = None,
         analyzer: str | None = None,
         text_attributes: list[str] | Array | None = None,
+        array_matching: ArrayMatching | None = None,
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> list[VectorMatch]:
@@ -1423,6 +1425,7 @@ class OperationMethods(Methods):
             analyzer: The full-text analyzer, such as `text_de`. Default: `text_en`.
             text_attributes: Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores
                 are added.
+            array_matching: How the filter matches arrays. Unless it is `elements`, they compare as a whole.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -1449,6 +1452,9 @@ class OperationMethods(Methods):
                     text_attribute=text_attribute,
                     analyzer=analyzer,
                     text_attributes=None if text_attributes is None else as_builtin(text_attributes),
+                    array_matching=None
+                    if array_matching is None
+                    else check_choice(array_matching, "array_matching", ("elements", "whole", "checked")),
                     namespace=namespace_of(self._core, namespace),
                 ),
             )

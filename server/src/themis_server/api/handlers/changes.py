@@ -27,6 +27,8 @@ from themis_server.gateway.feed.batch import TYPES, Batch, Change, ChangeFilter
 from themis_server.gateway.feed.position import SUFFIX
 from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.resolve import QualifiedName
+from themis_server.query.filters.elements import ArrayMatching
+from themis_server.query.filters.matcher import compares_containers
 
 STREAMS_MAX: Final = 256
 """Each stream holds one batch while its consumer is slow."""
@@ -185,21 +187,22 @@ def _change_filter(query: Mapping[str, QueryValue]) -> ChangeFilter:
     if unknown := types.difference(TYPES):
         detail = f"{min(unknown)[:64]!r} is not a type of change; the types are {', '.join(TYPES)}"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="types", allowed=list(TYPES))
-    condition, is_slow = _condition(str(query["filter"]).encode()) if "filter" in query else (None, False)
+    matching: ArrayMatching = "elements" if query.get("array_matching") == "elements" else "whole"
+    condition, is_slow = _condition(str(query["filter"]).encode(), matching) if "filter" in query else (None, False)
     if condition is None and types == {"leave"}:
         detail = "changes of type leave occur only with a filter; give one, or choose other types"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="types")
     return ChangeFilter(types, normalized(str(query.get("key_prefix", ""))), condition, is_slow)
 
 
-def _condition(text: bytes) -> tuple[Callable[[str, bytes], bool] | None, bool]:
+def _condition(text: bytes, matching: ArrayMatching) -> tuple[Callable[[str, bytes], bool] | None, bool]:
     try:
         where = decode_body(_filter_decoder, text, strict=True)
         check_integers(text)
-        conditions = document_filters.parse(where)
+        conditions = document_filters.with_matching(document_filters.parse(where), matching)
         matches = document_filters.as_predicate(conditions)
     except ThemisServerError as error:
         detail = f"the filter is invalid: {error.detail}"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="filter") from None
-    is_slow = document_filters.compares_containers(conditions)
+    is_slow = compares_containers(conditions)
     return (lambda key, document: matches({**orjson.loads(document), "_key": key})) if conditions else None, is_slow

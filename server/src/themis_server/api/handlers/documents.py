@@ -71,7 +71,7 @@ class DocumentHandlers:
     async def respond(self, statement: DocumentStatement, call: Call, raw: bytes, request: QueryRequest) -> Response:
         """Run a statement that was parsed from the body `raw`."""
         if statement.result != "translation":  # the console's filters also work during a rolling upgrade
-            self._gateway.require(Feature.DOCUMENT_OPERATIONS)
+            self._gateway.require(statement.feature)
         return query_response(await self._runner.run(statement, request, partial(await_worker, call, raw)))
 
     async def next_value(self, call: Call) -> Response:

@@ -67,6 +67,7 @@ class VectorHandlers:
             metric="cosine" if body.metric is msgspec.UNSET else body.metric,
             recall=DEFAULT_RECALL if body.recall is msgspec.UNSET else body.recall,
             words=_text_query(body),
+            array_matching=body.array_matching or "checked",
         )
         results = [
             models.VectorMatch(

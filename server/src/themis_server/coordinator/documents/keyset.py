@@ -12,8 +12,10 @@ from uuid import UUID
 import msgspec
 
 from themis_server._generated.names import key_of
-from themis_server.coordinator.document_filters import BindParameters, member_at, parse_path
+from themis_server.coordinator.document_filters import parse_path
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.query.filters.aql import BindParameters
+from themis_server.query.filters.conditions import member_at
 
 _DIGEST_BYTES: Final = 12
 

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from themis_server._generated.urn import UrnPrefix
 from themis_server.clock import Clock
 from themis_server.coordinator.cluster_queries import ClusterQueries
-from themis_server.coordinator.documents.array_warning import array_warnings
+from themis_server.coordinator.documents.array_warning import ArrayWarnings
 from themis_server.coordinator.documents.listing import listed_rows
 from themis_server.coordinator.documents.statements import DocumentStatement, PageShape
 from themis_server.coordinator.documents.updater import DocumentUpdate, DocumentUpdater, UpdatedDocument
@@ -76,6 +76,7 @@ class DocumentRunner:
         self._updater = updater
         self._page_bytes_max = page_bytes_max
         self._now_s = clock.monotonic_s
+        self._array_warnings = ArrayWarnings(gateway, forwarder, clock)
         self._ids = RequestIds()
 
     async def run(self, statement: DocumentStatement, request: QueryRequest, waiter: WorkerWaiter) -> FirstResponse:
@@ -94,9 +95,8 @@ class DocumentRunner:
             await self._stage_update(result, shape, request)
         elif shape == "writes":
             result.results = [Raw(b"%d" % result.extra["stats"]["writes_executed"])]
-        # A sample costs little after a scan, but would multiply the cost of a miss in an index.
-        if result.results in ([], [Raw(b"0")]) and result.extra["stats"]["documents_scanned"]:
-            result.extra["warnings"] += await array_warnings(self._gateway, statement, request)
+        if warnings := await self._array_warnings.after(statement, request, result.extra["stats"]):
+            result.extra["warnings"] += warnings
         elif shape in ("documents", "count", "translation"):
             return first
         return replace(first, body=_encode(result))
@@ -164,9 +164,9 @@ class DocumentRunner:
             result.cursor, result.extra = batch.cursor, batch.extra
         page = rows[: shape.limit]
         if len(rows) > shape.limit:
-            last = _decode_pair(page[-1])[1] if shape.paths else page[-1]
+            last = _decode_pair(page[-1])[1] if shape.projection else page[-1]
             result.next = shape.order.cursor_after(msgspec.json.decode(last))
-        result.results = [_decode_pair(row)[0] for row in page] if shape.paths else page
+        result.results = [_decode_pair(row)[0] for row in page] if shape.projection else page
 
     async def _commit_update(self, update: DocumentUpdate, request: QueryRequest) -> FirstResponse:
         gateway = self._gateway

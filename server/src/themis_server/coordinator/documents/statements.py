@@ -3,15 +3,36 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, Literal, NamedTuple
+from typing import Any, Final, Literal, NamedTuple
 
 import msgspec
 
 from themis_server.coordinator import document_filters
-from themis_server.coordinator.document_filters import BindParameters, parse_path
-from themis_server.coordinator.documents.keyset import KeysetOrder
+from themis_server.coordinator.documents.keyset import KeysetOrder, SortField
+from themis_server.coordinator.documents.projection import Projection
 from themis_server.coordinator.documents.updater import DocumentUpdate
+from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import QualifiedName
+from themis_server.query.filters.aql import BindParameters, conjunction, filter_clauses
+from themis_server.query.filters.conditions import Condition
+from themis_server.query.filters.elements import ArrayMatching, by_elements, may_select_more, meets_array
+
+_ALL_ROWS: Final = 1 << 52
+_AMBIGUOUS_WRITE: Final = (
+    " was not changed: the filter selects it only because arrays compare as a whole; set array_matching to "
+    '"elements" to match their elements as MongoDB does, or to "whole" to change such documents'
+)
+_ARRAY_SORT: Final = (
+    'cannot sort by the elements of an array: sort by another attribute, or set array_matching to "whole"'
+)
+
+
+class Selection(NamedTuple):
+    """The documents that an operation applies to."""
+
+    collection: QualifiedName
+    where: Mapping[str, Any]
+    array_matching: ArrayMatching = "checked"
 
 
 class PageShape(NamedTuple):
@@ -19,11 +40,12 @@ class PageShape(NamedTuple):
 
     limit: int
     order: KeysetOrder
-    paths: list[list[str]] | None
-    """Of the projection, if any. Each row is then a pair: the projection, and the attributes to sort by."""
+    projection: Projection | None
+    """With one, each row is a pair: the projection, and the attributes to sort by."""
     is_listing: bool
     """Whether it has neither filter nor sort. It is then in uuid order, which storage delivers without an index."""
     after: str | None
+    skip: int
 
 
 class DocumentStatement(NamedTuple):
@@ -33,64 +55,67 @@ class DocumentStatement(NamedTuple):
     text: str
     params: Mapping[str, Any]
     result: Literal["documents", "count", "translation", "writes"] | PageShape | DocumentUpdate
-    conditions: Sequence[document_filters.Condition] = ()
+    checked: Sequence[Condition] = ()
+    """The filter, if the caller has not chosen how it matches arrays."""
+    rows_max: int | None = None
+    """The number of matches after which the query stops."""
+    feature: Feature = Feature.DOCUMENT_OPERATIONS
 
 
 def find(
-    collection: QualifiedName,
-    where: Mapping[str, Any],
-    sort: Sequence[str],
-    fields: Sequence[str] | None,
-    limit: int | None,
-    after: str | None,
+    selection: Selection,
+    sort: Sequence[str] = (),
+    projection: Projection | None = None,
+    limit: int | None = None,
+    after: str | None = None,
+    skip: int = 0,
 ) -> DocumentStatement:
     """Return the statement for a page; without a limit, for all matches."""
-    conditions = document_filters.parse(where)
-    text, params = _matching(collection, conditions)
-    is_listing, paths = not where and not sort, _paths(fields)
-    order = KeysetOrder(sort, [collection, where], by_uuid=is_listing)
+    collection, where, matching = selection
+    text, params, checked = _matching(selection)
+    is_listing = not where and not sort
+    scope = selection if matching == "elements" else [collection, where]
+    order = KeysetOrder(sort, scope, by_uuid=is_listing)
     if after is not None:
         text += order.filter_after(after, params)
-    if sort or limit is not None:
+    if sort or skip or limit is not None:
         text += order.sort_clause(params)
-    row = _projection(paths, params)
+    row = _row(selection, order.fields[: len(sort)], projection, params)
     if limit is None:
-        return DocumentStatement(collection, f"{text}\n  RETURN {row}", params.values, "documents", conditions)
-    if fields is not None:
+        text += _limit(skip, _ALL_ROWS, params) if skip else ""
+        return DocumentStatement(collection, f"{text}\n  RETURN {row}", params.values, "documents", checked)
+    if projection is not None:
         sorted_by = ["_key", *[field.names[0] for field in order.fields if field.names]]
         row = f"[{row}, KEEP(d, {params.bind(sorted_by)})]"
-    text += f"\n  LIMIT {limit + 1}\n  RETURN {row}"
-    return DocumentStatement(
-        collection, text, params.values, PageShape(limit, order, paths, is_listing, after), conditions
-    )
+    text += f"{_limit(skip, limit + 1, params)}\n  RETURN {row}"
+    shape = PageShape(limit, order, projection, is_listing, after, skip)
+    return DocumentStatement(collection, text, params.values, shape, checked, skip + limit + 1)
 
 
 def find_one(
-    collection: QualifiedName, where: Mapping[str, Any], sort: Sequence[str], fields: Sequence[str] | None
+    selection: Selection, sort: Sequence[str] = (), projection: Projection | None = None, skip: int = 0
 ) -> DocumentStatement:
     """Return the statement for the first match; without a sort, for any."""
-    conditions = document_filters.parse(where)
-    text, params = _matching(collection, conditions)
-    if sort:
-        text += KeysetOrder(sort, None).sort_clause(params)
-    text += f"\n  LIMIT 1\n  RETURN {_projection(_paths(fields), params)}"
-    return DocumentStatement(collection, text, params.values, "documents", conditions)
+    text, params, checked = _matching(selection)
+    order = KeysetOrder(sort, None, by_uuid=not selection.where and not sort)
+    if sort or skip:
+        text += order.sort_clause(params)
+    text += f"{_limit(skip, 1, params)}\n  RETURN {_row(selection, order.fields[: len(sort)], projection, params)}"
+    return DocumentStatement(selection.collection, text, params.values, "documents", checked, skip + 1)
 
 
-def count(collection: QualifiedName, where: Mapping[str, Any]) -> DocumentStatement:
+def count(selection: Selection) -> DocumentStatement:
     """Return the statement that counts the matches."""
-    conditions = document_filters.parse(where)
-    text, params = _matching(collection, conditions)
-    return DocumentStatement(
-        collection, f"{text}\n  COLLECT WITH COUNT INTO n\n  RETURN n", params.values, "count", conditions
-    )
+    text, params, checked = _matching(selection)
+    text += "\n  COLLECT WITH COUNT INTO n\n  RETURN n"
+    return DocumentStatement(selection.collection, text, params.values, "count", checked)
 
 
-def translate(collection: QualifiedName, where: Mapping[str, Any]) -> DocumentStatement:
+def translate(selection: Selection) -> DocumentStatement:
     """Return the statement whose only row is the filter as the start of a query, for a client to continue."""
-    text, params = _matching(collection, document_filters.parse(where))
+    text, params, _ = _matching(selection)
     row = {"query": text, "params": params.values}
-    return DocumentStatement(collection, "RETURN @translation", {"translation": row}, "translation")
+    return DocumentStatement(selection.collection, "RETURN @translation", {"translation": row}, "translation")
 
 
 def update(change: DocumentUpdate) -> DocumentStatement:
@@ -99,31 +124,43 @@ def update(change: DocumentUpdate) -> DocumentStatement:
     return DocumentStatement(change.collection, "RETURN DOCUMENT(@@collection, @key)", params, change)
 
 
-def update_where(collection: QualifiedName, where: Mapping[str, Any], changes: bytes) -> DocumentStatement:
+def update_where(selection: Selection, changes: bytes) -> DocumentStatement:
     """Return the statement that applies update operators, given as JSON, to the matches."""
-    conditions = document_filters.parse_restrictive(where)
-    text, params = _matching(collection, conditions)
+    text, params, checked = _matching(selection, is_write=True)
     text += f"\n  UPDATE d WITH {params.bind(msgspec.Raw(changes))} IN @@collection OPTIONS {{operators: true}}"
-    return DocumentStatement(collection, text, params.values, "writes", conditions)
+    return DocumentStatement(selection.collection, text, params.values, "writes", checked)
 
 
-def delete_where(collection: QualifiedName, where: Mapping[str, Any]) -> DocumentStatement:
+def delete_where(selection: Selection) -> DocumentStatement:
     """Return the statement that removes the matches."""
-    conditions = document_filters.parse_restrictive(where)
-    text, params = _matching(collection, conditions)
-    return DocumentStatement(collection, f"{text}\n  REMOVE d IN @@collection", params.values, "writes", conditions)
+    text, params, checked = _matching(selection, is_write=True)
+    text += "\n  REMOVE d IN @@collection"
+    return DocumentStatement(selection.collection, text, params.values, "writes", checked)
 
 
-def _matching(
-    collection: QualifiedName, conditions: Sequence[document_filters.Condition]
-) -> tuple[str, BindParameters]:
-    filters, values = document_filters.as_aql(conditions)
-    return f"FOR d IN @@collection{filters}", BindParameters({**values, "@collection": collection.collection})
+def _matching(selection: Selection, *, is_write: bool = False) -> tuple[str, BindParameters, Sequence[Condition]]:
+    """Return the loop over the matches `d`, its parameters, and the value of `DocumentStatement.checked`."""
+    collection, where, matching = selection
+    conditions = document_filters.parse_restrictive(where) if is_write else document_filters.parse(where)
+    params = BindParameters({})
+    text = f"FOR d IN @@collection{filter_clauses(document_filters.with_matching(conditions, matching), params)}"
+    params.values["@collection"] = collection.collection
+    if matching != "checked":
+        return text, params, ()
+    if is_write and (doubtful := [one for one in conditions if may_select_more([one])]):
+        # As part of the query, the check sees the version of each document that is written.
+        failure = f"FAIL(CONCAT(d._id, {params.bind(_AMBIGUOUS_WRITE)}))"
+        text += f"\n  FILTER {conjunction(by_elements(doubtful), params)} ? true : {failure}"
+    return text, params, conditions
 
 
-def _paths(fields: Sequence[str] | None) -> list[list[str]] | None:
-    return None if fields is None else [["_key"], *[parse_path(text, "/fields") for text in fields]]
+def _limit(skip: int, rows: int, params: BindParameters) -> str:
+    return f"\n  LIMIT {params.bind(skip)}, {rows}" if skip else f"\n  LIMIT {rows}"
 
 
-def _projection(paths: list[list[str]] | None, params: BindParameters) -> str:
-    return "d" if paths is None else f"KEEP_PATHS(d, {params.bind(paths)})"
+def _row(selection: Selection, sort: Sequence[SortField], projection: Projection | None, params: BindParameters) -> str:
+    row = "d" if projection is None else projection.expression(params)
+    if not sort or selection.array_matching != "elements":
+        return row
+    has_array = conjunction([meets_array([field.names for field in sort])], params)
+    return f"({has_array} ? FAIL({params.bind(_ARRAY_SORT)}) : {row})"

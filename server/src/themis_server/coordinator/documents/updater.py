@@ -197,7 +197,8 @@ class DocumentUpdater:
 
 async def _changed(current: bytes | None, changes: Sequence[FieldChange]) -> bytes:
     try:
-        if len(current or b"") + sum([len(change.operand) for change in changes]) > _INLINE_BYTES_MAX:
+        size = len(current or b"") + sum([len(change.operand) for change in changes])
+        if size > _INLINE_BYTES_MAX or any([change.edit for change in changes]):
             return await asyncio.to_thread(apply_changes, current, changes)
         return apply_changes(current, changes)
     except UpdateOperatorError as error:
@@ -207,7 +208,8 @@ async def _changed(current: bytes | None, changes: Sequence[FieldChange]) -> byt
 def _options(check: Item, update: DocumentUpdate, idempotency_key: str | None) -> Options:
     if (scoped := key_in_collection(idempotency_key, check.handle.collection.id)) is None:
         return Options(keeps_schemas=True)
-    request = _encode([update.key.uuid, sorted(update.changes), update.if_match, update.upsert])
+    changes = sorted([(change.path, change.operator, change.operand) for change in update.changes])
+    request = _encode([update.key.uuid, changes, update.if_match, update.upsert])
     identity = Identity(digest(scoped), blake2b(request, digest_size=_FINGERPRINT_BYTES).digest(), check.placement)
     return Options(idempotency_key, identity=identity, keeps_schemas=True)
 

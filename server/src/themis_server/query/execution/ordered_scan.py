@@ -190,7 +190,8 @@ class _OrderedScan:
             self._skipped, rest = skip_offset(scanner, self._lookups[0], some, ordering.descending, ordering.offset)
             spans = {number: dict(rest)}
         batches = self._read(spans, examined_max) if any(spans.values()) else iter(())
-        if any(map(self._has_overflow, arrays)) or not all(starmap(scanner.check_types, self._lookups)):
+        unsorted = [(index, [OVERFLOW_SPAN]) for index in arrays] + self._unsorted_spans()
+        if any(starmap(self._has_entries, unsorted)) or not all(starmap(scanner.check_types, self._lookups)):
             return iter([None])
         return batches
 
@@ -213,9 +214,18 @@ class _OrderedScan:
         with self._scanner.selected():
             return self._scanner.run.store.ordered_index_scan(self._scanner.collection, ranges, order) or iter([None])
 
-    def _has_overflow(self, index: int) -> bool:
-        pages = self._scanner.run.store.index_scan(self._scanner.collection, index, [OVERFLOW_SPAN], 0.0)
+    def _has_entries(self, index: int, spans: Sequence[Span]) -> bool:
+        pages = self._scanner.run.store.index_scan(self._scanner.collection, index, spans, 0.0)
         return pages is None or any(pages)
+
+    def _unsorted_spans(self) -> list[tuple[int, list[Span]]]:
+        """Return the spans of the ranges that are not in the order, by index number."""
+        found: dict[int, set[Span]] = {}
+        for fixed, lookups in zip(self._ordering.fixed_fields, self._members, strict=True):
+            for index, equal, low, high in lookups:
+                if len(equal) < fixed and (spans := spans_of(index, equal, low, high)):
+                    found.setdefault(index.number, set()).update(spans)
+        return [(number, sorted(spans)) for number, spans in found.items()]
 
     def _spans(self) -> dict[int, dict[Span, int]] | None:
         """Return the spans by index number, each with its fixed bytes; None if an index cannot serve its lookup."""
@@ -224,7 +234,7 @@ class _OrderedScan:
             for index, equal, low, high in lookups:
                 if (spans := spans_of(index, equal, low, high)) is None:
                     return None
-                prefixes = list(product(*equal[:fixed])) if spans else []
+                prefixes = list(product(*equal[:fixed])) if spans and len(equal) >= fixed else []
                 for values in prefixes:
                     if len(prefixes) > 1:
                         spans = spans_of(index, [*zip(values), *equal[fixed:]], low, high) or []

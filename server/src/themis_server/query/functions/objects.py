@@ -116,6 +116,52 @@ def project(value: Any, paths: list[list[str]]) -> Any:
     return {name: project(value[name], rest) if all(rest) else value[name] for name, rest in below.items()}
 
 
+@function("UNSET_PATHS", examples={'UNSET_PATHS({a: [{b: 1, c: 2}], d: 3}, [["a", "b"]])': "{a: [{c: 2}], d: 3}"})
+def unset_paths(run: Run, object: Any, paths: Any) -> Any:
+    """Return an object without some paths, each an array of names. A path continues into the objects of an array."""
+    if object.__class__ is not dict:
+        return warn_not_object(run, "UNSET_PATHS", object)
+    if paths.__class__ is not list or not all(map(_is_path, paths)):
+        return warn_invalid(run, "UNSET_PATHS", "each path must be an array of attribute names")
+    return without_paths(object, paths)
+
+
+def without_paths(value: Any, paths: list[list[str]]) -> Any:
+    """Return a value without the members at some paths."""
+    if value.__class__ is list:
+        return [without_paths(element, paths) for element in value]
+    if value.__class__ is not dict:
+        return value
+    kept = dict(value)
+    for name, *rest in paths:
+        if not rest:
+            kept.pop(name, None)
+        elif name in kept:
+            kept[name] = without_paths(kept[name], [rest])
+    return kept
+
+
+@function("SLICE_PATH", examples={'SLICE_PATH({a: {b: [1, 2, 3]}}, ["a", "b"], -2, 1)': "{a: {b: [2]}}"})
+def slice_path(run: Run, object: Any, path: Any, start: Any, length: Any) -> Any:
+    """Return an object whose arrays at a path keep `length` elements from `start`, which counts back if negative."""
+    if object.__class__ is not dict:
+        return warn_not_object(run, "SLICE_PATH", object)
+    if not _is_path(path):
+        return warn_invalid(run, "SLICE_PATH", "the path must be an array of attribute names")
+    return sliced_at(object, path, to_integer(start), max(to_integer(length), 0))
+
+
+def sliced_at(value: Any, path: list[str], start: int, length: int) -> Any:
+    """Return a value with slices of the arrays at a path."""
+    if value.__class__ is list:
+        if not path:
+            return value[start:][:length]
+        return [sliced_at(one, path, start, length) if one.__class__ is dict else one for one in value]
+    if path and value.__class__ is dict and path[0] in value:
+        return {**value, path[0]: sliced_at(value[path[0]], path[1:], start, length)}
+    return value
+
+
 @function("UNSET", examples={'UNSET({a: 1, b: 2, c: 3}, "a", "c")': "{b: 2}", 'UNSET({a: 1, b: 2}, ["a"])': "{b: 2}"})
 def unset(run: Run, object: Any, name: Any, *more: Any) -> Any:
     """Return an object without the named attributes."""

@@ -15,7 +15,7 @@ from themis_server.query.optimizer.index_ranges import candidate_ranges
 from themis_server.query.optimizer.predicates import NULL, binary
 from themis_server.query.optimizer.required_order import Requirement
 from themis_server.query.planner.steps import IndexRange, Ordering, Scan
-from themis_server.query.tree import Node
+from themis_server.query.tree import Literal, Node, Object
 
 
 class PathKey(NamedTuple):
@@ -75,13 +75,23 @@ def ordered_ranges(scan: Scan, conditions: Sequence[Node], required: Requirement
     for within in ranges_with(keys[0].field, scan, conditions):
         members = (within, *within.union)
         starts = [_sort_start(one, keys[0].field) for one in members]
-        if any(start > len(one.equal) for one, start in zip(members, starts, strict=True)):
+        unsorted = [one for one, start in zip(members, starts, strict=True) if start > len(one.equal)]
+        if len(unsorted) == len(members) or not all(map(_is_usually_empty, unsorted)):
             continue
         columns = zip(*[fields_of(one.index)[start:] for one, start in zip(members, starts, strict=True)], strict=False)
         shared = [column[0] for column in takewhile(lambda column: len(set(column)) == 1, columns)]
         descending, served = _directions(shared, keys, [one for one in shared if _is_fixed(one, scan, conditions)])
         ties = Ties.SPLIT if served == len(keys) and not required.is_grouped else Ties.WHOLE
         yield replace(within, ordering=Ordering(fixed_fields=tuple(starts), descending=descending, ties=ties))
+
+
+def _is_usually_empty(within: IndexRange) -> bool:
+    """Whether it is the range of arrays or of null that `filters.elements` adds to a comparison."""
+    for restriction in within.restrictions:
+        match restriction.operator, restriction.value:
+            case "<", Object(()) | Literal(False):
+                return True
+    return False
 
 
 def _sort_start(within: IndexRange, first: Field | None) -> int:

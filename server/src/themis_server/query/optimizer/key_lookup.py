@@ -48,6 +48,7 @@ def select_key_lookup(steps: Steps, is_nested: bool) -> Steps:
         row = [Field((name,)) for name in scan.collection.row_key]
         analyzer = PredicateAnalyzer(scan.variable, {KEY, ID, REFERENCE, *row}, has_subqueries=True)
         implied = analyzer.implied_by(scan_conditions(steps, at))
+        implied = [terms for terms in implied if not _needs_container(terms, row)] or implied
         found = [
             _guarded(term, terms)
             for terms in implied
@@ -56,6 +57,12 @@ def select_key_lookup(steps: Steps, is_nested: bool) -> Steps:
         return msgspec.structs.replace(scan, key=keys_of(found)) if len(found) == len(implied) else scan
 
     return rewrite_scans(steps, rewrite)
+
+
+def _needs_container(terms: Conjunction, row: Sequence[Field]) -> bool:
+    """Whether a primary key attribute would have to be an array or an object, which it never is."""
+    bounds = [term.value for term in terms if term.field in row and term.operator == ">="]
+    return any(isinstance(bound, Array) for bound in bounds)
 
 
 def key_equality(terms: Conjunction, collection: str) -> Term | None:

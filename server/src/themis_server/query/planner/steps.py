@@ -80,7 +80,10 @@ class Ordering(Node, frozen=True):
     """How an index range and its union are read in order."""
 
     fixed_fields: tuple[int, ...]
-    """For each of those ranges, the number of index fields before the sorted ones."""
+    """For each of those ranges, the number of index fields before the sorted ones.
+
+    If a range has fewer equalities, it is not sorted, and the order can be used only while that range is empty.
+    """
     descending: tuple[bool, ...]
     """The direction of each sorted field. Without any, documents come in scan order."""
     ties: Ties

@@ -214,6 +214,7 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
     request.member("text_attribute", arguments.textAttribute(), null);
     request.member("analyzer", arguments.analyzer(), null);
     request.member("text_attributes", arguments.textAttributes(), null);
+    request.member("array_matching", arguments.arrayMatching(), null);
     request.namespace();
     return run(() -> request.send(core(), VectorMatches.class, VectorMatches::results));
   }

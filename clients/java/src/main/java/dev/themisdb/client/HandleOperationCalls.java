@@ -208,6 +208,7 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
     request.member("text_attribute", arguments.textAttribute(), null);
     request.member("analyzer", arguments.analyzer(), null);
     request.member("text_attributes", arguments.textAttributes(), null);
+    request.member("array_matching", arguments.arrayMatching(), null);
     request.namespace();
     return run(() -> request.send(core(), VectorMatches.class, VectorMatches::results));
   }

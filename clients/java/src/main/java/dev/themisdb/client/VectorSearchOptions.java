@@ -3,6 +3,7 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.generated.VectorMetric;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ public final class VectorSearchOptions {
   private final @Nullable String textAttribute;
   private final @Nullable String analyzer;
   private final @Nullable List<String> textAttributes;
+  private final @Nullable ArrayMatching arrayMatching;
 
   private VectorSearchOptions(Builder builder) {
     k = builder.k;
@@ -40,6 +42,7 @@ public final class VectorSearchOptions {
     textAttribute = builder.textAttribute;
     analyzer = builder.analyzer;
     textAttributes = builder.textAttributes;
+    arrayMatching = builder.arrayMatching;
   }
 
   /**
@@ -149,6 +152,15 @@ public final class VectorSearchOptions {
     return textAttributes;
   }
 
+  /**
+   * How the filter matches arrays. Unless it is {@code elements}, they compare as a whole.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable ArrayMatching arrayMatching() {
+    return arrayMatching;
+  }
+
   /** A builder for {@link VectorSearchOptions}. */
   public static final class Builder {
 
@@ -162,6 +174,7 @@ public final class VectorSearchOptions {
     private @Nullable String textAttribute;
     private @Nullable String analyzer;
     private @Nullable List<String> textAttributes;
+    private @Nullable ArrayMatching arrayMatching;
 
     private Builder() {}
 
@@ -280,6 +293,17 @@ public final class VectorSearchOptions {
      */
     public Builder textAttributes(List<String> textAttributes) {
       this.textAttributes = List.copyOf(textAttributes);
+      return this;
+    }
+
+    /**
+     * How the filter matches arrays. Unless it is {@code elements}, they compare as a whole.
+     *
+     * @param arrayMatching the value
+     * @return this builder
+     */
+    public Builder arrayMatching(ArrayMatching arrayMatching) {
+      this.arrayMatching = arrayMatching;
       return this;
     }
 

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  *     null if absent
  * @param min values to store if they are less than the current ones; null if absent
  * @param max values to store if they are greater than the current ones; null if absent
- * @param push an element to append to each array, or several as {@code {"$each": [...]}}; null if
- *     absent
+ * @param push an element to append to each array, or several as {@code {"$each": [...]}},
+ *     optionally with {@code $position}, {@code $sort} and {@code $slice}; null if absent
  * @param addToSet like {@code push}, for elements that the array lacks; null if absent
- * @param pull an element to remove wherever it occurs, or several as {@code {"$each": [...]}}; null
- *     if absent
+ * @param pull an element to remove wherever it occurs, several as {@code {"$each": [...]}}, or a
+ *     condition on the elements; null if absent
  * @param setOnInsert values to store only if {@code upsert} creates the document; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -44,11 +44,11 @@ public record DocumentChanges(
    *     null if absent
    * @param min values to store if they are less than the current ones; null if absent
    * @param max values to store if they are greater than the current ones; null if absent
-   * @param push an element to append to each array, or several as {@code {"$each": [...]}}; null if
-   *     absent
+   * @param push an element to append to each array, or several as {@code {"$each": [...]}},
+   *     optionally with {@code $position}, {@code $sort} and {@code $slice}; null if absent
    * @param addToSet like {@code push}, for elements that the array lacks; null if absent
-   * @param pull an element to remove wherever it occurs, or several as {@code {"$each": [...]}};
-   *     null if absent
+   * @param pull an element to remove wherever it occurs, several as {@code {"$each": [...]}}, or a
+   *     condition on the elements; null if absent
    * @param setOnInsert values to store only if {@code upsert} creates the document; null if absent
    */
   public DocumentChanges {

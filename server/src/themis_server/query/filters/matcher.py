@@ -1,0 +1,163 @@
+"""Evaluates conditions on decoded JSON, with the result that their AQL has."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Any, Final
+
+from themis_server.query.errors import Number, QueryError
+from themis_server.query.filters.conditions import (
+    RANGES,
+    TYPES,
+    Comparison,
+    Condition,
+    ElementMatch,
+    Junction,
+    PathMatch,
+    leaves,
+    member_at,
+    position_of,
+)
+from themis_server.query.values.letter_case import lower_case
+from themis_server.query.values.order import compare, sort_key
+from themis_server.query.values.patterns import InvalidPattern, compile_regex, is_found
+
+_REGEX_SECONDS_MAX: Final = 1.0
+"""For all strings of one document, since no query time limit applies."""
+
+_Test = Callable[[Any], bool]
+
+
+class Matcher:
+    """Compiled conditions, for one thread at a time. Methods raise `QueryError` if a `$regex` takes too long."""
+
+    def __init__(self, conditions: Sequence[Condition]) -> None:
+        self._test = self._all(conditions)
+        self._regex_s = 0.0
+
+    def matches(self, document: Any) -> bool:
+        """Whether a document meets all conditions."""
+        self._regex_s = 0.0
+        return self._test(document)
+
+    def match_each(self, elements: Iterable[Any]) -> list[bool]:
+        """Like `matches`, for several values of one document."""
+        self._regex_s = 0.0
+        return list(map(self._test, elements))
+
+    def _all(self, conditions: Sequence[Condition]) -> _Test:
+        return self._compile(Junction("&&", conditions))
+
+    def _compile(self, condition: Condition) -> _Test:
+        if isinstance(condition, Junction):
+            tests = [self._compile(operand) for operand in condition.operands]
+            combine, negates = any if condition.operator == "||" else all, condition.operator == "!"
+            return lambda document: combine(test(document) for test in tests) != negates
+        names = condition.names
+        if isinstance(condition, ElementMatch):
+            matches = self._all(condition.operands)
+            return lambda document: isinstance(found := member_at(document, names), list) and any(map(matches, found))
+        if isinstance(condition, PathMatch):
+            return _path_test(names, self._all(condition.operands), self._all(condition.at_position))
+        if condition.operator == "$regex":
+            return lambda document: self._search(condition.value, member_at(document, names))
+        return _comparison_test(condition)
+
+    def _search(self, expression: str, text: Any) -> bool:
+        if not isinstance(text, str):
+            return False
+        if self._regex_s > _REGEX_SECONDS_MAX:
+            detail = f"$regex took more than {_REGEX_SECONDS_MAX:g} s on one document; simplify it"
+            raise QueryError(Number.RESOURCE_LIMIT, detail)
+        began_s, pattern = time.thread_time(), compile_regex(expression)
+        assert not isinstance(pattern, InvalidPattern)
+        found = is_found(pattern, text)
+        self._regex_s += time.thread_time() - began_s
+        return found
+
+
+def compares_containers(conditions: Sequence[Condition]) -> bool:
+    """Whether a `Matcher` reads whole strings, arrays or objects, so that its time grows with the document."""
+    return any(
+        not isinstance(leaf, Comparison)
+        or (leaf.operator.startswith("$") and leaf.operator != "$exists")
+        or any(map(_is_container, leaf.values))
+        for leaf in leaves(conditions)
+    )
+
+
+def _is_container(value: Any) -> bool:
+    return isinstance(value, list | dict)
+
+
+def _path_test(names: Sequence[str], by_name: _Test, at_position: _Test) -> _Test:
+    last, position = names[-1], position_of(names[-1])
+
+    def holds(parent: Any) -> bool:
+        if position is None or not isinstance(parent, list):
+            return by_name(parent)
+        return at_position({last: parent[position]} if position < len(parent) else {})
+
+    return lambda document: any(map(holds, _parents(document, names)))
+
+
+def _parents(parent: Any, names: Sequence[str]) -> Iterator[Any]:
+    """Yield the values in which the last name of a path is looked up."""
+    name, *rest = names
+    if not rest:
+        yield parent
+        return
+    value = member_at(parent, [name])
+    if isinstance(parent, list) and (position := position_of(name)) is not None:
+        value = parent[position] if position < len(parent) else None
+        if not _is_container(value):
+            return
+    children = [value]
+    if isinstance(value, list):
+        children = [element for element in value if isinstance(element, dict)]
+        if (position := position_of(rest[0])) is not None and position < len(value):
+            children.append(value)
+    for child in children:
+        yield from _parents(child, rest)
+
+
+def _comparison_test(condition: Comparison) -> _Test:
+    names, sign, value = condition
+    if sign == "$exists":
+        return lambda document: (isinstance(of := member_at(document, names[:-1]), dict) and names[-1] in of) is value
+    if sign.startswith("$"):
+        return lambda document: _passes(member_at(document, names), sign, value)
+    if sign in RANGES:
+        holds, required = RANGES[sign], condition.required_type
+
+        def is_in_range(document: Any) -> bool:
+            found = member_at(document, names)
+            return TYPES[found.__class__] == required and holds(compare(found, value), 0)
+
+        return is_in_range
+    members, has_containers = set(map(sort_key, condition.values)), compares_containers([condition])
+
+    def is_wanted(document: Any) -> bool:
+        found = member_at(document, names)
+        is_member = (has_containers or not _is_container(found)) and sort_key(found) in members
+        return is_member == (sign in ("==", "IN"))
+
+    return is_wanted
+
+
+def _passes(found: Any, test: str, operand: Any) -> bool:
+    match test, found:
+        case "$type", _:
+            return bool(TYPES[found.__class__] == operand)
+        case "$has" | "$all" | "$contains", list():
+            return sort_key(operand) in map(sort_key, found)
+        case "$size", list():
+            return bool(len(found) == operand)
+        case "$contains", str():
+            return operand in found
+        case "$icontains", str():
+            return lower_case(operand) in lower_case(found)
+        case "$startsWith", str():
+            return bool(found.startswith(operand))
+    return False
