@@ -361,6 +361,7 @@ def _statement(request: QueryRequest, *, scatters: bool) -> Statement:
         text,
         params,
         full_count=request.full_count,
+        fail_on_warning=request.fail_on_warning,
         rules=request.rules,
         is_fragment=is_fragment,
         is_snapshot=request.is_snapshot,

@@ -8,11 +8,13 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Mapping
+from functools import partial
 from random import Random
 from typing import Any, Final, cast
 
 from themis_server.query.codegen.compiler import compile_plan
 from themis_server.query.errors import QueryError
+from themis_server.query.guards import constant_value
 from themis_server.query.parser import parse
 from themis_server.query.planner.builder import PlanBuilder
 from themis_server.query.planner.parameters import Parameters
@@ -81,7 +83,7 @@ def compile_check(text: str) -> Check:
         if not isinstance(operation, Return) or operation.distinct:
             raise InvalidCheck("a check must be a single condition, such as NEW.price > 0")
         value = _validate(operation.value)
-        builder = PlanBuilder(Parameters({_DOCUMENT: {}}), run)
+        builder = PlanBuilder(Parameters({_DOCUMENT: {}}), run, partial(constant_value, run, {}, is_inline=False))
         program = compile_plan(builder.block(map_children(query, lambda node: map_children(node, lambda _: value))))
         next(iter(program(run, {_DOCUMENT: {}})))
     except QueryError as error:

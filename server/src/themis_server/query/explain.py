@@ -23,7 +23,9 @@ from themis_server.query.planner.steps import (
     Collect,
     CollectionName,
     Compute,
+    Deferred,
     Filter,
+    Forced,
     Gather,
     GeoRange,
     GraphSearch,
@@ -38,6 +40,7 @@ from themis_server.query.planner.steps import (
     Scan,
     ScanPosition,
     Sort,
+    Speculative,
     Step,
     Subplan,
     Traversal,
@@ -456,6 +459,8 @@ def _as_tree(node: Node) -> Node:
             return Name(name=collection.name)
         case ScanPosition(_, Attribute(document)):
             return Call(name="SCAN_POSITION", arguments=(_as_tree(document),))
+        case Speculative(value) | Deferred(value) | Forced(value):
+            return Call(name=type(node).__name__.upper(), arguments=(_as_tree(value),))
         case RowNumber():
             return Call(name="ROW_NUMBER", arguments=())
         case Subplan(once=once):

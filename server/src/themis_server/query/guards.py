@@ -13,6 +13,7 @@ from typing import Any, Final, TypeVar, cast
 from themis_server.query.codegen.compiler import compile_plan
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.size_checks import NeedsWorker
+from themis_server.query.planner.inline_checks import can_inline
 from themis_server.query.planner.parameters import Guard, Parameters
 from themis_server.query.planner.steps import Block, CollectionName, Parameter, Result, Variable
 from themis_server.query.run import Run
@@ -53,6 +54,14 @@ class ConstantEvaluator:
         if any(isinstance(one, Parameter) for one in nodes(node)):
             return self._parameters.decide((repr(node), outcome), guard)
         return guard({})
+
+
+def constant_value(run: Run, params: Mapping[str, Any], block: Block, *, is_inline: bool) -> Any:
+    """Implement `planner.constants.BlockEvaluator`; raises `NeedsWorker` if it is inline and may take long."""
+    if is_inline and not can_inline(block):
+        raise NeedsWorker
+    strict = Run(run.store, now_ms=run.now_ms, random=run.random, fails_on_warning=True)
+    return next(compile_plan(block, is_inline=is_inline)(strict, params))
 
 
 def _is_evaluable(node: Node) -> bool:

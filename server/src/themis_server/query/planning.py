@@ -22,7 +22,7 @@ from themis_server.query.codegen.compiler import Program, compile_plan
 from themis_server.query.cost.choices import Choices, LastChoices, PlanSpace
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.profiling import Profiler
-from themis_server.query.guards import ONE_VARIANT, ConstantEvaluator, PlanVariants
+from themis_server.query.guards import ONE_VARIANT, ConstantEvaluator, PlanVariants, constant_value
 from themis_server.query.optimizer import (
     COSTED_RULES,
     NEED_LOCAL_FILES,
@@ -41,6 +41,7 @@ from themis_server.query.plan_templates import PlanTemplate
 from themis_server.query.planner.analysis import is_deterministic
 from themis_server.query.planner.builder import PlanBuilder, with_full_count
 from themis_server.query.planner.data_access import AccessPattern, access_pattern, data_accesses
+from themis_server.query.planner.effects import with_failing_warnings
 from themis_server.query.planner.inline_checks import can_inline
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.revisions import with_null_revisions
@@ -129,13 +130,15 @@ class Plan(NamedTuple):
             profiler.numbers = {step: number for step, number in found.items() if number is not None}
         if profiler is not None:
             run.report_change = profiler.record_change
-        return compile_plan(
+        compile_block = partial(
+            compile_plan,
             block,
             reads_used_attributes=self.reads_used_attributes,
             profiler=profiler,
             count=run.store.count,
             scatters=run.scatter is not None,
         )
+        return with_failing_warnings(run.fails_on_warning, compile_block)
 
 
 _class_of: Final = attrgetter("__class__")
@@ -184,6 +187,7 @@ def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default:
         statement.text,
         statement.rules,
         statement.full_count,
+        statement.fail_on_warning,
         statement.is_fragment,
         statement.is_snapshot,
         statement.is_inline,
@@ -241,8 +245,14 @@ def _is_valid(plan: Plan, run: Run) -> bool:
 
 
 def _build_plan(statement: Statement, run: Run, choices: Choices, default: Plan | None) -> tuple[Plan, Parameters]:
+    return with_failing_warnings(statement.fail_on_warning, partial(_optimized_plan, statement, run, choices, default))
+
+
+def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: Plan | None) -> tuple[Plan, Parameters]:
     parameters, store = Parameters(statement.params), run.store
-    builder = PlanBuilder(parameters, run)
+    builder = PlanBuilder(
+        parameters, run, partial(constant_value, run, statement.params, is_inline=statement.is_inline)
+    )
     block = builder.block(parse(statement.text))
     parameters.check_all_used()
     if statement.full_count:

@@ -104,7 +104,8 @@ OPERATIONS: Final = (
     Operation(
         "LIMIT",
         ("LIMIT count", "LIMIT offset, count"),
-        "Skips `offset` rows and keeps the next `count`. Writes that precede it are applied for all rows.",
+        "Skips `offset` rows and keeps the next `count`. Both may be computed from literals and bind parameters, as in "
+        "`LIMIT (@page - 1) * 20, 20`. Writes that precede it are applied for all rows.",
         Example("FOR n IN 1..9 LIMIT 2, 3 RETURN n", "[3, 4, 5]"),
     ),
     Operation(

@@ -12,7 +12,7 @@ from themis_server.query.codegen.compiler import compile_plan
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.references import resolve_reference
 from themis_server.query.execution.scan import uuids_of
-from themis_server.query.planner.analysis import is_pure, used_variables
+from themis_server.query.planner.analysis import is_pure, needs_element, used_variables
 from themis_server.query.planner.data_access import AccessPattern, DataAccess, data_accesses
 from themis_server.query.planner.steps import Block, Compute, IndexRange, Modify, Result, Scan
 from themis_server.query.run import Run
@@ -77,7 +77,9 @@ class _Constants:
 
     def _is_known(self, node: Node) -> bool:
         has_subquery = any(isinstance(one, Block) for one in nodes(node))
-        return is_pure(node) and not has_subquery and used_variables(node) <= self._steps.keys()
+        return (
+            is_pure(node) and not (has_subquery or needs_element(node)) and used_variables(node) <= self._steps.keys()
+        )
 
     def values(self, *expressions: Node) -> list[Any] | None:
         """Return the values of expressions; None if only running the query tells."""

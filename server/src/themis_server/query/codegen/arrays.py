@@ -62,7 +62,11 @@ def emit_match(write: ExpressionWriter, node: Match) -> str:
     write.function = function
     current = write.name("c")
     write.currents.append(current)
-    function.line(f"return sum([{write.truth(node.where)} for {current} in items])")
+    function.prologue("found = 0")
+    function.loop(f"for {current} in items")  # a comprehension would hide CURRENT from the functions of subqueries
+    function.line(f"if {write.truth(node.where)}: found += 1")
+    function.close_loops()
+    function.line("return found")
     write.currents.pop()
     write.function = outer
     outer.functions.append(function)

@@ -40,6 +40,7 @@ from themis_server.query.planner.analysis import (
     single_attribute,
     used_variables,
 )
+from themis_server.query.planner.effects import has_effect, may_fail
 from themis_server.query.planner.steps import (
     Block,
     Collect,
@@ -399,15 +400,17 @@ class BlockWriter:
             )
             source = f"({self._incremental_sort}.scan({collection}, {read}) or {source})"
         if step.knn is not None:
-            source = f"({self._vector_scan(step, collection, read)} or {source})"
+            source = f"({write.attempted(self._vector_scan(step, collection, read), 'None', step.knn)} or {source})"
         if step.fulltext is not None:
-            source = f"({emit_fulltext_scan(self, step, collection, read)} or {source})"
+            search = emit_fulltext_scan(self, step, collection, read)
+            source = f"({write.attempted(search, 'None', step.fulltext)} or {source})"
         if isinstance(step.index_range, GeoRange):
-            source = f"({emit_geo_scan(self, step.index_range, collection, read)} or {source})"
+            search = emit_geo_scan(self, step.index_range, collection, read)
+            source = f"({write.attempted(search, 'None', step.index_range)} or {source})"
         elif step.index_range is not None:
             source = f"({emit_index_scan(self, step, step.index_range, collection, read)} or {source})"
         if not self._at:
-            constants = list(filter(is_constant, following_conditions(self.steps, 0)))
+            constants = [one for one in following_conditions(self.steps, 0) if is_constant(one) and not may_fail(one)]
             self.applied_filters += constants
             if constants:
                 source = f"({source} if {' and '.join(map(write.truth, constants))} else ())"
@@ -525,7 +528,7 @@ class BlockWriter:
     def _count_before_sort(self) -> int | None:
         """Compute the `full_count` of a LIMIT that follows this sort, if any. Return how many rows that LIMIT needs."""
         match self.steps[self._at + 1 :]:
-            case [Limit(full_count=True, offset=offset, count=int(count)), *_]:
+            case [Limit(full_count=True, offset=offset, count=int(count)), *_] if not has_effect(self.steps[self._at]):
                 if not any(map(has_writing_subquery, self.steps[: self._at + 1])):
                     self._is_counted = True
                     self.write.function.prologue("run.stats.full_count = 0")

@@ -13,14 +13,18 @@ from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.index_scans import emit_lookups
 from themis_server.query.codegen.projection import selects_attributes
 from themis_server.query.functions.registry import FUNCTIONS
+from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.steps import (
     Block,
     CollectionName,
+    Deferred,
+    Forced,
     IndexRange,
     Parameter,
     RowNumber,
     ScanPosition,
+    Speculative,
     Subplan,
     Variable,
 )
@@ -86,7 +90,7 @@ class ExpressionWriter:
         self.computed: dict[int, str] = {}
         """The names that already hold the values of calls in the current step, by the `id()` of their nodes."""
         self.pushdowns: dict[int, Pushdown] = {}
-        """What the probes of each scan carry, by the id of its variable."""
+        """What the probes of each scan carry, by its `id()`."""
         self.reads_ahead = False
         """Whether loops batch their probes."""
         self.is_speculative = False
@@ -129,6 +133,10 @@ class ExpressionWriter:
         self.function = outer
         outer.functions.append(function)
         return function.name if parameters else f"{function.name}()"
+
+    def attempted(self, expression: str, fallback: str, *inputs: Node) -> str:
+        """Guard the expression of an access path, which evaluates its inputs ahead of the filters that have them."""
+        return f"attempt(lambda: {expression}, {fallback})" if may_fail(*inputs) else expression
 
     def truth(self, node: Node) -> str:
         """Return a Python expression with the AQL truthiness of a value."""
@@ -237,6 +245,12 @@ class ExpressionWriter:
                 return self._all_rows(node)
             case ScanPosition(CollectionName(collection), key):
                 return f"scan_position(run, {self.constant(collection)}, {self.value(key)})"
+            case Speculative(condition):
+                return f"attempt(lambda: {self.truth(condition)}, True)"
+            case Deferred(deferred):
+                return f"defer_error(lambda: {self.value(deferred)})"
+            case Forced(outcome):
+                return f"force_deferred({self.value(outcome)})"
             case RowNumber():
                 return f"next({self.once('iter(range(1 << 62))')})"
             case IndexRange():

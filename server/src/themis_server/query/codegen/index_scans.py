@@ -56,7 +56,7 @@ def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, co
     found = write.once(f"IndexScanner(run, {collection}, {read}, {index}, is_joined={bool(step.build_keys)})")
     if index_range.ordering is not None and index_range.ordering.offset:
         blocks.skipped = f"{found}.skipped"
-    if (pushdown := write.pushdowns.get(step.variable.id)) is not None:
+    if (pushdown := write.pushdowns.get(id(step))) is not None:
         blocks.read(*pushdown.values, in_loop=False)
         values = ", ".join(map(write.value, pushdown.values))
         found += f".selecting({write.constant(pushdown.text)}, [{values}], {pushdown.stops_after})"
@@ -66,7 +66,8 @@ def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, co
         return f"{_ordered_scan(blocks, step, index_range, found)} or {_UNORDERED} or {scan}"
     if step.union_key is not None:
         blocks.read(step.union_key, in_loop=False)
-        return f"KeyLookup(run, {collection}, {read}).union({write.value(step.union_key)}, {scan})"
+        keys = write.attempted(write.value(step.union_key), "ALL_KEYS", step.union_key)
+        return f"KeyLookup(run, {collection}, {read}).union({keys}, {scan})"
     if not index_range.counted or not blocks.entity(step)[0].is_projected:
         return scan
     blocks.counters[step.variable.id] = found
@@ -106,9 +107,10 @@ def emit_deductions(blocks: BlockWriter, consumer: Step) -> None:
 def emit_lookups(write: ExpressionWriter, within: IndexRange) -> str:
     """Generate the list of the `Lookup`s of a range and its union."""
     found = " + ".join([_lookups(write, one) for one in (within, *within.union)])
-    if within.unless is None:
-        return found
-    return f"([unusable_lookup({write.constant(within.index)})] if {write.truth(within.unless)} else {found})"
+    unusable = f"[unusable_lookup({write.constant(within.index)})]"
+    if within.unless is not None:
+        found = f"({unusable} if {write.truth(within.unless)} else {found})"
+    return write.attempted(found, unusable, within)
 
 
 def _lookups(write: ExpressionWriter, within: IndexRange) -> str:

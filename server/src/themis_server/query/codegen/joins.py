@@ -11,9 +11,11 @@ from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.projection import projections_of, variable_uses
 from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import has_writing_subquery
+from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.steps import (
     Collect,
     Compute,
+    Deferred,
     Filter,
     Modify,
     Result,
@@ -38,7 +40,8 @@ def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_equality: bool) -> st
     write, (_, read) = blocks.write, blocks.entity(step)
     assert step.key is not None
     blocks.read(step.key)
-    arguments, key = f"run, {write.constant(step.collection)}, {read}", write.value(step.key)
+    arguments = f"run, {write.constant(step.collection)}, {read}"
+    key = write.attempted(write.value(step.key), "ALL_KEYS", step.key)
     if step.is_volatile:
         return f"KeyLookup({arguments})({key})"
     if not _is_key_join(blocks, step):
@@ -66,7 +69,7 @@ def _is_key_equality(condition: Node, step: Scan) -> bool:
         case Binary("==", Attribute(of, "_key"), value) | Binary("==", value, Attribute(of, "_key")) if (
             of == step.variable
         ):
-            return value is step.key
+            return value is step.key and not may_fail(value)
     return False
 
 
@@ -90,7 +93,7 @@ def emit_documents(blocks: BlockWriter, step: Step) -> None:
 def _document_calls(node: Node) -> Iterator[Call]:
     """Yield the calls of `DOCUMENT` that are evaluated exactly once whenever the node is, innermost first."""
     match node:
-        case Subplan() | Expansion() | Match() | Quantified():
+        case Subplan() | Expansion() | Match() | Quantified() | Deferred():
             return
         case Ternary(first) | Binary("&&" | "||", first):
             yield from _document_calls(first)
@@ -104,7 +107,7 @@ def _document_calls(node: Node) -> Iterator[Call]:
 def is_enforced(before: Sequence[Step], condition: Node) -> bool:
     """Whether some steps end in a hash join that already enforces a filter's condition."""
     scan = next((step for step in reversed(before) if not isinstance(step, Filter)), None)
-    if not isinstance(scan, Scan) or scan.index_range is not None:
+    if not isinstance(scan, Scan) or scan.index_range is not None or may_fail(*scan.build_keys, *scan.probe_keys):
         return False
     if isinstance(condition, Binary) and condition.operator == "==":
         sides = ((condition.left, condition.right), (condition.right, condition.left))
@@ -118,6 +121,8 @@ def emit_probe(blocks: BlockWriter, step: Scan) -> str:
     write, table = blocks.write, _hash_table(blocks, step)
     blocks.read(*step.probe_keys)
     key = _key(write, step.probe_keys)
+    if may_fail(*step.build_keys, *step.probe_keys):
+        return f"{table}.candidates({key})"
     if step.index_range is not None:  # build the table only if the index is not used
         return f"{table}().get({key}, ())"
     if _may_partition(blocks, step):
@@ -211,4 +216,4 @@ def _used_after_join(blocks: BlockWriter, step: Scan) -> str | None:
 def _key(write: ExpressionWriter, values: Sequence[Node]) -> str:
     """Return the expression for the hash key of one or more values."""
     keys = [write.key(write.value(value)) for value in values]
-    return keys[0] if len(keys) == 1 else f"({', '.join(keys)})"
+    return write.attempted(keys[0] if len(keys) == 1 else f"({', '.join(keys)})", "UNKNOWN_KEY", *values)

@@ -19,8 +19,10 @@ from themis_server.query.optimizer.constraints import ID, KEY, REFERENCE, Predic
 from themis_server.query.optimizer.index_ranges import route_of
 from themis_server.query.optimizer.index_selection import ranked_candidates, undominated
 from themis_server.query.optimizer.key_lookup import select_key_lookup
+from themis_server.query.optimizer.predicates import without_speculation
 from themis_server.query.optimizer.scans import Steps, following_conditions
 from themis_server.query.planner.analysis import conjuncts, is_pure, used_variables
+from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.steps import Compute, Filter, IndexRange, Scan, Sort, Variable
 from themis_server.query.tree import Attribute, Binary, Call, Node
 from themis_server.query.walk import map_children
@@ -49,6 +51,7 @@ class Predicate:
         self.scans = _mask(condition, scans)
         self.is_local = _only_scan(condition, scans) is not None
         """Whether it can be evaluated on a sample."""
+        condition = without_speculation(condition)
         self.operator = condition.operator if isinstance(condition, Binary) else ""
         self.operands: tuple[Operand, ...] = ()
         if isinstance(condition, Binary) and self.operator in ("==", "IN"):
@@ -171,6 +174,8 @@ def _end_of_join(steps: Steps, start: int) -> int:
             needs_let = any(computed & used_variables(one) for one in joined if isinstance(one, Filter))
             if needs_let or not all(map(is_pure, joined)) or sum([isinstance(one, Scan) for one in joined]) > SCANS_MAX:
                 break
+            if any(isinstance(one, Sort) for one in joined) and may_fail(*joined):
+                break  # the sort may keep the rows beyond a LIMIT from the later steps
             end = start + len(joined)
     return end
 

@@ -14,8 +14,10 @@ from msgspec.structs import replace
 from themis_server.query.cost.join_graph import JoinGraph
 from themis_server.query.cost.join_search import JoinChoice
 from themis_server.query.optimizer.join_ordering import hides_order
+from themis_server.query.optimizer.predicate_pushdown import early_copy
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.planner.analysis import is_pure
+from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.steps import (
     CollectionName,
     Compute,
@@ -56,12 +58,19 @@ def rewrite_join(graph: JoinGraph, choice: JoinChoice, variables: VariableAlloca
     if not (displaced := _displaced(choice.order)):
         chosen = dict(zip(map(id, graph.scans), scans, strict=True))
         return tuple([chosen.get(id(step), step) for step in steps])
+    guarded = [one for one in graph.predicates if may_fail(one.condition)]
     joined, placed = list[Step](), 0
     for number, scan in zip(choice.order, scans, strict=True):
         constant = [one for one in graph.predicates if not (one.scans or placed)]
         predicates = [*constant, *graph.step(number, placed).predicates]
-        joined += [scan, *[Filter(condition=one.condition, at=one.condition.at) for one in predicates]]
+        joined.append(scan)
+        for one in predicates:
+            if one not in guarded:
+                joined.append(Filter(condition=one.condition, at=one.condition.at))
+            elif scan is not scans[-1]:
+                joined += early_copy(one.condition)
         placed |= 1 << number
+    joined += [Filter(condition=one.condition, at=one.condition.at) for one in guarded]
     before, after = steps[:start], graph.following
     if keeps_order(steps, end):
         keys = [position_of(scan) for scan in graph.scans[:displaced]]

@@ -12,14 +12,14 @@ from themis_server.query.codegen.compiler import Program, compile_plan
 from themis_server.query.errors import QueryError
 from themis_server.query.optimizer import RULE_NAMES, Optimizer
 from themis_server.query.plan_templates import PlanTemplate
-from themis_server.query.planner.analysis import is_pure
+from themis_server.query.planner.analysis import is_pure, needs_element
 from themis_server.query.planner.steps import Block, CollectionName, Filter, Result, Scan, Step
 from themis_server.query.run import Run
 from themis_server.query.statistics import Distribution
 from themis_server.query.store import Collection, Store
-from themis_server.query.tree import Current, Element, Expansion, Match, Node
+from themis_server.query.tree import Node
 from themis_server.query.values.arrays import key_of
-from themis_server.query.walk import children, nodes
+from themis_server.query.walk import nodes
 from themis_server.storage.pages import Pair
 
 Params = Mapping[str, Any]
@@ -32,15 +32,7 @@ _COMMON_MIN: Final = 5
 def can_evaluate(node: Node) -> bool:
     """Whether an expression needs only its variables and the bind parameters."""
     reads_data = any(isinstance(one, Block | CollectionName) for one in nodes(node))
-    return is_pure(node) and not reads_data and not _needs_element(node)
-
-
-def _needs_element(node: Node) -> bool:
-    """Whether it refers to an expansion around its subquery."""
-    if isinstance(node, Expansion | Match):
-        inner = (node.where, node.returns, node.each) if isinstance(node, Expansion) else (node.where,)
-        return any(_needs_element(child) for child in children(node) if not any(child is one for one in inner))
-    return isinstance(node, Current | Element) or any(map(_needs_element, children(node)))
+    return is_pure(node) and not reads_data and not needs_element(node)
 
 
 class Evaluator:

@@ -25,6 +25,7 @@ from themis_server.query.optimizer.predicates import binary, substituted
 from themis_server.query.optimizer.scans import Steps, following_conditions
 from themis_server.query.optimizer.simplification import Constants
 from themis_server.query.planner.analysis import is_pure, used_variables
+from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.steps import (
     AggregateCall,
     Block,
@@ -36,6 +37,7 @@ from themis_server.query.planner.steps import (
     Result,
     Scan,
     Sort,
+    Speculative,
     Step,
     Subplan,
     Unnest,
@@ -153,6 +155,7 @@ def _through(inner_steps: Steps, at: int, row: Variable, elements: Unnest | None
     if not isinstance(inner := inner_steps[0], Scan) or inner.collection.id <= 0:
         return
     conditions, own = list(filter(can_evaluate, scan_conditions(inner_steps, 0))), {inner.variable.id}
+    conditions = [Speculative(one) if may_fail(one) else one for one in conditions]
     filters = tuple([Filter(condition=one) for one in conditions if used_variables(one) == own])
     for equality in [one for one in conditions if filters and isinstance(one, Binary) and one.operator == "=="]:
         for mine, other in ((equality.left, equality.right), (equality.right, equality.left)):

@@ -13,6 +13,7 @@ documents         decodes stored entities, entirely or in part
 references        resolves `_id` values and URNs
 operators         arithmetic and comparison operators
 access            attribute and element access
+speculation       catches the errors of early evaluation
 numeric_strings   the warning for numbers stored as strings
 rows              sorting and subquery caching
 row_buffer        the input of a blocking operator

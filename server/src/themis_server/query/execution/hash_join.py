@@ -9,6 +9,7 @@ from typing import Any, Final
 from themis_server.query.execution.rows import Row
 from themis_server.query.execution.scan import Read, SemiJoinFilter, scan_collection
 from themis_server.query.execution.sorted_runs import SortedRuns
+from themis_server.query.execution.speculation import UNKNOWN_KEY
 from themis_server.query.execution.spilled_table import Entry, SpilledTable, entries_of
 from themis_server.query.run import Run
 from themis_server.query.spill.space import MemoryWatch
@@ -94,6 +95,13 @@ class HashTable:
             return table.join(rows)
         get = table.get
         return ((found, row) for key, row in rows if (found := get(key, ())))
+
+    def candidates(self, key: Any) -> Iterable[Any]:
+        """Return the entities that may match, if keys can be `UNKNOWN_KEY`. The caller applies all filters again."""
+        if key == UNKNOWN_KEY:
+            return scan_collection(self._run, self._collection, self._read)
+        table = self()
+        return [*table.get(key, ()), *table.get(UNKNOWN_KEY, ())]
 
     def _build(self) -> Table | SpilledTable:
         run = self._run

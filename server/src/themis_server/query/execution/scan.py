@@ -36,6 +36,8 @@ _LOADED_SHARE: Final = 0.5
 """A collection is loaded to serve key lookups if the query then uses at most this share of its memory limit."""
 _LOADED_ENTRY_BYTES: Final = 150
 """The memory of a loaded entity beyond its stored value."""
+ALL_KEYS: Final = object()
+"""Stands for keys whose expression has failed. The collection is scanned, so that the filters decide."""
 KEYS_FIRST: Final = 32
 _KEYS_MAX: Final = 2000
 """Long key lists are fetched in pages: a small one first, then sized by the documents seen."""
@@ -192,6 +194,8 @@ class KeyLookup:
 
     def __call__(self, keys: Any) -> Iterable[Any]:
         """Return the entities for a key or an array of keys. The caller's filter checks the keys again."""
+        if keys is ALL_KEYS:
+            return scan_collection(self._run, self._collection, self._read)
         uuids = uuids_of(keys if keys.__class__ is list else [keys])
         if len(uuids) > KEYS_FIRST:
             return chain.from_iterable(map(self._read, self._pages(uuids)))
@@ -199,7 +203,7 @@ class KeyLookup:
 
     def union(self, keys: Any, others: Iterable[Pair] | None) -> Iterator[Pair] | None:
         """Add the entities for some keys to those of an index scan, if there is one. Both must be undecoded."""
-        if others is None:
+        if others is None or keys is ALL_KEYS:
             return None
         uuids = set(uuids_of(keys if keys.__class__ is list else [keys]))
         return chain(self(keys), (pair for pair in others if pair[0] not in uuids))

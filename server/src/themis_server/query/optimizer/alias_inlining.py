@@ -14,7 +14,8 @@ from themis_server.query.optimizer.index_fields import field_of
 from themis_server.query.optimizer.index_ranges import constrains_indexed_field, indexed_fields
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.optimizer.simplification import Simplifier, has_raw_endpoint, is_path, members_of
-from themis_server.query.planner.analysis import has_writing_subquery, is_infallible, is_pure, used_variables
+from themis_server.query.planner.analysis import is_infallible, is_pure, used_variables
+from themis_server.query.planner.effects import has_effect
 from themis_server.query.planner.steps import Block, Collect, Compute, Filter, Modify, Scan, Sort, Step, Variable
 from themis_server.query.store import Collection
 from themis_server.query.tree import Attribute, Call, Expansion, Literal, Match, Node
@@ -54,7 +55,7 @@ class _Inliner:
     def step(self, step: Step) -> Step:
         if self._renamed:
             step = map_children(step, self._rename)
-        if has_writing_subquery(step):
+        if has_effect(step):
             self._scan = None
         match step:
             case Compute(variable, Variable() as other):

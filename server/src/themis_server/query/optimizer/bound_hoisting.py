@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from itertools import takewhile
 from typing import Final
 
@@ -10,10 +11,11 @@ from msgspec.structs import replace
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.optimizer.index_ranges import constrains_indexed_field
 from themis_server.query.optimizer.predicate_pushdown import push_down_predicates
-from themis_server.query.optimizer.predicates import operands
+from themis_server.query.optimizer.predicates import operands, substituted
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.planner.analysis import CLOCK, defined_variables, used_variables
-from themis_server.query.planner.steps import Compute, Filter, Modify, Scan, Step, Subplan
+from themis_server.query.planner.effects import has_effect, may_fail
+from themis_server.query.planner.steps import Compute, Deferred, Filter, Forced, Modify, Scan, Step, Subplan
 from themis_server.query.planner.variables import VariableAllocator
 from themis_server.query.tree import Binary, Call, Expansion, Match, Node, Ternary
 from themis_server.query.walk import map_children, nodes
@@ -30,8 +32,11 @@ def hoist_bounds(steps: Steps, variables: VariableAllocator, *, is_nested: bool)
     before_writes = takewhile(lambda step: not isinstance(step, Modify), placed)
     for at, scan in reversed(list(enumerate(before_writes))):
         if isinstance(scan, Scan):
-            body = list(takewhile(lambda step: isinstance(step, Filter | Compute), found[at + 1 :]))
-            found = (*found[:at], *_hoisted(scan, body, variables), *found[at + 1 + len(body) :])
+            body = list(
+                takewhile(lambda step: isinstance(step, Filter | Compute) and not has_effect(step), found[at + 1 :])
+            )
+            hoisted = (*_hoisted(scan, body, variables), *found[at + 1 + len(body) :])
+            found = (*found[:at], *_with_deferred_errors(hoisted))
     return steps if found == placed else found
 
 
@@ -65,6 +70,17 @@ def _hoisted(scan: Scan, body: list[Step], variables: VariableAllocator) -> list
             needed |= used_variables(definition)
     gone = set(map(id, moved))
     return [*moved, scan, *[step for step in body if id(step) not in gone]]
+
+
+def _with_deferred_errors(steps: Steps) -> Steps:
+    """Make the leading LETs fail only where they are used, because the scan may have no rows that reach them."""
+    if not isinstance(let := steps[0], Compute):
+        return steps
+    later = steps[1:]
+    if may_fail(let):
+        forced = partial(substituted, old=let.variable, new=Forced(let.variable))
+        let, later = replace(let, value=Deferred(let.value)), tuple([map_children(step, forced) for step in later])
+    return (let, *_with_deferred_errors(later))
 
 
 def _extracted(node: Node, varying: set[int], found: list[Compute], variables: VariableAllocator) -> Node:

@@ -11,8 +11,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from decimal import Decimal
 from itertools import starmap, takewhile
-from typing import Any, Final
+from typing import Any
 
 from msgspec.structs import replace
 
@@ -24,7 +25,8 @@ from themis_server.query.optimizer.index_fields import absent_value, attribute_p
 from themis_server.query.optimizer.predicates import MIRRORED, NEGATED, NULL, binary, operands
 from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.optimizer.simplification import Constants, Simplifier
-from themis_server.query.planner.analysis import has_writing_subquery, used_variables
+from themis_server.query.planner.analysis import used_variables
+from themis_server.query.planner.effects import has_effect
 from themis_server.query.planner.steps import (
     Compute,
     Filter,
@@ -38,8 +40,7 @@ from themis_server.query.planner.steps import (
 )
 from themis_server.query.tree import Array, Attribute, Binary, Call, Literal, Name, Node, Unary
 from themis_server.query.walk import children, map_children, nodes
-
-_ASSERTIONS: Final = ("ASSERT", "WARN", "FAIL", "CALL", "APPLY")
+from themis_server.storage.exact_json import ExactFloat
 
 
 def match_expressions(steps: Steps, constants: Constants) -> Steps:
@@ -68,11 +69,7 @@ def match_partial_indexes(steps: Steps, constants: Constants) -> Steps:
 def _is_row_by_row(step: Step) -> bool:
     """Whether a row that a later filter drops may as well never reach a step."""
     is_full_sort = isinstance(step, Sort) and step.limit is None
-    return (is_full_sort or isinstance(step, Filter | Compute | Unnest | Scan | GraphSearch)) and not _has_effect(step)
-
-
-def _has_effect(step: Step) -> bool:
-    return has_writing_subquery(step) or any(isinstance(one, Call) and one.name in _ASSERTIONS for one in nodes(step))
+    return (is_full_sort or isinstance(step, Filter | Compute | Unnest | Scan | GraphSearch)) and not has_effect(step)
 
 
 def _partial_index(
@@ -164,7 +161,8 @@ class _HasText:
     text: str
 
     def __call__(self, value: Any) -> bool:
-        return repr(value) == self.text
+        has_more_digits = isinstance(value, ExactFloat) and Decimal(value.text) != Decimal(repr(value))
+        return repr(value) == self.text and not has_more_digits
 
 
 def _constant_pairs(node: Node, pattern: Node) -> list[tuple[Node, Node]] | None:

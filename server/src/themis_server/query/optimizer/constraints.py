@@ -30,7 +30,7 @@ from themis_server.query.optimizer.predicates import (
 )
 from themis_server.query.optimizer.scans import Steps, following_conditions
 from themis_server.query.planner.analysis import conjuncts, is_infallible, is_pure, used_variables
-from themis_server.query.planner.steps import Block, Filter, Parameter, Result, Subplan, Unnest, Variable
+from themis_server.query.planner.steps import Block, Filter, Parameter, Result, Speculative, Subplan, Unnest, Variable
 from themis_server.query.tree import (
     Array,
     Attribute,
@@ -156,6 +156,8 @@ class PredicateAnalyzer:
                 return self._all(map(self._truth, operands(node, "&&")))
             case Binary("||"):
                 return self._any(map(self._truth, operands(node, "||")))
+            case Speculative(condition):
+                return self._lossy(self._truth(condition))
             case Ternary():
                 return self._cases(node, self._truth)
             case _ if self._field(node) is not None:

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 
 from themis_server.query.optimizer.predicates import bound_to
 from themis_server.query.planner.analysis import defined_variables, is_infallible, is_pure, used_variables
+from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.steps import Block, Compute, Filter, Result, Scan, Step, Subplan, Variable
 from themis_server.query.planner.variables import VariableAllocator
 from themis_server.query.tree import Current, Element, Expansion, Node
@@ -63,6 +64,8 @@ class _Rewriter:
         moved = [*conditions, value]
         if moved == [element] or not any(isinstance(step, Scan) for step in body) or not all(map(_can_move, moved)):
             return None
+        if expansion.count is not None and may_fail(*conditions):
+            return None  # the expansion stops at its LIMIT
         others = {number for one in moved for number in used_variables(one)} - {element.id}
         if is_early and not (others <= self._defined and all(map(is_infallible, moved))):
             return None

@@ -9,7 +9,9 @@ import msgspec
 
 from themis_server.indexes.fulltext.analyzers import IDENTITY
 from themis_server.query.optimizer.index_ranges import admits_search, without_unselective_range
-from themis_server.query.planner.analysis import conjuncts, has_writing_subquery, is_pure, used_variables
+from themis_server.query.optimizer.predicates import without_speculation
+from themis_server.query.planner.analysis import conjuncts, is_pure, used_variables
+from themis_server.query.planner.effects import has_effect
 from themis_server.query.planner.steps import Compute, Filter, FullTextMatch, Scan, Sort, Step, Variable
 from themis_server.query.tree import Array, Attribute, Binary, Call, Literal, Node, Quantified
 
@@ -44,12 +46,12 @@ def select_fulltext_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[St
     required: list[Node] = []
     computed: dict[int, Node] = {}
     fulltext = FullTextMatch(attributes=(), query=scan)
-    for step in takewhile(lambda step: not has_writing_subquery(step), steps[1:]):
+    for step in takewhile(lambda step: not has_effect(step), steps[1:]):
         match step:
             case Filter(condition):
                 required += [
                     found
-                    for item in conjuncts(condition)
+                    for item in conjuncts(without_speculation(condition))
                     if (found := _required_terms(item, scan.variable)) is not None
                 ]
             case Compute(variable, value):

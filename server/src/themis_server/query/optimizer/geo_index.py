@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import takewhile
 from typing import Final, Literal
 
 import msgspec
@@ -11,8 +12,10 @@ from themis_server.query.functions.geo import ELLIPSOIDS
 from themis_server.query.optimizer.constraints import is_independent
 from themis_server.query.optimizer.index_fields import attribute_path
 from themis_server.query.optimizer.index_ranges import is_unselective
+from themis_server.query.optimizer.predicates import without_speculation
 from themis_server.query.optimizer.scans import following_conditions, rewrite_scans
 from themis_server.query.planner.analysis import conjuncts
+from themis_server.query.planner.effects import has_effect
 from themis_server.query.planner.steps import Compute, Filter, GeoRange, Scan, Sort, Step, Variable
 from themis_server.query.tree import Array, Binary, Call, Node
 from themis_server.query.tree import Literal as Constant
@@ -51,7 +54,7 @@ def select_geo_index(steps: Steps, is_nested: bool) -> Steps:
         if scan.key is not None or not is_unselective(scan.index_range) or not _geo_indexes(scan):
             return scan
         for condition in following_conditions(steps, at):
-            for part in conjuncts(condition):
+            for part in conjuncts(without_speculation(condition)):
                 geo_range = _match_predicate(part, scan)
                 if geo_range is not None:
                     return msgspec.structs.replace(scan, index_range=geo_range)
@@ -87,7 +90,7 @@ def select_geo_nearest(steps: Steps, is_nested: bool) -> Steps:
     if is_nested or not isinstance(scan, Scan) or scan.key is not None or not is_unselective(scan.index_range):
         return steps
     computed: dict[int, Node] = {}
-    for step in steps[1:]:
+    for step in takewhile(lambda step: not has_effect(step), steps[1:]):
         match step:
             case Compute(variable, value):
                 computed[variable.id] = value

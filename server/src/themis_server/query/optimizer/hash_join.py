@@ -9,8 +9,10 @@ import msgspec
 
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
 from themis_server.query.optimizer.index_ranges import without_unselective_range
+from themis_server.query.optimizer.predicates import without_speculation
 from themis_server.query.optimizer.scans import Steps, following_conditions, rewrite_scans
-from themis_server.query.planner.analysis import is_infallible, is_pure, used_variables
+from themis_server.query.planner.analysis import is_infallible, is_pure, needs_element, used_variables
+from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.steps import Compute, Filter, Loop, Scan, SemiJoin, Variable
 from themis_server.query.tree import Attribute, Binary, Node
 
@@ -42,11 +44,12 @@ def select_hash_join(steps: Steps, is_nested: bool) -> Steps:
             return scan
         own = frozenset({scan.variable.id})
         pairs = []
-        for condition in following_conditions(steps, at):
+        for condition in map(without_speculation, following_conditions(steps, at)):
             if not (isinstance(condition, Binary) and condition.operator == "==" and is_pure(condition)):
                 continue
             for one, other in ((condition.left, condition.right), (condition.right, condition.left)):
-                if used_variables(one) == own and used_variables(other) and not own & used_variables(other):
+                is_build_key = used_variables(one) == own and not needs_element(one)
+                if is_build_key and used_variables(other) and not own & used_variables(other):
                     pairs.append((one, other))
                     break
         if not pairs:
@@ -127,7 +130,7 @@ def add_semi_joins(steps: Steps, is_nested: bool) -> Steps:
 
 def _semi_joins(document: Variable, following: Steps) -> Iterator[SemiJoin]:
     for step in takewhile(lambda step: isinstance(step, Scan | Filter | Compute) and is_pure(step), following):
-        if isinstance(step, Scan) and _is_hash_join(step):
+        if isinstance(step, Scan) and _is_hash_join(step) and not may_fail(*step.build_keys):
             names = [_attribute(value, document) for value in step.probe_keys]
             if None not in names:
                 yield SemiJoin(attributes=tuple([name for name in names if name]), variable=step.variable.id)

@@ -23,6 +23,7 @@ from themis_server.query.optimizer.required_order import (
 )
 from themis_server.query.optimizer.scans import Steps, following_conditions, rewrite_scans
 from themis_server.query.planner.analysis import has_writing_subquery, only_reads
+from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.steps import (
     Compute,
     GeoRange,
@@ -124,7 +125,11 @@ def _may_run_early(step: Step) -> bool:
     """Whether a few rows beyond the LIMIT can neither fail in a step nor multiply without bounds."""
     if isinstance(step, Scan) and not (step.key or step.index_range or step.build_keys):
         return False
-    return only_reads(step) and not any(isinstance(node, Unnest | GraphSearch) for node in nodes(step))
+    return (
+        only_reads(step)
+        and (isinstance(step, Sort) or not may_fail(step))
+        and not any(isinstance(node, Unnest | GraphSearch) for node in nodes(step))
+    )
 
 
 def _ordered_range(scan: Scan, conditions: Sequence[Node], required: Requirement) -> IndexRange | None:
@@ -225,7 +230,8 @@ def select_skip_scan(steps: Steps, is_nested: bool) -> Steps:
         FOR i IN items             about 22 rows; index skip scan using price, only price
           RETURN DISTINCT i.price  about 22 rows
 
-    Does not apply to array indexes, or if other attributes are used, or aggregates that depend on duplicates.
+    Does not apply to array indexes, or if other attributes are used, aggregates that depend on duplicates, or
+    decimal functions.
     """  # noqa: E501
 
     def rewrite(at: int, scan: Scan) -> Scan:

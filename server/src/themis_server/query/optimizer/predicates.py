@@ -7,6 +7,7 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
+from themis_server.query.planner.steps import Speculative
 from themis_server.query.tree import (
     Array,
     Binary,
@@ -77,6 +78,11 @@ def negated(node: Node) -> Node:
         case Match(_, "ANY" | "NONE" as quantifier):
             return replace(node, quantifier="NONE" if quantifier == "ANY" else "ANY")
     return Unary(operator="!", operand=node, at=node.at)
+
+
+def without_speculation(condition: Node) -> Node:
+    """Return the condition that rows must satisfy in the end, given that of a filter or of its early copy."""
+    return condition.condition if isinstance(condition, Speculative) else condition
 
 
 def items_of(node: Node) -> tuple[Node, ...] | None:

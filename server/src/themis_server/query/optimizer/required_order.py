@@ -13,7 +13,14 @@ from typing import Final, NamedTuple
 from themis_server.indexes.secondary.entries import Field, Ties, parse_field
 from themis_server.query.optimizer.index_fields import field_of
 from themis_server.query.optimizer.scans import Steps
-from themis_server.query.planner.analysis import defined_variables, has_writing_subquery, is_pure, used_variables
+from themis_server.query.planner.analysis import (
+    defined_variables,
+    has_writing_subquery,
+    is_pure,
+    needs_element,
+    used_variables,
+)
+from themis_server.query.planner.effects import has_effect, reads_digits
 from themis_server.query.planner.steps import (
     Collect,
     Compute,
@@ -28,7 +35,7 @@ from themis_server.query.planner.steps import (
     Variable,
 )
 from themis_server.query.tree import Node
-from themis_server.query.walk import children
+from themis_server.query.walk import children, nodes
 
 EXTREMES: Final = ("MIN", "MAX")
 _IGNORE_DUPLICATES: Final = frozenset({*EXTREMES, "UNIQUE", "SORTED_UNIQUE", "COUNT_DISTINCT", "COUNT_UNIQUE"})
@@ -65,14 +72,14 @@ def consumer_position(steps: Steps, at: int) -> int:
 
 
 def _keeps_order(step: Step) -> bool:
-    return isinstance(step, Filter | Compute | Loop) and not has_writing_subquery(step)
+    return isinstance(step, Filter | Compute | Loop) and not has_effect(step)
 
 
 def requirement_of(steps: Steps, at: int) -> Requirement | None:
     """Return what is required of the scan at a position; None if all its rows are."""
     end = consumer_position(steps, at)
     own = frozenset[int]().union(*map(defined_variables, steps[at:end]))
-    found = None if has_writing_subquery(steps[end]) else _required_by(steps[end], steps[end + 1 :], own)
+    found = None if has_effect(steps[end]) else _required_by(steps[end], steps[end + 1 :], own)
     if found is None:
         return None
     aliases = {step.variable: step.value for step in steps[at:end] if isinstance(step, Compute)}
@@ -105,7 +112,7 @@ def _required_by(consumer: Step, later: Steps, own: frozenset[int]) -> Requireme
 
 def _first_groups(values: dict[Node, Node], later: Steps) -> Requirement | None:
     """A COLLECT produces its groups in ascending order, unless a SORT follows."""
-    match next((step for step in later if not isinstance(step, Compute) or has_writing_subquery(step)), None):
+    match next((step for step in later if not isinstance(step, Compute) or has_effect(step)), None):
         case Limit(offset, int(count), False):
             return Requirement(tuple([OrderKey(value=one) for one in values.values()]), offset + count, is_grouped=True)
         case Sort(keys, int(limit)):
@@ -126,6 +133,8 @@ def distinct_fields(steps: Steps, at: int, scan: Scan) -> DistinctFields | None:
             is_counted = any(one.value is None for one in calls)
         case _:
             return None
+    if _needs_digits(steps[at + 1 :], scan.variable):
+        return None
     extremes = frozenset[tuple[str, Field | None]]()
     if isinstance(consumer, Collect) and all(one.aggregate in EXTREMES for one in consumer.aggregates):
         fields = [(one.aggregate, field_of(one.value, scan.variable)) for one in consumer.aggregates if one.value]
@@ -137,6 +146,19 @@ def distinct_fields(steps: Steps, at: int, scan: Scan) -> DistinctFields | None:
     if None in used or not returned or not all(map(is_pure, reading)):
         return None
     return DistinctFields(frozenset(filter(None, used)), frozenset(filter(None, returned)), ties, is_counted, extremes)
+
+
+def _needs_digits(steps: Steps, document: Variable) -> bool:
+    """Whether a decimal function gets a value from a document. Equal index entries may differ in their digits."""
+    derived = {document.id}
+    for step in steps:
+        parts = list(nodes(step))
+        for one in parts:
+            if isinstance(one, Step) and derived & used_variables(one):
+                derived |= defined_variables(one)
+        if any(reads_digits(one) and (derived & used_variables(one) or needs_element(one)) for one in parts):
+            return True
+    return False
 
 
 def _fields_in(parts: Iterable[Node], document: Variable, indexed: set[Field]) -> Iterator[Field | None]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from themis_server.query.planner.analysis import has_writing_subquery
+from themis_server.query.planner.effects import has_effect
 from themis_server.query.planner.steps import Filter, Scan, Step
 from themis_server.query.tree import Node
 
@@ -17,8 +17,8 @@ def rewrite_scans(steps: Steps, rewrite: Callable[[int, Scan], Scan]) -> Steps:
 
 
 def following_conditions(steps: Steps, at: int) -> Iterator[Node]:
-    """Yield the conditions of the filters that directly follow a step."""
+    """Yield the conditions of the filters that directly follow a step, up to the first with an effect."""
     for step in steps[at + 1 :]:
-        if not isinstance(step, Filter) or has_writing_subquery(step):
+        if not isinstance(step, Filter) or has_effect(step):
             return
         yield step.condition

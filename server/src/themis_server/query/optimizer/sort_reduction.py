@@ -7,6 +7,7 @@ from itertools import pairwise
 import msgspec
 
 from themis_server.query.planner.analysis import has_writing_subquery
+from themis_server.query.planner.effects import has_effect
 from themis_server.query.planner.steps import Limit, Parameter, Sort, Step
 from themis_server.query.tree import Literal
 
@@ -59,7 +60,7 @@ def use_top_k_sort(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]
           LIMIT 3       about 3 rows
           RETURN u      about 3 rows
 
-    Does not apply if the LIMIT computes `full_count`, or after a subquery that writes.
+    Does not apply if the LIMIT computes `full_count`, to keys with an assertion, or after a subquery that writes.
     """
     found = list(steps)
     for at, (step, following) in enumerate(pairwise(steps)):
@@ -70,6 +71,7 @@ def use_top_k_sort(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]
             and isinstance(following, Limit)
             and following.count is not None
             and not following.full_count
+            and not has_effect(step)
         ):
             found[at] = msgspec.structs.replace(step, limit=following.offset + following.count)
     return tuple(found)

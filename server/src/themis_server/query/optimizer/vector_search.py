@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import takewhile
 from typing import Final
 from typing import Literal as OneOf
 
@@ -9,6 +10,7 @@ import msgspec
 
 from themis_server.query.optimizer.index_ranges import admits_search, without_unselective_range
 from themis_server.query.planner.analysis import is_pure, used_variables
+from themis_server.query.planner.effects import has_effect
 from themis_server.query.planner.null_distances import unguarded
 from themis_server.query.planner.steps import Compute, Filter, KnnSearch, Scan, Sort, Step
 from themis_server.query.tree import Attribute, Call, Literal, Node
@@ -51,7 +53,7 @@ def select_vector_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step
     if is_nested or not isinstance(scan, Scan) or not admits_search(scan):
         return steps
     computed: dict[int, Node] = {}
-    for step in steps[1:]:
+    for step in takewhile(lambda step: not has_effect(step), steps[1:]):
         match step:
             case Compute(variable, value):
                 computed[variable.id] = value

@@ -11,6 +11,8 @@ graphs            traversals and path searches
 search_clause     SEARCH -> FILTER
 null_distances    sorts null vector distances last
 analysis          properties of steps and expressions: variables, purity
+effects           what has effects or can fail, which restricts the optimizer
+constants         the values that planning needs, such as a LIMIT
 write_analysis    what a plan writes, and how it can be retried
 vector_searches   the approximate vector searches in a plan
 inline_checks     what makes a plan safe for the event loop

@@ -29,15 +29,17 @@ from themis_server.query.tree import (
     Call,
     Current,
     Element,
+    Expansion,
     Index,
     Literal,
+    Match,
     Member,
     Node,
     Object,
     Ternary,
     Unary,
 )
-from themis_server.query.walk import nodes
+from themis_server.query.walk import children, nodes
 
 CLOCK: Final = "DATE_NOW"
 """The function that is stable: every node gives it the same value throughout a statement."""
@@ -142,6 +144,18 @@ def is_infallible(node: Node) -> bool:
 def is_uncorrelated(block: Block) -> bool:
     """Whether a subquery returns the same rows for every outer row."""
     return not free_variables(block) and is_pure(block) and not any(_refers_outside(block))
+
+
+def needs_element(node: Node, bound: tuple[type[Node], ...] = ()) -> bool:
+    """Whether it uses the CURRENT of an enclosing array operator, on which it then depends as on a variable."""
+    if isinstance(node, Current | Element):
+        return not isinstance(node, bound)
+    binds: dict[int, tuple[type[Node], ...]] = {}
+    if isinstance(node, Expansion):
+        binds = {id(node.where): (Current,), id(node.returns): (Current,), id(node.each): (Element,)}
+    elif isinstance(node, Match):
+        binds = {id(node.where): (Current,)}
+    return any(needs_element(child, bound + binds.get(id(child), ())) for child in children(node))
 
 
 def conjuncts(node: Node) -> Iterator[Node]:

@@ -8,10 +8,11 @@ import msgspec
 
 from themis_server.query.aggregates import AGGREGATES
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.planner.constants import BlockEvaluator, ConstantFolder
 from themis_server.query.planner.graphs import GraphSearchBuilder
 from themis_server.query.planner.modifications import ModifyBuilder
 from themis_server.query.planner.null_distances import NullDistanceRewriter
-from themis_server.query.planner.options import OptionsParser, constant_of
+from themis_server.query.planner.options import OptionsParser
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.resolver import CollectionResolver, Resolver
 from themis_server.query.planner.scopes import Scopes
@@ -70,15 +71,16 @@ _ROWS_MAX: Final = 1 << 53
 class PlanBuilder:
     """Builds the plan of one query."""
 
-    def __init__(self, parameters: Parameters, run: Run) -> None:
+    def __init__(self, parameters: Parameters, run: Run, evaluate: BlockEvaluator) -> None:
         """Collections are resolved in the store of `run`, which also receives the warnings."""
         self._parameters = parameters
         self._scopes = Scopes()
         self._distances = NullDistanceRewriter()
         self.collections = CollectionResolver(run.store, parameters)
-        self._options = OptionsParser(parameters)
         self._resolve = Resolver(self._scopes, parameters, self.collections, self.block)
-        self._searches = SearchTranslator(self._resolve, parameters)
+        self._constant = ConstantFolder(parameters, self._resolve, evaluate)
+        self._options = OptionsParser(self._constant)
+        self._searches = SearchTranslator(self._resolve, self._constant)
         self._resolve.score = self._searches.score
         self._modifications = ModifyBuilder(self._scopes, self._resolve, self.collections, self._options)
         self._graphs = GraphSearchBuilder(self._scopes, self._resolve, self.collections, self._options, parameters)
@@ -102,7 +104,9 @@ class PlanBuilder:
                 return [Filter(condition=self._resolve(condition), at=operation.at)]
             case Let(name, value):
                 resolved = self._resolve(value)
-                return [Compute(variable=self._scopes.declare(name, operation.at), value=resolved, at=operation.at)]
+                let = Compute(variable=self._scopes.declare(name, operation.at), value=resolved, at=operation.at)
+                self._constant.definitions.append(let)
+                return [let]
             case SortClause(keys):
                 return [
                     Sort(
@@ -165,7 +169,7 @@ class PlanBuilder:
     def _limit(self, operation: LimitClause) -> Limit:
         numbers: list[int | None] = []
         for node in (operation.offset, operation.count):
-            value = 0 if node is None else constant_of(node, self._parameters)
+            value = 0 if node is None else self._constant(node)
             if value is None:
                 numbers.append(None)
                 continue
@@ -250,7 +254,7 @@ class PlanBuilder:
     def _window(self, operation: WindowClause, before: list[Step]) -> Window:
         if any(isinstance(step, Modify) for step in before):
             raise QueryError(Number.WINDOW_AFTER_MODIFICATION, "WINDOW cannot follow a write operation", operation.at)
-        bounds = constant_of(operation.bounds, self._parameters) if isinstance(operation.bounds, Object) else None
+        bounds = self._constant(operation.bounds) if isinstance(operation.bounds, Object) else None
         if not isinstance(bounds, dict) or not bounds or not bounds.keys() <= set(_BOUNDS):
             raise QueryError(
                 Number.PARSE, "WINDOW requires an object with preceding, following or both", operation.bounds.at

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from difflib import get_close_matches
-from math import inf
 from typing import Any, Final, NamedTuple
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.planner.parameters import Parameters
+from themis_server.query.planner.constants import ConstantFolder
 from themis_server.query.planner.steps import EdgeWeight, ModifyOptions, WalkOptions
-from themis_server.query.tree import Array, Bind, Literal, Member, Node, Object, Unary
+from themis_server.query.tree import Node
 
 _HINTS: Final = frozenset(
     {
@@ -52,8 +51,8 @@ class TraversalOptions(NamedTuple):
 class OptionsParser:
     """Reads the options of operations."""
 
-    def __init__(self, parameters: Parameters) -> None:
-        self._parameters = parameters
+    def __init__(self, constant: ConstantFolder) -> None:
+        self._constant = constant
 
     def check_for(self, node: Node | None) -> None:
         """Check the options of a FOR over a collection."""
@@ -119,7 +118,7 @@ class OptionsParser:
     def _read(self, node: Node | None, known: frozenset[str], operation: str) -> Mapping[str, Any]:
         if node is None:
             return {}
-        options = constant_of(node, self._parameters)
+        options = self._constant(node)
         if not isinstance(options, dict):
             raise QueryError(Number.PARSE, "OPTIONS must be an object", node.at)
         for name in options:
@@ -184,27 +183,3 @@ def _edge_weight(options: Mapping[str, Any], at: int) -> EdgeWeight:
     if default < 0:
         raise QueryError(Number.NEGATIVE_WEIGHT, "defaultWeight cannot be negative", at)
     return EdgeWeight(attribute=attribute, default=default)
-
-
-def constant_of(node: Node, parameters: Parameters) -> Any:
-    """Evaluate an expression of literals and bind parameters at planning time."""
-    match node:
-        case Literal(value) if value == inf:
-            raise QueryError(Number.NUMBER_OUT_OF_RANGE, "number too large: the maximum is 1.7e308", node.at)
-        case Literal(value):
-            return value
-        case Bind():
-            return parameters.raw(node)
-        case Unary("-", operand):
-            value = constant_of(operand, parameters)
-            if isinstance(value, int | float):
-                return -value
-        case Array(items):
-            return [constant_of(item, parameters) for item in items]
-        case Object(members) if all(isinstance(member, Member) for member in members):
-            return {
-                str(constant_of(member.key, parameters)): constant_of(member.value, parameters)
-                for member in members
-                if isinstance(member, Member)
-            }
-    raise QueryError(Number.COMPILE_TIME_OPTIONS, "this value must be a constant, known at planning time", node.at)

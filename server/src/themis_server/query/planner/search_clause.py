@@ -17,8 +17,7 @@ import msgspec
 from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY
 from themis_server.query.errors import Number, QueryError, UnsupportedError
 from themis_server.query.functions.fulltext import check_analyzer
-from themis_server.query.planner.options import constant_of
-from themis_server.query.planner.parameters import Parameters
+from themis_server.query.planner.constants import ConstantFolder
 from themis_server.query.planner.steps import Parameter, Variable
 from themis_server.query.store import Collection
 from themis_server.query.tree import (
@@ -57,10 +56,10 @@ class _Context(NamedTuple):
 class SearchTranslator:
     """Translates the SEARCH clauses of a query and its calls to scorers."""
 
-    def __init__(self, resolve: Callable[[Node], Node], parameters: Parameters) -> None:
+    def __init__(self, resolve: Callable[[Node], Node], constant: ConstantFolder) -> None:
         """`resolve` resolves the names in an expression."""
         self._resolve = resolve
-        self._parameters = parameters
+        self._constant = constant
         self._query_terms: dict[int, list[Node]] = {}
         """For the documents of a variable, what is looked for in them (see `functions.fulltext.ScoredField`)."""
 
@@ -86,7 +85,7 @@ class SearchTranslator:
     def _condition(self, node: Node, context: _Context) -> Node:
         match node:
             case Call("ANALYZER", (inner, name)):
-                analyzer = check_analyzer(constant_of(name, self._parameters))
+                analyzer = check_analyzer(self._constant(name))
                 return self._condition(inner, context._replace(analyzer=analyzer))
             case Call("BOOST", (inner, factor)):
                 boost = Binary(operator="*", left=context.boost, right=self._resolve(factor), at=factor.at)
@@ -170,9 +169,9 @@ class SearchTranslator:
         if len(parts) < 2 or _is_number(parts[-2]) or _is_number(parts[-1]):
             return None
         if context.analyzer == IDENTITY or _is_string(parts[-1]):
-            return check_analyzer(constant_of(call.arguments[-1], self._parameters))
+            return check_analyzer(self._constant(call.arguments[-1]))
         # Inside ANALYZER(), a trailing parameter may also be more phrase terms.
-        value = constant_of(call.arguments[-1], self._parameters) if isinstance(parts[-1], Parameter) else None
+        value = self._constant(call.arguments[-1]) if isinstance(parts[-1], Parameter) else None
         return str(value) if value in ANALYZERS else None
 
     def _check_call(self, call: Call) -> Node:

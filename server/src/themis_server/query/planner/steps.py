@@ -55,6 +55,24 @@ class RowNumber(Node, frozen=True):
     """A number that grows with each evaluation."""
 
 
+class Speculative(Node, frozen=True):
+    """The early copy of a later filter. It is true where its condition fails, and leaves that row to the original."""
+
+    condition: Node
+
+
+class Deferred(Node, frozen=True):
+    """The outcome of an expression that is evaluated ahead of its guards: its value or its error."""
+
+    value: Node
+
+
+class Forced(Node, frozen=True):
+    """The value of a `Deferred` outcome; raises its error."""
+
+    outcome: Node
+
+
 # Steps
 
 
@@ -306,6 +324,8 @@ class Filter(Step, frozen=True):
     """Keeps the rows that satisfy a predicate."""
 
     condition: Node
+    has_early_copy: bool = False
+    """Whether a `Speculative` copy has been pushed down in its place."""
 
 
 class Compute(Step, frozen=True):

@@ -12,13 +12,16 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from themis_server.query.optimizer.index_ranges import is_exact
-from themis_server.query.planner.analysis import conjuncts, is_pure
+from themis_server.query.optimizer.predicates import without_speculation
+from themis_server.query.planner.analysis import conjuncts, is_pure, needs_element
 from themis_server.query.planner.inline_checks import can_inline
 from themis_server.query.planner.steps import (
     Block,
     CollectionName,
     Compute,
+    Deferred,
     Filter,
+    Forced,
     IndexRange,
     Limit,
     Modify,
@@ -45,10 +48,10 @@ class Pushdown(NamedTuple):
 
 
 def plan_pushdowns(plan: Block) -> dict[int, Pushdown]:
-    """Return the pushdown of each index scan that gains by one, by the id of its variable."""
+    """Return the pushdown of each index scan that gains by one, by its `id()`."""
     writes = [node for node in nodes(plan) if isinstance(node, Modify)]
     return {
-        scan.variable.id: pushdown
+        id(scan): pushdown
         for block in nodes(plan)
         if isinstance(block, Block)
         for at, scan in enumerate(block.steps)
@@ -112,7 +115,8 @@ def _is_clock(node: Node) -> bool:
 
 
 def _needs_coordinator(step: Step) -> bool:
-    return any(isinstance(node, Subplan | CollectionName | RowNumber) for node in nodes(step))
+    kinds = Subplan | CollectionName | RowNumber | Deferred | Forced
+    return needs_element(step) or any(isinstance(node, kinds) for node in nodes(step))
 
 
 class _Translator:
@@ -126,7 +130,7 @@ class _Translator:
         return to_aql(self._syntax(node))
 
     def _syntax(self, node: Node, *, is_operand: bool = False) -> Node:
-        root = node
+        root = node = without_speculation(node)  # a selection that fails keeps all documents
         while isinstance(root, Attribute):
             root = root.of
         is_outer = isinstance(root, Parameter) or (isinstance(root, Variable) and root.id not in self.local)
