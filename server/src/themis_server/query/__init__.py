@@ -20,6 +20,7 @@ the unoptimized one.
     execution/          the operators that generated code calls
     write_executor      write queries: conflict retries and idempotency
     parts/              write queries that exceed one transaction
+    ordering_checks/    fails the writes that misordered numeric strings would cause
     constraints         what they can find out about unique indexes and foreign keys
     constraint_values   what those see of a document
     spill               temporary files for the operators, and their memory budget

@@ -97,6 +97,10 @@ class UnsupportedError(QueryError):
         super().__init__(Number.NOT_IMPLEMENTED, detail, at)
 
 
+class MisorderedWriteError(QueryError):
+    """A write depends on how numeric strings are ordered. The query is at fault, so `ignoreErrors` does not apply."""
+
+
 class RefusedWriteError(QueryError):
     """A write violates a unique index or a foreign key. Clients get the error of the `refusal`."""
 

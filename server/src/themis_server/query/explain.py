@@ -33,6 +33,7 @@ from themis_server.query.planner.steps import (
     Limit,
     Loop,
     Modify,
+    OrderingCheck,
     Parameter,
     PathSearch,
     Result,
@@ -461,6 +462,8 @@ def _as_tree(node: Node) -> Node:
             return Call(name="SCAN_POSITION", arguments=(_as_tree(document),))
         case Speculative(value) | Deferred(value) | Forced(value):
             return Call(name=type(node).__name__.upper(), arguments=(_as_tree(value),))
+        case OrderingCheck(value, inputs):
+            return Call(name="CHECK_ORDERING", arguments=tuple(map(_as_tree, (value, *inputs))))
         case RowNumber():
             return Call(name="ROW_NUMBER", arguments=())
         case Subplan(once=once):

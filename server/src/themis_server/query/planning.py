@@ -35,6 +35,7 @@ from themis_server.query.optimizer.fragmentation import fragment_of, has_same_ex
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
 from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_down_limits
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
+from themis_server.query.ordering_checks.insertion import with_ordering_checks
 from themis_server.query.parameterization import is_simple
 from themis_server.query.parser import parse
 from themis_server.query.plan_templates import PlanTemplate
@@ -264,6 +265,8 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
             detail = "a transaction validates all its reads; remove allowPhantoms, or run the query by itself"
             raise QueryError(Number.INVALID_OPTIONS_ATTRIBUTE, detail)
         block = with_null_revisions(block)
+    if writes.collections:
+        block = with_ordering_checks(block, is_inline=statement.is_inline)
     enabled = enabled_rules(statement.rules)
     if statement.is_snapshot:
         if writes.collections:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
+from copy import copy
 from random import Random
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
@@ -52,13 +53,16 @@ class Run:
         "fails_on_warning",
         "is_replay",
         "key_random",
+        "mismatch",
         "now_ms",
         "on_key_reads",
         "on_write_input",
+        "orders_by_value",
         "random",
         "recorder",
         "report_change",
         "scatter",
+        "seeks_mismatch",
         "spill",
         "statistics",
         "stats",
@@ -114,6 +118,12 @@ class Run:
         """Tells a profile what an operator does in place of its plan."""
         self.is_replay = False
         """Whether the result is replayed from an earlier request with the same idempotency key."""
+        self.mismatch: tuple[str, object] | None = None
+        """The last numeric string that was ordered against a number, and that number."""
+        self.seeks_mismatch = False
+        """Whether every index lookup must look for one outside its range, and not only the first."""
+        self.orders_by_value = False
+        """Whether such a string counts as its number. Only `ordering_checks` sets it."""
         self.fails_on_warning = fails_on_warning
         self.warnings_max = warnings_max
         self.stats = Stats()
@@ -127,6 +137,14 @@ class Run:
         assert self.scatter is not None
         other = Run(self.scatter, now_ms=self.now_ms, random=self.random, warnings_max=0, statistics=self.statistics)
         other.recorder = self.recorder  # for the same estimates
+        other.seeks_mismatch = self.seeks_mismatch and self.mismatch is None
+        return other
+
+    def silent_copy(self) -> Run:
+        """Return a context that reads the same data, and leaves the warnings, counters and randomness of this one."""
+        other = copy(self)
+        other.random, other.stats, other._shared = Random(0), Stats(), {}
+        other.fails_on_warning, other.warnings, other.report_change = False, [], _ignore
         return other
 
     def begin_evaluation(self) -> None:

@@ -41,6 +41,7 @@ from themis_server.query.execution import (
     windows,
     writer,
 )
+from themis_server.query.execution.numeric_strings import LazyCheck
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.execution.size_checks import check_value_size, short_span_array
 from themis_server.query.graph import search_operators
@@ -106,6 +107,7 @@ _BUILTINS: Final[dict[str, Any]] = {
     "TOP_K_SLACK": rows.TOP_K_SLACK,
     "ALL_KEYS": scan.ALL_KEYS,
     "UNKNOWN_KEY": speculation.UNKNOWN_KEY,
+    "LazyCheck": LazyCheck,
     "AGGREGATES": AGGREGATES,
     "partial": partial,
     "PLAIN": arrays.PLAIN,

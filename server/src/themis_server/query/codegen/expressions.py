@@ -21,6 +21,7 @@ from themis_server.query.planner.steps import (
     Deferred,
     Forced,
     IndexRange,
+    OrderingCheck,
     Parameter,
     RowNumber,
     ScanPosition,
@@ -251,6 +252,9 @@ class ExpressionWriter:
                 return f"defer_error(lambda: {self.value(deferred)})"
             case Forced(outcome):
                 return f"force_deferred({self.value(outcome)})"
+            case OrderingCheck(checked, inputs, checker):
+                check = self.once(f"LazyCheck({self.constant(checker)}, run, b)")
+                return f"({self.value(checked)}, run.mismatch and {check}({self._array(inputs, self.value)}))[0]"
             case RowNumber():
                 return f"next({self.once('iter(range(1 << 62))')})"
             case IndexRange():

@@ -22,7 +22,12 @@ from themis_server.indexes.secondary.entries import (
 from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup
 from themis_server.query.execution.documents import FieldReader
 from themis_server.query.execution.intervals import Bound, Lookup, spans_of
-from themis_server.query.execution.numeric_strings import check_ordering, excluded_mismatch, mismatches
+from themis_server.query.execution.numeric_strings import (
+    check_ordering,
+    compare_operands,
+    excluded_mismatch,
+    mismatches,
+)
 from themis_server.query.execution.routed_scan import routed, routed_union
 from themis_server.query.execution.scan import Read, scan_pages
 from themis_server.query.execution.size_checks import NeedsWorker, check_value_size
@@ -246,7 +251,7 @@ class IndexScanner:
         assert isinstance(self.read, FieldReader)
         index, equal, self.is_counting = self._index, lookups[0][1], False
         exact = [spans_of(*lookup, is_exact=True) for lookup in lookups]
-        if None in exact or self.is_over_budget():
+        if None in exact or self.is_over_budget() or not all(starmap(self._seek_mismatch, lookups)):
             return None
         ranges = [span for some in exact for span in some or ()]
         # Only their documents tell whether these entries match, or deserve a warning.
@@ -269,6 +274,8 @@ class IndexScanner:
         Each field is probed once per query. Returns False if there are so many candidates that a full scan is needed.
         """
         self._check_equal_timestamps(index, equal)
+        if self.run.seeks_mismatch and not self._seek_mismatch(index, equal, low, high):
+            return False
         field = index.number, len(equal)
         mismatch = None if field in self._checked else excluded_mismatch(low, high)
         if mismatch is None:
@@ -284,6 +291,24 @@ class IndexScanner:
             check_ordering(
                 self.run, field_value(bounded, dict(zip(names, read.row(stored), strict=True))), mismatch.bound
             )
+        return True
+
+    def _seek_mismatch(self, index: Index, equal: Sequence[Sequence[Any]], *bounds: Bound | None) -> bool:
+        """Set `Run.mismatch`, if a write needs it, as a full scan would. Returns False if only such a scan can."""
+        run = self.run
+        if not run.seeks_mismatch or run.mismatch is not None:
+            return True
+        numeric = [Bound(one.value, warns=True) for one in bounds if one and not other_lengths(one.value)]
+        for mismatch in mismatches(*numeric):
+            ranges = spans_of(index, equal, Bound(mismatch.low), Bound(mismatch.high))
+            if ranges is None or (pages := self._sample(index, equal, ranges)) is None:
+                return False
+            field, read = parse_field(index.fields[len(equal)]), attributes.reader(index.attributes)
+            for _, stored in chain.from_iterable(pages):
+                if field.each:
+                    return False
+                document = dict(zip(index.attributes, read.row(stored), strict=True))
+                compare_operands(run, field_value(field, document), mismatch.bound)
         return True
 
     def _check_equal_timestamps(self, index: Index, equal: Sequence[Sequence[Any]]) -> None:

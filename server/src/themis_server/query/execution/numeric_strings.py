@@ -1,18 +1,21 @@
-"""The warning for a number stored as a string and ordered against a number.
+"""Detects a number that is stored as a string and ordered against a number, for a warning and for `ordering_checks`.
 
 AQL orders by type first, so `"9.99" > 100` is true. That is correct AQL, but rarely intended.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
 from typing import Any, Final, NamedTuple
 
 from themis_server.query.errors import Number
 from themis_server.query.execution.intervals import Bound
+from themis_server.query.planner.steps import RowChecker
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS
-from themis_server.query.values.casts import is_numeric_text
+from themis_server.query.values.casts import is_numeric_text, to_number
+from themis_server.query.values.order import compare
 from themis_server.query.values.timestamps import check_timestamps, misordered_range
 
 _CHARACTERS_SHOWN: Final = 40
@@ -29,7 +32,9 @@ def check_ordering(run: Run, left: Any, right: Any) -> None:
     """
     text, number = (left, right) if left.__class__ is str else (right, left)
     if text.__class__ is str and number.__class__ in NUMBERS and is_numeric_text(text):
-        run.shared(check_ordering, lambda: _warn(run, text, number))
+        if not run.orders_by_value:
+            run.mismatch = text, number
+        run.shared(check_ordering, lambda: run.warn(Number.INVALID_ARITHMETIC_VALUE, describe_mismatch(text, number)))
     elif number.__class__ is str:
         check_timestamps(run, left, right)
 
@@ -48,12 +53,38 @@ def check_sorting(run: Run, values: Iterable[Any]) -> tuple[Any, Any]:
     return number, text
 
 
-def _warn(run: Run, text: str, number: object) -> None:
-    run.warn(
-        Number.INVALID_ARITHMETIC_VALUE,
+def describe_mismatch(text: str, number: object) -> str:
+    """Return the problem and its remedy."""
+    return (
         f'the string "{text[:_CHARACTERS_SHOWN]}" is ordered against the number {number}, and every string is greater '
-        "than every number; use TO_NUMBER() on the string, or store the value as a number",
+        "than every number; use TO_NUMBER() on the string, or store the value as a number"
     )
+
+
+def compare_operands(run: Run, left: Any, right: Any) -> int:
+    """Like `compare`, for the operands of an ordering comparison. It records a numeric string that meets a number."""
+    by_type = compare(left, right)
+    text, number = (left, right) if left.__class__ is str else (right, left)
+    if text.__class__ is not str or number.__class__ not in NUMBERS or not is_numeric_text(text):
+        return by_type
+    order = compare(to_number(left), to_number(right)) if run.orders_by_value else by_type
+    if order != by_type or not run.orders_by_value:  # an error should name values for which the two orders differ
+        run.mismatch = text, number
+    return order
+
+
+class LazyCheck:
+    """An `OrderingCheck` in one evaluation of a plan, started on first use."""
+
+    def __init__(self, checker: RowChecker, run: Run, params: Mapping[str, Any]) -> None:
+        run.seeks_mismatch |= checker.has_scans
+        self._start = partial(checker.start, run, params)
+        self._check: Callable[[list[Any]], None] | None = None
+
+    def __call__(self, inputs: list[Any]) -> None:
+        """Check a row; raises `QueryError`."""
+        self._check = self._check or self._start()
+        self._check(inputs)
 
 
 class TypeMismatch(NamedTuple):

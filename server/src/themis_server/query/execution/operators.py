@@ -8,14 +8,14 @@ from typing import Any, Final
 
 from themis_server.lru import LruCache
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.numeric_strings import check_ordering
+from themis_server.query.execution.numeric_strings import check_ordering, compare_operands
 from themis_server.query.functions.matching import like, regex_test
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import MEMBERS_MAX, NUMBERS, key_of, span, span_size
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, narrowed, to_number, to_string
 from themis_server.query.values.decimals import whole_number
 from themis_server.query.values.numbers import finite
-from themis_server.query.values.order import compare, equal
+from themis_server.query.values.order import equal
 from themis_server.query.values.timestamps import check_timestamps
 
 _NUMBERS: Final[Any] = NUMBERS
@@ -114,25 +114,25 @@ def span_array(run: Run, low: Any, high: Any) -> list[int]:
 def less(run: Run, left: Any, right: Any) -> bool:
     """`left < right`."""
     check_ordering(run, left, right)
-    return compare(left, right) < 0
+    return compare_operands(run, left, right) < 0
 
 
 def less_equal(run: Run, left: Any, right: Any) -> bool:
     """`left <= right`."""
     check_ordering(run, left, right)
-    return compare(left, right) <= 0
+    return compare_operands(run, left, right) <= 0
 
 
 def greater(run: Run, left: Any, right: Any) -> bool:
     """`left > right`."""
     check_ordering(run, left, right)
-    return compare(left, right) > 0
+    return compare_operands(run, left, right) > 0
 
 
 def greater_equal(run: Run, left: Any, right: Any) -> bool:
     """`left >= right`."""
     check_ordering(run, left, right)
-    return compare(left, right) >= 0
+    return compare_operands(run, left, right) >= 0
 
 
 def unequal(left: Any, right: Any) -> bool:

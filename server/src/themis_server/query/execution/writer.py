@@ -19,7 +19,7 @@ import msgspec
 
 from themis_server._generated.names import InvalidName, Key, key_of
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
-from themis_server.query.errors import Number, QueryError, RefusedWriteError
+from themis_server.query.errors import MisorderedWriteError, Number, QueryError, RefusedWriteError
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentReader
 from themis_server.query.execution.remainder import Remainder, Row
 from themis_server.query.execution.row_buffer import RowBuffer
@@ -388,7 +388,7 @@ class Writer:
             try:
                 self._make(pending)
             except QueryError as error:
-                if not self.options.ignore_errors:
+                if not self.options.ignore_errors or isinstance(error, MisorderedWriteError):
                     return error
                 pending.failed = True
             if self.options.ignore_errors and pending.changes and self._offends(first, pending.new):

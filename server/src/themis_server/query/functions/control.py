@@ -8,11 +8,11 @@ from typing import Any, Final
 
 from themis_server import __version__
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.execution.numeric_strings import compare_operands
 from themis_server.query.functions.arguments import to_integer, warn_invalid, warn_not_array
 from themis_server.query.functions.registry import FUNCTIONS, function
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_bool, to_string
-from themis_server.query.values.order import compare
 from themis_server.query.values.timestamps import check_timestamps
 
 _SLEEP_SECONDS_MAX: Final = 60
@@ -44,7 +44,7 @@ def in_range(run: Run, value: Any, low: Any, high: Any, includes_low: Any, inclu
     if value.__class__ is str:
         check_timestamps(run, value, low)
         check_timestamps(run, value, high)
-    above, below = compare(value, low), compare(value, high)
+    above, below = compare_operands(run, value, low), compare_operands(run, value, high)
     return (above > 0 or (above == 0 and to_bool(includes_low))) and (
         below < 0 or (below == 0 and to_bool(includes_high))
     )

@@ -13,6 +13,7 @@ from themis_server.query.planner.steps import (
     Gather,
     GraphSearch,
     Modify,
+    OrderingCheck,
     Parameter,
     Scan,
     SourceTracking,
@@ -116,7 +117,9 @@ def is_constant(node: Node) -> bool:
 def _is_pure_itself(node: Node) -> bool:
     if isinstance(node, Call):
         return FUNCTIONS[node.name].is_pure or node.name == CLOCK
-    return not node.is_volatile if isinstance(node, Scan) else not isinstance(node, Modify | GraphSearch)
+    return (
+        not node.is_volatile if isinstance(node, Scan) else not isinstance(node, Modify | GraphSearch | OrderingCheck)
+    )
 
 
 def has_writing_subquery(step: Step) -> bool:

@@ -18,6 +18,7 @@ from themis_server.query.planner.steps import (
     Forced,
     GraphSearch,
     Modify,
+    OrderingCheck,
     Parameter,
     Speculative,
     Subplan,
@@ -63,7 +64,7 @@ def has_effect(node: Node) -> bool:
 
 def _is_assertion(node: Node) -> bool:
     if not isinstance(node, Call):
-        return False
+        return isinstance(node, OrderingCheck)
     name = node.name
     if name in _DYNAMIC_CALLS and isinstance(called := node.arguments[0], Literal):
         name = str(called.value).upper()

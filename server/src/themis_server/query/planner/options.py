@@ -22,7 +22,7 @@ _HINTS: Final = frozenset(
 _MODIFY_OPTIONS: Final = frozenset(
     {
         "ignoreErrors", "exclusive", "ignoreRevs", "keepNull", "mergeObjects", "overwrite", "overwriteMode",
-        "versionAttribute", "operators", "splitRows", "allowPhantoms",
+        "versionAttribute", "operators", "compareByType", "splitRows", "allowPhantoms",
     }
 )  # fmt: skip
 _WEIGHT_OPTIONS: Final = frozenset({"weightAttribute", "defaultWeight"})
@@ -107,6 +107,7 @@ class OptionsParser:
             ignore_revisions=_flag(options, "ignoreRevs", at, default=True),
             overwrite=overwrite,
             version_attribute=attribute or "",
+            compares_by_type=_flag(options, "compareByType", at, default=False),
             exclusive=_flag(options, "exclusive", at, default=False),
             allow_phantoms=_flag(options, "allowPhantoms", at, default=False),
             split_rows=_flag(options, "splitRows", at, default=False),

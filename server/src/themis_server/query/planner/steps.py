@@ -5,6 +5,8 @@ All names are resolved: variables have ids, and collections are catalog entries.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
+from typing import TYPE_CHECKING, Any, Protocol
 from typing import Literal as OneOf
 
 import msgspec
@@ -13,6 +15,9 @@ from themis_server.indexes.secondary.entries import Index, Ties
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.store import Collection
 from themis_server.query.tree import Node
+
+if TYPE_CHECKING:
+    from themis_server.query.run import Run
 
 # Expressions
 
@@ -71,6 +76,27 @@ class Forced(Node, frozen=True):
     """The value of a `Deferred` outcome; raises its error."""
 
     outcome: Node
+
+
+class RowChecker(Protocol):
+    """The part of an `OrderingCheck` that the optimizer does not see."""
+
+    @property
+    def has_scans(self) -> bool:
+        """Whether a document that a scan leaves out may cause the write, as in a test for absence."""
+        ...
+
+    def start(self, run: Run, params: Mapping[str, Any]) -> Callable[[list[Any]], None]:
+        """Return a function that takes the inputs of a row, and may raise `QueryError`."""
+        ...
+
+
+class OrderingCheck(Node, frozen=True):
+    """A value, or an error if a write depends on how numeric strings are ordered (see `query.ordering_checks`)."""
+
+    value: Node
+    inputs: tuple[Node, ...]
+    checker: RowChecker
 
 
 # Steps
@@ -427,6 +453,8 @@ class ModifyOptions(Node, frozen=True):
     version_attribute: str = ""
     """If set, a document is written only if the new value of this attribute is greater."""
     exclusive: bool = False
+    compares_by_type: bool = False
+    """Whether the write may depend on a numeric string being greater than every number."""
     allow_phantoms: bool = False
     """Whether an atomic query validates only what it reads by key, like any other."""
     split_rows: bool = False

@@ -56,4 +56,6 @@ def select(selection: Selection, pairs: Sequence[Pair], on_planned: Callable[[],
         raise NeedsWorker
     on_planned()
     selected = set(plan.program(run, params))
+    if run.mismatch is not None:  # IN_RANGE does not warn of it
+        raise NeedsWorker
     return [DocumentReader.key(uuid, stored) in selected for uuid, stored in pairs]
