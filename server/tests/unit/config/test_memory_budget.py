@@ -57,6 +57,7 @@ def test_a_budget_without_a_unit_is_refused() -> None:
         ("0::/a/b", {"a/b/memory.max": "max", "a/memory.max": "2000", "memory.max": "4000"}, 2000),
         ("0::/", {"memory.max": "4000", "memory.high": "3500"}, 3500),
         ("4:memory:/docker/x", {"memory/memory.limit_in_bytes": "3000"}, 3000),
+        ("4:memory:/task/x", {"memory/memory.stat": "rss 7\nhierarchical_memory_limit 1500"}, 1500),
         ("5:cpu:/c\n4:blkio,memory:/a/b:c\n0::/", {"memory/a/b:c/memory.limit_in_bytes": "2500"}, 2500),
         ("0::/a/b", {"a/b/memory.max": "max"}, os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")),
     ],
@@ -68,3 +69,19 @@ def test_the_lowest_limit_counts(tmp_path: Path, groups: str, limits: dict[str, 
         (tmp_path / name).write_text(f"{text}\n")
 
     assert machine_memory_bytes(tmp_path) == expected
+
+
+@pytest.mark.parametrize(
+    ("groups", "kind", "name"),
+    [("3:cpu,memory", "cgroup none rw,cpu,memory", "memory.limit_in_bytes"), ("0:", "cgroup2 none rw", "memory.max")],
+)
+def test_a_subtree_may_be_mounted_anywhere(tmp_path: Path, groups: str, kind: str, name: str) -> None:
+    for path, text in {
+        "proc/self/cgroup": f"{groups}:/pod/services/db",
+        "proc/self/mountinfo": f"9 8 0:7 /pod /cgroup/all rw shared:2 - {kind}",
+        f"cgroup/all/services/{name}": "1200",
+    }.items():
+        (tmp_path / path).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / path).write_text(f"{text}\n")
+
+    assert machine_memory_bytes(tmp_path) == 1200
