@@ -550,8 +550,8 @@ errors:
     status: 409
     title: An admin is required
     meaning: The change would leave an enforcing cluster without an admin of all namespaces who can get in.
-    cause: Enforcing before there is such an admin, or removing the last one.
-    remedy: First run `themis-admin grant USER admin --namespace '*'` for a user with a password or a token.
+    cause: Enforcing before there is such an admin, or removing the last one or its only credential.
+    remedy: First run `themis-admin grant USER admin --namespace '*'` for a user with a password or a token, or create another token.
     retryable: "no"
     example:
       detail: "Nobody could manage the cluster."

@@ -5387,7 +5387,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: any_user}
       x-themis-sdk: {name: revoke_token, result: revoked}
-      x-themis-errors: [$every, $path, $access_write, token_not_found]
+      x-themis-errors: [$every, $path, $access_write, token_not_found, admin_required]
       responses:
         '200':
           description: The token was revoked.

@@ -62,6 +62,7 @@ ACCESS_ELSEWHERE = {
     "listAuditEvents": {"namespace_not_found"},
     "createUser": {"access_limit"},
     "removeUser": {"admin_required"},
+    "revokeToken": {"admin_required"},
     "grantRole": {"namespace_not_found"},
     "revokeRole": {"namespace_not_found", "admin_required"},
 }

@@ -7,6 +7,7 @@ import io
 import json
 import re
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import httpx
@@ -306,6 +307,21 @@ def test_the_command_line_takes_a_cluster_from_open_to_enforced(
     assert "admin_required" in run("user remove ann --yes", 1)
     assert "admin_required" in run("revoke ann admin --namespace * --yes", 1)
     assert "--yes" in run("access open", 1)
+
+
+def test_of_concurrent_revocations_the_one_of_the_last_admin_token_is_refused(fleet: Fleet) -> None:
+    with httpx.Client(base_url=fleet.start().endpoint, timeout=60) as http, ThreadPoolExecutor() as threads:
+        anybody = Caller(http)
+        admins = [anybody.new_user("admin *") for _ in range(4)]
+        admins[0].ok("POST", "/access/tokens", {"read_only": True})  # it cannot manage the cluster
+        anybody.ok("PUT", "/access/mode", {"mode": "enforced"})
+
+        outcomes = list(threads.map(lambda one: outcome(one("DELETE", f"/access/tokens/{one.token_id}")), admins))
+
+        assert sorted(outcomes, key=str) == [200, 200, 200, "admin_required"]
+        last = admins[outcomes.index("admin_required")]
+        last.ok("POST", "/access/tokens", {})
+        last.ok("DELETE", f"/access/tokens/{last.token_id}")
 
 
 def test_a_client_certificate_authenticates_the_user_of_its_name(fleet: Fleet, tmp_path: Path) -> None:

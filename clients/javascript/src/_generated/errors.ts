@@ -343,7 +343,7 @@ export const ErrorCode = {
    * namespaces who can get in.
    *
    * Remedy: First run `themis-admin grant USER admin --namespace '*'` for a
-   * user with a password or a token.
+   * user with a password or a token, or create another token.
    */
   ADMIN_REQUIRED: "admin_required",
   /**

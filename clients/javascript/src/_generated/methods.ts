@@ -3109,6 +3109,8 @@ export abstract class OperationMethods {
    * is a secret.
    * @throws NotFoundError: The caller manages no valid session or API token
    * with this id.
+   * @throws ConflictError: The change would leave an enforcing cluster without
+   * an admin of all namespaces who can get in.
    */
   async revokeToken(tokenId: string, options: CallOptions = {}): Promise<string> {
     checkOptionNames(options, CALL_OPTIONS);

@@ -8611,6 +8611,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "token_not_found",
             "method_not_allowed",
             "request_timeout",
+            "admin_required",
             "metadata_conflict",
             "uri_too_long",
             "too_many_requests",

@@ -153,7 +153,7 @@ class Credentials:
             or self._access.admits(caller, "admin", ALL)
         ):
             raise ThemisServerError(ErrorCode.TOKEN_NOT_FOUND, f"there is no token with the id {token_id}")
-        await self._commit([Delete(TOKENS + token_id)])
+        await self._users.revoke_token(token_id)
 
     async def sweep(self, is_controller: Callable[[], bool]) -> None:
         """Periodically delete the records of tokens that have ended, until canceled."""

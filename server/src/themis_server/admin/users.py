@@ -20,6 +20,7 @@ from themis_server.metadata.access import (
     GRANTS_MAX,
     MODE,
     REMOVED,
+    TOKENS,
     USERS,
     USERS_MAX,
     AccessRecords,
@@ -194,22 +195,41 @@ class Users:
 
         await self._change(plan, mode)
 
-    def _require_admin(self, besides: str = "") -> None:
-        """Raise admin_required unless an admin of all namespaces can get in."""
+    async def revoke_token(self, token_id: str) -> None:
+        """Delete a token, unless it is the last way in for an admin. The caller has checked who may do so."""
+
+        def plan() -> list[Put | Delete]:
+            if self._access.is_enforced and self._has_admin():
+                self._require_admin(without_token=token_id)
+            return [Delete(TOKENS + token_id)]
+
+        await self._change(plan)
+
+    def _require_admin(self, besides: str = "", without_token: str = "") -> None:
+        if not self._has_admin(besides, without_token):
+            remedy = (
+                "create another token for this admin, or set a password"
+                if without_token
+                else "give a user who has a password or a token the role admin in '*'"
+            )
+            raise ThemisServerError(ErrorCode.ADMIN_REQUIRED, f"nobody could manage the cluster: first {remedy}")
+
+    def _has_admin(self, besides: str = "", without_token: str = "") -> bool:
+        """Whether an admin of all namespaces can get in."""
         records, now_ms = self._records, self._clock.unix_ms()
         with_token = {
             token.user
-            for token in records.tokens.values()
-            if token.scope == UNSCOPED and now_ms < token.expires_ms and records.holder(token) is not None
+            for token_id, token in records.tokens.items()
+            if token_id != without_token
+            and token.scope == UNSCOPED
+            and now_ms < token.expires_ms
+            and records.holder(token) is not None
         }
         for name, user in records.users.items():
             can_enter = self._has_certificates or user.password is not None or name in with_token
             if name != besides and CLUSTER_ADMIN in user.grants and can_enter:
-                return
-        raise ThemisServerError(
-            ErrorCode.ADMIN_REQUIRED,
-            "nobody could manage the cluster: first give a user who has a password or a token the role admin in '*'",
-        )
+                return True
+        return False
 
     async def _change(self, plan: Callable[[], Sequence[Put | Delete]], mode: Mode | None = None) -> None:
         """Commit what `plan` returns, provided that no user, grant or mode has changed since it was called."""

@@ -2765,6 +2765,7 @@ class AsyncOperationMethods(AsyncMethods):
 
         Raises:
             NotFound: The caller manages no valid session or API token with this id.
+            Conflict: The change would leave an enforcing cluster without an admin of all namespaces who can get in.
         """
         answer = await self._run(
             call_operation(

@@ -2753,6 +2753,7 @@ class OperationMethods(Methods):
 
         Raises:
             NotFound: The caller manages no valid session or API token with this id.
+            Conflict: The change would leave an enforcing cluster without an admin of all namespaces who can get in.
         """
         answer = self._run(
             call_operation(

@@ -139,7 +139,8 @@ abstract class TokenCalls extends QuotaCalls {
    * <p>An admin of all namespaces revokes any; other users revoke their own. Repeating the request
    * returns token_not_found.
    *
-   * <p>Fails with {@link ErrorCode#TOKEN_NOT_FOUND}, or an error common to all calls.
+   * <p>Fails with {@link ErrorCode#TOKEN_NOT_FOUND}, {@link ErrorCode#ADMIN_REQUIRED}, or an error
+   * common to all calls.
    *
    * @param tokenId the id of the token, as listed; not the token itself, which is a secret
    * @param options the call options

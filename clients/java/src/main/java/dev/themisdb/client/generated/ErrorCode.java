@@ -387,7 +387,7 @@ public enum ErrorCode {
    * in.
    *
    * <p>What to do: First run {@code themis-admin grant USER admin --namespace '*'} for a user with
-   * a password or a token.
+   * a password or a token, or create another token.
    */
   ADMIN_REQUIRED("admin_required", 409, "An admin is required", Retryable.NO, false),
 
