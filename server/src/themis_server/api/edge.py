@@ -92,7 +92,8 @@ class Edge:
         self._hosts = None if config.http.tls else LocalHosts(config.http)
         self._authority = authority_file(config)
         self._watches_for_proxy = not config.http.tls_client_ca
-        self._proxies = TrustedProxies(config.http.trusted_proxies) if config.http.trusted_proxies else None
+        proxies = config.http.trusted_proxies
+        self._proxies = TrustedProxies(proxies, config.http.trusted_proxy_header) if proxies else None
         self._header_bytes_max = max(config.limits.header_bytes_max, _OIDC_HEADER_BYTES if config.oidc.issuer else 0)
         self._drained = asyncio.Event()
 

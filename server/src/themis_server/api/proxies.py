@@ -24,7 +24,9 @@ _WITH_PORT: Final = re.compile(r"\[(.+)\](?::[\w.-]+)?|([0-9.]+):[\w.-]+")
 class TrustedProxies:
     """The addresses and networks of `http.trusted_proxies`."""
 
-    def __init__(self, networks: Iterable[str]) -> None:
+    def __init__(self, networks: Iterable[str], header: str = "") -> None:
+        """`header` is the one that they set; empty if that is unknown."""
+        self._headers = (header.lower(),) if header else ("x-forwarded-for", "forwarded")
         self._networks = [ip_network(network) for network in networks]
 
     def __contains__(self, address: str) -> bool:
@@ -33,7 +35,11 @@ class TrustedProxies:
 
     def client_address(self, peer: str, headers: CIMultiDictProxy[str]) -> str:
         """Return the client of a request from `peer`. A proxy that names no valid address counts as the client."""
-        address, hops = peer, _hops(headers)
+        named = {self._last_untrusted(peer, _hops(headers, name)) for name in self._headers if name in headers}
+        # If two headers disagree, the client may have sent either.
+        return named.pop() if len(named) == 1 else peer
+
+    def _last_untrusted(self, address: str, hops: list[str]) -> str:
         while hops and address in self:
             if (parsed := _parse_address(hops.pop().strip()[:_HOP_CHARS_MAX])) is None:
                 break
@@ -41,12 +47,11 @@ class TrustedProxies:
         return address
 
 
-def _hops(headers: CIMultiDictProxy[str]) -> list[str]:
-    """Return the last addresses of X-Forwarded-For, or without it those of Forwarded (RFC 7239)."""
-    name = "X-Forwarded-For" if "X-Forwarded-For" in headers else "Forwarded"
+def _hops(headers: CIMultiDictProxy[str], name: str) -> list[str]:
+    """Return the last addresses of a header: a plain list, or Forwarded (RFC 7239)."""
     # Quotes are ignored: one that a client leaves open must not swallow the element that its proxy appends.
     elements = ",".join(headers.getall(name, ())).rsplit(",", _HOPS_MAX)[-_HOPS_MAX:]
-    return [found[1] if (found := _FOR.search(one)) else "" for one in elements] if name == "Forwarded" else elements
+    return [found[1] if (found := _FOR.search(one)) else "" for one in elements] if name == "forwarded" else elements
 
 
 @lru_cache(maxsize=4096)

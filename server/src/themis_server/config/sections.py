@@ -187,8 +187,16 @@ class Http(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     ] = ()
     trusted_proxies: Annotated[
         tuple[str, ...],
-        Meta(description="Addresses or networks of reverse proxies whose X-Forwarded-For names the client."),
+        Meta(description="Addresses or networks of reverse proxies that name the client in a header."),
     ] = ()
+    trusted_proxy_header: Annotated[
+        str,
+        Meta(
+            pattern=r"^[A-Za-z0-9_-]*$",
+            description="The header in which trusted proxies name the client, such as X-Forwarded-For, Forwarded or "
+            "X-Real-IP. Empty: either of the first two, unless they disagree.",
+        ),
+    ] = ""
     console_dir: Annotated[
         str,
         Meta(extra=PATH, description="Directory with a build of the web console to serve. Empty: the bundled one."),
