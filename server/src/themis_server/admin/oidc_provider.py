@@ -14,7 +14,8 @@ import ssl
 from collections.abc import Callable, Mapping
 from http import HTTPStatus
 from typing import Any, Final, Literal, TypeAlias, TypeVar
-from urllib.parse import quote_plus
+from urllib.parse import quote_plus, urlsplit
+from urllib.request import getproxies, proxy_bypass
 
 import aiohttp
 import msgspec
@@ -195,7 +196,7 @@ class OidcProvider:
                 asyncio.timeout(TIMEOUT_S),
                 aiohttp.ClientSession() as session,
                 session.request(
-                    method, url, data=form, headers=headers, ssl=self._tls, allow_redirects=False
+                    method, url, data=form, headers=headers, ssl=self._tls, allow_redirects=False, proxy=_proxy_for(url)
                 ) as response,
             ):
                 async for chunk in response.content.iter_any():
@@ -205,6 +206,8 @@ class OidcProvider:
                 return response.status, bytes(body)
         except TimeoutError:
             raise self._error(f"did not answer within {TIMEOUT_S} s") from None
+        except (aiohttp.ClientProxyConnectionError, aiohttp.ClientHttpProxyError):
+            raise self._error("cannot be reached through this node's HTTPS_PROXY; check it, or set NO_PROXY") from None
         except aiohttp.ClientConnectorCertificateError:
             raise self._error("has a certificate that this node does not trust; see oidc.ca_file") from None
         except (aiohttp.ClientError, OSError, ValueError) as error:
@@ -232,3 +235,11 @@ class OidcProvider:
 
     def _error(self, problem: str) -> ProviderError:
         return ProviderError(f"the OIDC provider {self._settings.issuer} {problem}")
+
+
+def _proxy_for(url: str) -> str | None:
+    """Apply HTTPS_PROXY and NO_PROXY. aiohttp's `trust_env` would also send the credentials in ~/.netrc."""
+    target, proxy = urlsplit(url), getproxies().get("https")
+    if proxy is None or target.scheme != "https" or proxy_bypass(target.netloc):
+        return None
+    return proxy if "://" in proxy else f"http://{proxy}"
