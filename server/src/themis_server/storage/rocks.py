@@ -29,7 +29,7 @@ from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError, Overlay
 from themis_server.storage.garbage import GarbageLedger
 from themis_server.storage.log_gaps import Gap
-from themis_server.storage.rocks_errors import translate_error
+from themis_server.storage.rocks_errors import compaction_error, translate_error
 from themis_server.storage.rocks_load import RocksLoad
 from themis_server.storage.rocks_view import RocksView
 from themis_server.storage.table_files import TableFile, TableFiles
@@ -47,6 +47,7 @@ _SLICE_BYTES = 256 << 10
 _QUIET_WITHIN_S = 0.1
 _SIMILAR_FILES = 32
 """Few, because the node's budget of file descriptors counts only two databases."""
+_BACKGROUND_ERRORS = "rocksdb.background-errors"
 _UNUSED_KEY = b""
 _BACKGROUND_WAIT_S = 0.0002
 """How long a slice waits for a background thread: short enough not to stall others, long enough not to spin."""
@@ -404,7 +405,8 @@ class RocksEngine:
             yield
         yield from _run_in_background(self.flush)
         if deletions and compact:
-            yield from _run_in_background(*(partial(self.compact, start, end) for start, end in deletions.ranges))
+            with contextlib.suppress(EngineError):  # the old data is gone, so the load must go on, if only to level 0
+                yield from _run_in_background(*(partial(self.compact, start, end) for start, end in deletions.ranges))
 
     def flush(self) -> None:
         """Flush the memtables to an SST file. Slow; releases the GIL."""
@@ -457,8 +459,13 @@ class RocksEngine:
         options.set_exclusive_manual_compaction(False)
         # Otherwise a file of tombstones that overlaps nothing is only moved down a level, and stays.
         options.set_bottommost_level_compaction(self._api.BottommostLevelCompaction.force_optimized())
-        if self.damage.cause is None:  # otherwise the repair frees the space
-            self._modify(lambda: self._db.compact_range(start, end, options), "a compaction failed", retries=False)
+        if self.damage.cause is not None:  # the repair frees the space
+            return
+        errors = self.property(_BACKGROUND_ERRORS)
+        self._modify(lambda: self._db.compact_range(start, end, options), "a compaction failed", retries=False)
+        if self.property(_BACKGROUND_ERRORS) != errors:  # rocksdict discards the status
+            input_bytes = sum([file.size_bytes for file in self.table_files().overlapping(start, end)])
+            raise compaction_error(self.path, input_bytes)
 
     def rewrite_table(self, name: str) -> int:
         """Compact an encrypted SST file, unless it is obsolete or busy; return the bytes written. Releases the GIL."""

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import shutil
+from pathlib import Path
+
 from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError
 
 
@@ -20,3 +23,10 @@ def translate_error(error: Exception, what: str) -> EngineError:
     if "corruption" in lowered or is_bad_sector or is_lost_table:
         return CorruptionError(f"{what}: {text}")
     return EngineError(f"{what}: {text}")
+
+
+def compaction_error(path: Path, input_bytes: int) -> EngineError:
+    """Return the error for a compaction whose cause of failure the binding does not report."""
+    if (free_bytes := shutil.disk_usage(path).free) < input_bytes:
+        return DiskFull(f"a compaction of {input_bytes} bytes in {path} failed with {free_bytes} bytes free; make room")
+    return EngineError(f"a compaction in {path} failed; RocksDB's LOG file there has the cause")

@@ -1,6 +1,7 @@
 """The space of deleted rows comes back, at a bounded cost, with both bindings."""
 
 import os
+import shutil
 from contextlib import closing
 from unittest.mock import Mock
 
@@ -11,7 +12,7 @@ from themis_server.clock import ManualClock
 from themis_server.node.space_reclaimer import SpaceReclaimer
 from themis_server.storage import keys, reclamation
 from themis_server.storage.databases import open_databases
-from themis_server.storage.engine import EngineError, Overlay
+from themis_server.storage.engine import DiskFull, EngineError, Overlay
 from themis_server.storage.garbage import GarbageLedger, GarbageRange
 from themis_server.storage.space import DiskSpace
 from themis_server.storage.table_files import TableFile, TableFiles
@@ -166,3 +167,22 @@ def test_a_compaction_rewrites_a_bounded_multiple_of_what_it_frees(record, is_wo
 def test_ranges_in_the_same_files_are_joined_and_long_ones_are_split():
     steps = FILES.steps([(b"\1\1", b"\1\2"), (b"\1\5", b"\1\6"), (b"\3", b"\6")], 128 * MIB)
     assert steps == [(b"\1\1", b"\1\6"), (b"\3", b"\4\t"), (b"\4\t", b"\6")]
+
+
+async def test_a_compaction_without_room_fails_and_succeeds_later(small_disk, binding):
+    with closing(Store(small_disk, binding)) as store:
+        written, filler = rows(1, 200, 100_000), small_disk / "filler"
+        write(store.state, written)
+        store.state.compact(*keys.entity_range(1, 1))
+        write(store.state, dict.fromkeys(list(written)[::2]))
+        filler.write_bytes(bytes(shutil.disk_usage(small_disk).free - 4 * MIB))
+
+        with pytest.raises(DiskFull):
+            await store.reclaim()
+        filler.unlink()
+        store.close()
+        store.open()
+        await store.reclaim()
+
+        assert store.size() < 11_000_000
+        assert store.state.multi_get(list(written)[1::2]) == list(written.values())[1::2]
