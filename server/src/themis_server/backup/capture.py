@@ -29,6 +29,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.gateway.snapshots.snapshot import Snapshot
+from themis_server.metadata import releases
 from themis_server.metadata.store import MetadataStore
 from themis_server.statemachine.command import WriteOp
 from themis_server.statemachine.events import ChangeEvent
@@ -187,10 +188,12 @@ async def _outline(snapshot: Snapshot, definitions: Definitions, basis: Basis | 
     if basis is not None and not all([contents.is_whole for contents in collections]):
         previous = increments.parent_id(basis)
         backup_id, parent = BackupId(max(now_ms, previous.created_ms + 1), previous.chain), basis.id
+    # Until all nodes are upgraded, the cluster has only what the earlier release knows, and must be able to restore it.
+    common = snapshot.topology.release
     return Manifest(
         id=str(backup_id),
         parent=parent,
-        release=__version__,
+        release=__version__ if releases.at_least(common, __version__) else f"{common}.0",
         cluster=snapshot.topology.cluster,
         shards=await increments.positions(snapshot),
         deleted_shards=snapshot.topology.deleted_shards,

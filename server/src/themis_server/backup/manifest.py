@@ -158,7 +158,7 @@ class Manifest(msgspec.Struct, kw_only=True):
     parent: str | None
     """The backup that an incremental one builds on."""
     release: str
-    """Of the node that took it."""
+    """The release that all nodes had reached, and that a restore needs."""
     cluster: str = ""
     """The id of its cluster."""
     shards: dict[str, ShardPosition]

@@ -12,11 +12,13 @@ from typing import Any
 
 import msgspec
 import pytest
+from msgspec.structs import replace
 
 import themis_server
 from server.tests.unit.api.test_catalog import run_operation
-from server.tests.unit.backup.transfer import CHUNK_BYTES, back_up, id_of, restore, why_full
+from server.tests.unit.backup.transfer import CHUNK_BYTES, back_up, documents, id_of, restore, why_full
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn
+from server.tests.unit.inprocess_cluster import put
 from server.tests.unit.series_node import DAY_MS, SeriesNode
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.backup.capture import capture
@@ -361,3 +363,13 @@ def test_every_record_and_field_of_the_catalog_has_been_considered() -> None:
         "slots",
         "skipped_serials",
     }
+
+
+async def test_a_cluster_restores_the_backup_that_it_took_during_an_upgrade(repository: Repository) -> None:
+    async with InProcess() as node:
+        node.topology.update(replace(node.topology.current, release="0.5", epoch=node.topology.current.epoch + 1))
+        await put(node, 1)
+        manifest = await back_up(node, repository)
+        await put(node, 2)
+        await restore(node, repository, manifest, overwrite=True)
+        assert (manifest.release, await documents(node)) == ("0.5.0", {1: b"{}"})
