@@ -14,7 +14,6 @@ from contextlib import suppress
 from typing import Final
 
 from themis_server.backup import drops
-from themis_server.backup.chunks import encode_json
 from themis_server.backup.definitions import Drop, describe_drop
 from themis_server.backup.schedule import BackupSchedule, request_backup, schedule_state
 from themis_server.clock import Clock
@@ -23,7 +22,7 @@ from themis_server.gateway.catalog_broadcast import CatalogBroadcast
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature, is_enabled
 from themis_server.metadata.catalog import NO_EXTRAS, TransactionExtras
-from themis_server.metadata.store import MetadataStore, Put
+from themis_server.metadata.store import MetadataStore
 from themis_server.observability.log import get_logger
 
 _SCHEDULERS: Final = "/backups/schedulers/"
@@ -62,12 +61,12 @@ class ScheduledDropRetention:
         self, namespace: str, name: str | None, begin: Callable[[TransactionExtras], Awaitable[list[int]]]
     ) -> list[int]:
         """Drop a collection, or without a name a namespace, by calling `begin`; return the ids to remove now."""
-        is_wanted = await self._is_scheduled()
+        is_wanted = await self.is_scheduled()
         # No await between this description and the revisions that `begin` compares.
         drop = describe_drop(self._catalog, namespace, name, self._clock.unix_ms()) if is_wanted else None
         if drop is None:
             return await begin(NO_EXTRAS)
-        ids = await begin(TransactionExtras(puts=(Put(drops.key_of(drop.id), encode_json(drop)),)))
+        ids = await begin(TransactionExtras(puts=(drops.record_of(drop),)))
         try:
             await self._broadcast.await_nodes()
             return ids if await self._back_up(drop) else []
@@ -78,7 +77,7 @@ class ScheduledDropRetention:
     async def retained_ids(self) -> set[int]:
         """Return the ids of the dropped collections whose data must stay; release them if the schedule has ended."""
         waiting = [one.drop for one in await drops.retained(self._store)]
-        if waiting and not await self._is_scheduled():
+        if waiting and not await self.is_scheduled():
             _log.warning("backup.drops.abandoned", drops=len(waiting), why="no node has a backup.destination")
             await drops.release(self._store, [drop.id for drop in waiting])
             return set()
@@ -108,7 +107,8 @@ class ScheduledDropRetention:
         if (await self._store.get(key) is None) != (self._schedule is None):
             await (self._store.delete(key) if self._schedule is None else self._store.put(key, b"{}"))
 
-    async def _is_scheduled(self) -> bool:
+    async def is_scheduled(self) -> bool:
+        """Whether some node takes scheduled backups that include drops."""
         topology, me = self._gateway.routing.topology.current, self._gateway.routing.me
         if not is_enabled(Feature.COMPLETE_BACKUPS, topology):
             return False

@@ -9,12 +9,12 @@ import asyncio
 from collections.abc import Iterable
 from typing import Final, NamedTuple
 
-from themis_server.backup.chunks import decode_json
+from themis_server.backup.chunks import decode_json, encode_json
 from themis_server.backup.definitions import Drop
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog import Collection
-from themis_server.metadata.store import MetadataStore
+from themis_server.metadata.store import MetadataStore, Put
 
 ROOT: Final = "/catalog/retained/"
 
@@ -29,6 +29,11 @@ class RetainedDrop(NamedTuple):
 def key_of(drop_id: int) -> str:
     """Return the key of a drop's record."""
     return f"{ROOT}{drop_id}"
+
+
+def record_of(drop: Drop) -> Put:
+    """Return the operation that retains a drop."""
+    return Put(key_of(drop.id), encode_json(drop))
 
 
 async def retained(store: MetadataStore) -> list[RetainedDrop]:

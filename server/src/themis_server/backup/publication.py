@@ -5,20 +5,31 @@ A collection changes over in one catalog transaction, which it shares with as ma
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Container, Iterator, Sequence
 from typing import Any, Final, NamedTuple
 
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.backup.definitions import CollectionDefinition, Definitions, NamedRecord
+from themis_server.backup import drops
+from themis_server.backup.definitions import CollectionDefinition, Definitions, NamedRecord, describe_drop
 from themis_server.backup.errors import listed
 from themis_server.backup.plan import Plan
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.graphs import GraphChanges
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, collection_key, namespace_key, schema_key
+from themis_server.metadata.catalog import (
+    NO_EXTRAS,
+    Catalog,
+    Collection,
+    collection_key,
+    namespace_key,
+    schema_key,
+    stored_ids,
+)
+from themis_server.metadata.catalog_records import PendingFence
 from themis_server.metadata.registry import Registry
 from themis_server.metadata.store import Delete, Put
 
@@ -81,14 +92,15 @@ def _registries(
 
 
 async def publish(
-    gateway: Gateway, changes: CatalogChanges, plan: Plan, staged: Sequence[Collection], *, overwrite: bool
+    gateway: Gateway, changes: CatalogChanges, plan: Plan, staged: Sequence[Collection], now_ms: int, *, overwrite: bool
 ) -> list[str]:
     """Publish what is not published yet, and wait until its constraints are enforced; return notes for the operator."""
     catalog, definitions = gateway.catalog_sync.catalog, plan.definitions
+    retained_ms = now_ms if overwrite and await changes.retains_replaced() else None
     # No await between this check and the revisions that the transactions compare.
     check_free(catalog, definitions, {collection.id for collection in staged}, overwrite=overwrite)
     pending = [
-        _rename(catalog, collection, definition)
+        _rename(catalog, collection, definition, retained_ms)
         for collection, definition in zip(staged, definitions.collections, strict=True)
         if collection.record.staged_for
     ]
@@ -121,20 +133,26 @@ async def publish(
     return notes
 
 
-def _rename(catalog: Catalog, staged: Collection, definition: CollectionDefinition) -> _Change:
+def _rename(catalog: Catalog, staged: Collection, definition: CollectionDefinition, retained_ms: int | None) -> _Change:
+    """With a `retained_ms`, what had the name waits for a backup, as a drop of that time."""
     key = collection_key(staged._replace(name=definition.name))
     record = replace(
         definition.record, id=staged.id, created_ms=staged.record.created_ms, staged_for="", change_log=None
     )
+    old, retained = catalog.collections.get(staged.namespace, {}).get(definition.name), None
+    if old is not None and retained_ms is not None:
+        retained = describe_drop(catalog, old.namespace, old.name, retained_ms)
+        record = replace(record, pending_fence=PendingFence(tuple(stored_ids([old])), retained is not None))
     # The schema goes first: a node that has seen part of the transaction must not have the name without it.
     operations: list[Put | Delete] = [] if definition.schema is None else [_put(schema_key(staged), definition.schema)]
     operations += [Delete(collection_key(staged)), _put(key, record)]
     compares = {collection_key(staged): staged.revision, key: 0}
-    old = catalog.collections.get(staged.namespace, {}).get(definition.name)
     if old is None:
         return _Change(compares, operations)
-    unchanged, drops = catalog.drop_operations([old])
-    operations += [operation for operation in drops if operation.key != key]
+    unchanged, removals = catalog.drop_operations([old])
+    operations += [operation for operation in removals if operation.key != key]
+    if retained is not None:
+        return _Change(compares | unchanged, [*operations, drops.record_of(retained)])
     return _Change(compares | unchanged, operations, [old.id, *old.hidden_ids])
 
 
@@ -160,6 +178,8 @@ def _merged(changes: Sequence[_Change]) -> Iterator[_Change]:
 
 async def _enforce(gateway: Gateway, definitions: Definitions) -> None:
     catalog = gateway.catalog_sync.catalog
+    published = [catalog.collection(one.namespace, one.name) for one in definitions.collections]
+    await asyncio.gather(*map(gateway.pending_fences.complete, published))
     for definition in definitions.collections:
         collection = catalog.collection(definition.namespace, definition.name)
         await gateway.change_logs.activate(collection.id)

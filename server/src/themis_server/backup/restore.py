@@ -116,7 +116,9 @@ class Restorer:
             return RestoreStatus("indexing", chunks, sum(fractions) / len(fractions))
 
         staged = [self._collection(number) for number in ids]
-        notes += await publication.publish(self._gateway, self._changes, plan, staged, overwrite=overwrite)
+        notes += await publication.publish(
+            self._gateway, self._changes, plan, staged, self._clock.unix_ms(), overwrite=overwrite
+        )
         notes += await namespaces.quota_notes(self._gateway, definitions.namespaces)
         notes += await self._drop_notes(plan)
         notes += await self._restore_access(plan, prefix)  # last: the mode may lock the caller out

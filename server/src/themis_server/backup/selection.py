@@ -113,7 +113,7 @@ def _source(definitions: Definitions, selection: Selection, backup: BackupId, no
             "or choose another backup with --backup ID"
         )
     if left := [drop.label for drop in definitions.drops if selection.is_everything or selection.names(drop.label)]:
-        notes.append(f"dropped just before the backup, and restored only with --dropped: {listed(left)}")
+        notes.append(f"truncated or dropped just before the backup, and restored only with --dropped: {listed(left)}")
     return definitions
 
 

@@ -13,6 +13,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import digest
+from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras, namespace_key
 from themis_server.metadata.foreign_key_changes import check_collection_drop
@@ -68,6 +69,10 @@ class DropRetention(Protocol):
         self, namespace: str, name: str | None, begin: Callable[[TransactionExtras], Awaitable[list[int]]]
     ) -> list[int]:
         """Drop a collection, or without a name a namespace, by calling `begin`; return the ids to remove now."""
+        ...
+
+    async def is_scheduled(self) -> bool:
+        """Whether drops are retained."""
         ...
 
     async def retained_ids(self) -> set[int]:
@@ -184,7 +189,7 @@ class CatalogChanges:
             checked = extras.joined(check_collection_drop(self._catalog, self._catalog.collection(namespace, name)))
             return await self._catalog.begin_drop_collection(namespace, name, checked.joined(retention))
 
-        await self._drop(namespace, name, begin)
+        await self.discard(namespace, name, begin)
 
     async def drop_namespace(self, name: str, *, force: bool, extras: TransactionExtras) -> None:
         """Drop a namespace; with `force`, its collections and their data too."""
@@ -192,13 +197,19 @@ class CatalogChanges:
         async def begin(retention: TransactionExtras) -> list[int]:
             return await self._catalog.begin_drop_namespace(name, force=force, extras=extras.joined(retention))
 
-        await self._drop(name, None, begin)
+        await self.discard(name, None, begin)
 
-    async def _drop(
+    async def discard(
         self, namespace: str, name: str | None, begin: Callable[[TransactionExtras], Awaitable[list[int]]]
     ) -> None:
+        """Call `begin` to drop collection ids from the catalog; remove their data once no backup needs it."""
         ids = await (begin(NO_EXTRAS) if self._drops is None else self._drops.drop(namespace, name, begin))
         await self.remove_dropped(ids)
+
+    async def retains_replaced(self) -> bool:
+        """Whether the data of a truncated or overwritten collection waits for a backup."""
+        is_supported = is_enabled(Feature.RETAINED_TRUNCATES, self._shards.routing.topology.current)
+        return is_supported and self._drops is not None and await self._drops.is_scheduled()
 
     async def finish_drops(self) -> None:
         """Finish drops that a crash or an unavailable shard interrupted, or that have waited for a backup."""

@@ -9,6 +9,7 @@ from typing import Final
 import orjson
 
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.catalog_broadcast import CatalogBroadcast
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.facade import Gateway
@@ -16,7 +17,7 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.index_progress import SearchStatus
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.metadata import collection_changes, indexes
-from themis_server.metadata.catalog import Collection, TransactionExtras
+from themis_server.metadata.catalog import NO_EXTRAS, Collection, TransactionExtras, stored_ids
 from themis_server.metadata.catalog_records import CollectionRecord
 from themis_server.security.rights import Principal
 from themis_server.storage import values
@@ -33,9 +34,12 @@ class CollectionChanges:
     Both call `extras` with the collection as it will be, and raise as `metadata.collection_changes` does.
     """
 
-    def __init__(self, gateway: Gateway, broadcast: CatalogBroadcast, search_status: SearchStatus) -> None:
+    def __init__(
+        self, gateway: Gateway, changes: CatalogChanges, broadcast: CatalogBroadcast, search_status: SearchStatus
+    ) -> None:
         self._search_status = search_status
         self._gateway = gateway
+        self._changes = changes
         self._catalog = gateway.catalog_sync.catalog
         self._broadcast = broadcast
 
@@ -45,10 +49,17 @@ class CollectionChanges:
         """Commit a truncate; `finish` must follow."""
         collection = await self._resolve(name, principal)
 
-        def extras_of(record: CollectionRecord) -> TransactionExtras:
-            return extras(collection._replace(record=record))
+        async def begin(retention: TransactionExtras) -> list[int]:
+            def extras_of(record: CollectionRecord) -> TransactionExtras:
+                return extras(collection._replace(record=record)).joined(retention)
 
-        await collection_changes.truncate(self._catalog, collection, extras_of)
+            await collection_changes.truncate(self._catalog, collection, extras_of, is_retained=bool(retention.puts))
+            return stored_ids([collection])
+
+        if await self._changes.retains_replaced():
+            await self._changes.discard(name.namespace, name.collection, begin)
+        else:  # the pending fence removes the data
+            await begin(NO_EXTRAS)
 
     async def rename(
         self, name: QualifiedName, new: str, principal: Principal, extras: Callable[[Collection], TransactionExtras]

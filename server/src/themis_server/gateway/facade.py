@@ -91,7 +91,7 @@ class Gateway:
         retrier = Retrier(resolver, router, clock)
         commands = CommandBuilder(clock, limits)
         self.transaction_service = service = TransactionService(retrier, router, shards, commands, quotas, clock)
-        self.pending_fences = PendingFences(catalog_sync.catalog, shards, service.fence)
+        self.pending_fences = PendingFences(catalog_sync.catalog, shards, lease, service.fence)
         foreign_keys = ForeignKeyConstraint(catalog_sync, shards, limits.document_bytes_max)
         cascades = CascadeRecords(catalog_sync.catalog)
         service.constraints += [CascadeGuard(catalog_sync, cascades), foreign_keys]

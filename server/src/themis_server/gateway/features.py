@@ -57,6 +57,7 @@ class Feature(Enum):
     COLOCATION = "colocated namespaces", "0.5"
     CHANGE_MARKER = "catalog barriers that read one key", "0.5"
     COMPLETE_BACKUPS = "backups of users and of dropped collections", "0.5"
+    RETAINED_TRUNCATES = "backups of truncated and overwritten collections", "0.6"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

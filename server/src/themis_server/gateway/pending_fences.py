@@ -11,6 +11,7 @@ import asyncio
 from collections.abc import Awaitable, Callable
 
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
+from themis_server.gateway.catalog_lease import CatalogLease
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards import Shards
 from themis_server.metadata import collection_changes
@@ -22,10 +23,15 @@ from themis_server.storage.placement import slot_of
 class PendingFences:
     """Completes pending fences, with one task for all requests that wait for a collection. Event loop only."""
 
-    def __init__(self, catalog: Catalog, shards: Shards, fence: Callable[[Collection, int], Awaitable[None]]) -> None:
+    def __init__(
+        self, catalog: Catalog, shards: Shards, lease: CatalogLease, fence: Callable[[Collection, int], Awaitable[None]]
+    ) -> None:
         self._catalog = catalog
         self._shards = shards
+        self._lease = lease
         self._fence = fence
+        self.notify_nodes: Callable[[], Awaitable[bool]] = _notify_nobody
+        """Brings the catalogs of the other nodes up to date; returns whether all have confirmed that."""
         self._running: dict[int, asyncio.Task[ThemisServerError | None]] = {}
 
     async def complete(self, collection: Collection) -> None:
@@ -58,6 +64,13 @@ class PendingFences:
         parents = [catalog.by_id[number] for number in catalog.foreign_keys.parents_of(collection.id)]
         for fenced in (collection._replace(id=pending.replaced[0]), *parents):
             await self._fence(fenced, collection.revision)
-        await self._shards.drop_collections(pending.replaced, owners_only=True)  # only the drop stops stale reads
+        if pending.is_retained:  # the shards still serve the old id, so no node may be left that reads by it
+            await self._lease.revoke_others(self.notify_nodes)
+            return
+        await self._shards.drop_collections(pending.replaced, owners_only=True)  # the drop stops stale reads
         if slot_of(collection.id) is None:  # otherwise the catalog cleanup tells the remaining shards
             await catalog.end_drop(pending.replaced)
+
+
+async def _notify_nobody() -> bool:
+    return False

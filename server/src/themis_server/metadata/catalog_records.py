@@ -148,6 +148,8 @@ class PendingFence(msgspec.Struct, frozen=True, omit_defaults=True):
 
     replaced: tuple[int, ...] = ()
     """After a truncate: the collection's old id, and then its hidden ones."""
+    is_retained: bool = False
+    """Whether their data waits for a backup. A restore that overwrites a collection then leaves a fence too."""
 
 
 class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):

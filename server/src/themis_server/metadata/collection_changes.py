@@ -31,7 +31,11 @@ from themis_server.storage.placement import prefix_placed, slot_of
 
 
 async def truncate(
-    catalog: Catalog, collection: Collection, extras: Callable[[CollectionRecord], TransactionExtras]
+    catalog: Catalog,
+    collection: Collection,
+    extras: Callable[[CollectionRecord], TransactionExtras],
+    *,
+    is_retained: bool = False,
 ) -> None:
     """Replace a collection by an empty one with the same definition. `extras` is called with its record.
 
@@ -46,7 +50,7 @@ async def truncate(
     count = 1 + len(collection.unique) + len(collection.global_indexes) + old.options.change_images
     taken = await catalog.ids.take(slot, count)
     ids = iter(range(taken.first, taken.first + count))
-    fence = PendingFence(tuple(stored_ids([collection])))
+    fence = PendingFence(tuple(stored_ids([collection])), is_retained)
     record = CollectionRecord(next(ids), old.model, old.options, old.created_ms, is_truncated=True, pending_fence=fence)
     if old.options.change_images:  # active at once: nobody can write under the new id without knowing its log
         record = replace(record, change_log=ChangeLog(prefix_placed(next(ids)) if slot is None else next(ids), ORIGIN))

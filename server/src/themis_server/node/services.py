@@ -225,6 +225,7 @@ def build_services(components: Components) -> Services:
             me, config.backup, gateway, components.store, clock, components.instruments, components.keyring
         )
     broadcast = CatalogBroadcast(gateway, components.node_calls)
+    gateway.pending_fences.notify_nodes = broadcast.await_nodes
     retention = ScheduledDropRetention(gateway, components.store, broadcast, schedule, clock)
     changes = CatalogChanges(
         components.freshness,
@@ -310,7 +311,7 @@ def build_services(components: Components) -> Services:
         CatalogHandlers(
             gateway,
             changes,
-            CollectionChanges(gateway, broadcast, search_status.of),
+            CollectionChanges(gateway, changes, broadcast, search_status.of),
             clock,
             auto_create_collections=config.catalog.auto_create_collections,
             strict_json=limits.strict_json,

@@ -39,7 +39,7 @@ async def run_operation(
         content.feed_eof()
     headers = {"Content-Type": "application/json", **({} if key is None else {"Idempotency-Key": key})}
     collections = CollectionChanges(
-        node.gateway, CatalogBroadcast(node.gateway, NodeCalls(None, node.clock)), _no_search_indexes
+        node.gateway, node.changes, CatalogBroadcast(node.gateway, NodeCalls(None, node.clock)), _no_search_indexes
     )
     served = CatalogHandlers(
         node.gateway, node.changes, collections, node.clock, auto_create_collections=True, strict_json=False

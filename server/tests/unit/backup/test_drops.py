@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
+from server.tests.unit.api.test_catalog import run_operation
 from server.tests.unit.backup.test_moves import Node as MovingNode
 from server.tests.unit.backup.transfer import back_up, documents, restore
 from server.tests.unit.inprocess import RETENTION_MS, InProcess, refused
@@ -39,6 +40,7 @@ USERS = Selection("app/users")
 def _retain(node: InProcess, schedule: BackupSchedule | None, wait_s: float = 0, peers=None) -> ScheduledDropRetention:
     broadcast = CatalogBroadcast(node.gateway, NodeCalls(peers, node.clock))
     drops = ScheduledDropRetention(node.gateway, node.store, broadcast, schedule, node.clock, wait_s)
+    node.gateway.pending_fences.notify_nodes = broadcast.await_nodes
     node.handlers = {**node.handlers, **broadcast.handlers()}
     node.changes = CatalogChanges(
         node.catalog_sync, node.store, node.shards, node.clock, retention_ms=RETENTION_MS, drops=drops
@@ -92,6 +94,30 @@ async def test_the_last_writes_survive_a_drop_a_crash_and_later_backups(whole_na
         assert await documents(target) == {1: b"{}", 2: b'{"late":1}'}
     async with _restored(tmp_path, Selection("app/cpu")) as target:
         assert await target.find("cpu") == points
+
+
+@pytest.mark.parametrize("by_restore", [False, True])
+async def test_the_last_writes_survive_a_truncate_or_an_overwrite(by_restore: bool, tmp_path: Path) -> None:
+    repository = open_repository(str(tmp_path))
+    async with InProcess() as node:
+        await put(node, 1)
+        await _schedule(node, tmp_path).run_once()
+        await put(node, 2)
+        if by_restore:
+            await restore(node, repository, repository.manifest(repository.finished()[0]), overwrite=True)
+        else:
+            await run_operation(node, "truncateCollection", "app", "users")
+        await put(node, 3)
+        await node.crash()
+        schedule = _schedule(node, tmp_path)
+        await node.changes.finish_drops()
+        node.clock.advance(3600)
+        await schedule.run_once()
+        await node.changes.finish_drops()
+        assert not await node.catalog.unfinished_drops()
+    for selection, numbers in ((USERS._replace(dropped=True), {1, 2}), (USERS, {1, 3} if by_restore else {3})):
+        async with _restored(tmp_path, selection) as target:
+            assert set(await documents(target)) == numbers
 
 
 async def test_dropped_data_moves_with_its_ranges(tmp_path: Path) -> None:
@@ -208,7 +234,8 @@ async def test_points_from_a_stale_catalog_go_to_the_next_collection(
         assert [series["time"] for series in await node.find("cpu")] == [[2]]
 
 
-async def test_concurrent_writes_are_in_the_backup_or_in_the_next_collection(tmp_path: Path) -> None:
+@pytest.mark.parametrize("operation", ["dropCollection", "truncateCollection"])
+async def test_concurrent_writes_are_in_the_backup_or_in_the_next_collection(operation: str, tmp_path: Path) -> None:
     """Only one node has a destination, and another one drops."""
     acknowledged, numbers, stop = list[int](), itertools.count(), asyncio.Event()
 
@@ -225,7 +252,7 @@ async def test_concurrent_writes_are_in_the_backup_or_in_the_next_collection(tmp
         writers = asyncio.gather(*map(write, nodes))
         await cluster.until(lambda: len(acknowledged) > 10)
         before, old = set(acknowledged), second.catalog.collection("app", "users").id
-        await second.changes.drop_collection("app", "users", NO_EXTRAS)
+        await run_operation(second, operation, "app", "users")
         assert not [node for node in nodes if old in node.catalog.by_id]
         stop.set()
         await writers

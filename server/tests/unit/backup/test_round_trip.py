@@ -316,7 +316,7 @@ _COVERED = {
         "id model options created_ms points_expired_ms staged_for replaces converted change_log cascades"
         " is_truncated pending_fence"
     ),
-    "PendingFence": "replaced",
+    "PendingFence": "replaced is_retained",
     "CascadeRecord": "uuid id version started_ms expect owner is_decided documents delay renewals",
     # A backup leaves these three out; see unit/conversion.
     "Conversion": "state slot started_ms ended_ms entities error min_version obsolete",

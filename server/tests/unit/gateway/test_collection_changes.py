@@ -53,10 +53,12 @@ async def rename(shop, name, new, key=None):
     await run_operation(shop.node, "renameCollection", "app", name, body={"name": new}, key=key)
 
 
-async def commit_truncate(node, *names):
+async def commit_truncate(node, *names, is_retained=False):
     """Truncate as a node does that crashes right after its catalog transaction."""
     for name in names:
-        await collection_changes.truncate(node.catalog, node.catalog.collection("app", name), lambda _: NO_EXTRAS)
+        await collection_changes.truncate(
+            node.catalog, node.catalog.collection("app", name), lambda _: NO_EXTRAS, is_retained=is_retained
+        )
 
 
 async def stale_node(cluster):
@@ -229,6 +231,16 @@ async def node_that_missed_a_rename(cluster, read):
         await rename(Shop(node), name, f"old_{name}")
     await contract.populate(node, 2)
     return stale
+
+
+@pytest.mark.parametrize("read", [contract.get, contract.batch_get, contract.list_entities, contract.query_scan])
+async def test_a_stale_node_does_not_read_truncated_data_that_waits_for_a_backup(cluster, lease_time, read):
+    await contract.prepare(cluster, read, 8)
+    await cluster.nodes["node-5"].gateway.catalog_lease.renew()
+    stale, node = await stale_node(cluster), cluster.nodes["node-1"]
+    await commit_truncate(node, "users", "cpu", is_retained=True)
+    await contract.populate(node, 2)
+    assert contract.is_current(read, await read(stale), 2)
 
 
 def lose_metadata(node):
