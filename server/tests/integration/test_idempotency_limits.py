@@ -78,3 +78,26 @@ def test_unmarked_keys_of_older_sdks_are_never_refused_and_evict_only_their_own_
                 assert [is_replayed(tenant, key) for _ in range(2)] == [False, True]
             assert not is_replayed(f"{tenant}_busy", uuid4().hex)
         assert all([is_replayed(*one) for one in own])
+
+
+@pytest.mark.parametrize("kind", ["transaction", "delete", "delete_by_key", "detached"])
+def test_a_refusal_names_the_limit(endpoint, kind):
+    urn = f"urn:themis:document:{kind}:rows:{uuid4()}"
+    by_key = f"/namespaces/{kind}/collections/rows/entities/{urn[-36:]}"
+    method, path, body = {
+        "transaction": ("POST", "/transactions", {"operations": [{"op": "put", "urn": urn, "doc": {}}]}),
+        "delete": ("DELETE", f"/entity/{urn}", None),
+        "delete_by_key": ("DELETE", by_key, None),
+        "detached": ("POST", "/query/detached", {"query": "RETURN 1", "namespace": kind}),
+    }[kind]
+    with httpx.Client(base_url=endpoint, timeout=60) as client:
+
+        def send(number):
+            client.put(f"/entity/{urn}", json={}).raise_for_status()
+            return client.request(method, path, json=body, headers={"Idempotency-Key": f"{kind}-{number}"})
+
+        for number in range(LIMIT):
+            send(number).raise_for_status()
+        problem = send(LIMIT).json()
+        assert (problem["code"], problem["quota"], problem["limit"]) == ("quota_exceeded", "idempotency_keys", LIMIT)
+        assert "Idempotency-Replayed" in send(0).headers

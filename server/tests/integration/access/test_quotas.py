@@ -149,6 +149,7 @@ WRITES = sorted(
     {*_declaring("quota_exceeded"), "batchPut"}
     - {"createCollection", "adminRestore", "adminRestoreChunk"}
     - {"createIndex", "createNamespace", "truncateCollection"}  # their limit is the ids of a colocated namespace
+    - {"deleteEntity", "deleteByKey", "startQuery"}  # theirs is in test_idempotency_limits.py
 )
 
 
