@@ -134,6 +134,11 @@ async def test_ids_and_a_filter_must_both_match(store: ThemisVectorStore) -> Non
     assert ids(store.similarity_search("cat")) == ["lynx", "dog", "stone"]
 
 
+def test_nothing_is_above_a_null_bound(store: ThemisVectorStore) -> None:
+    store.delete(filter={"legs": {"$gt": None}})
+    assert len(store.get_by_ids(list(ANIMALS))) == 4
+
+
 def test_a_delete_that_is_not_understood_deletes_nothing(store: ThemisVectorStore) -> None:
     malformed: list[Any] = [{}, {"$or": []}, {"$and": [{}]}, {"$nor": [{"legs": 4}]}, {"$not": [{"legs": 4}]}, "legs"]
     malformed += [{"legs": {"$neq": 4}}, {"legs": {"gte": 4}}, {"legs": {"$nin": None}}, {"legs": {"$not": 4}}]

@@ -82,8 +82,7 @@ class Condition:
             return f"{attribute} {_MEMBERSHIPS[operator]} {self._bind(values)}"
         bound = self._bind(value)
         # AQL also orders values across types: a missing year would be less than 2020, and any string greater.
-        same_type = "" if value is None else f"TYPENAME({attribute}) == TYPENAME({bound}) && "
-        return f"{same_type}{attribute} {_RANGES[operator]} {bound}"
+        return f"TYPENAME({attribute}) == TYPENAME({bound}) && {attribute} {_RANGES[operator]} {bound}"
 
     def _bind(self, value: Any) -> str:
         name = f"p{len(self.params)}"

@@ -4,6 +4,8 @@ import json
 
 import pytest
 
+from server.tests.unit.coordinator.database import Database, is_commit
+from server.tests.unit.inprocess import InProcess
 from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.coordinator.documents import statements
@@ -93,6 +95,22 @@ def test_filters_at_the_limits_run(where):
 def test_a_sort_by_elements_is_refused(path):
     with pytest.raises(QueryError, match="cannot sort by the elements"):
         run(statements.find(selection({}), [path]))
+
+
+@pytest.mark.parametrize("writes_max", [100, 3], ids=["atomic", "in parts"])
+async def test_a_write_checks_a_document_again_that_changes_before_the_commit(writes_max):
+    async with InProcess() as node:
+        db, changed = Database(node), []
+        await db.transact({f"items/k{n}": {"flags": ["old"]} for n in range(9)})
+
+        async def hold(request):
+            if is_commit(request) and not changed:
+                changed.append(await db.put("items/k4", flags=["old", "hold"]))
+
+        delete = statements.delete_where(selection({"flags": {"$ne": "hold"}}, "checked"))
+        with pytest.raises(QueryError, match="items/k4 was not changed"):
+            await db.query(delete.text, delete.params, writes_max=writes_max, on_request=hold)
+        assert "k4" in await db.rows("items")
 
 
 def pull(elements, operand, matching):

@@ -81,6 +81,8 @@ def _path_match(match: PathMatch, subject: str, params: BindParameters) -> str:
         return by_name if position is None else f"(IS_ARRAY(CURRENT) ? CURRENT[{position}] : {by_name})"
 
     parents = f"[{subject}]"
+    if (position := position_of(match.names[0])) is not None:  # `$elemMatch` reads a nested array as an object
+        parents = f"[IS_ARRAY({subject}) ? {_as_object(subject, position)} : {subject}]"
     for name, following in pairwise(match.names):
         value = member(name)
         inside = f"{value}[* FILTER IS_OBJECT(CURRENT)]"
@@ -92,8 +94,12 @@ def _path_match(match: PathMatch, subject: str, params: BindParameters) -> str:
         parents = f"FLATTEN({parents}[* RETURN IS_ARRAY({value}) ? {inside} : ({alone})])"
     test = conjunction(match.operands, params, "CURRENT")
     if (position := position_of(match.names[-1])) is not None:
-        holder = f'[LENGTH(CURRENT) > {position} ? {{"{position}": CURRENT[{position}]}} : {{}}]'
+        holder = f"[{_as_object('CURRENT', position)}]"
         test = (
             f"IS_ARRAY(CURRENT) ? {holder}[? ANY FILTER {conjunction(match.at_position, params, 'CURRENT')}] : {test}"
         )
     return f"{parents}[? ANY FILTER {test}]"
+
+
+def _as_object(array: str, position: int) -> str:
+    return f'(LENGTH({array}) > {position} ? {{"{position}": {array}[{position}]}} : {{}})'

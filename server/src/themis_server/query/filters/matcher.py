@@ -92,14 +92,19 @@ def _is_container(value: Any) -> bool:
 
 
 def _path_test(names: Sequence[str], by_name: _Test, at_position: _Test) -> _Test:
-    last, position = names[-1], position_of(names[-1])
-
     def holds(parent: Any) -> bool:
-        if position is None or not isinstance(parent, list):
-            return by_name(parent)
-        return at_position({last: parent[position]} if position < len(parent) else {})
+        return at_position(_as_object(parent, names[-1])) if isinstance(parent, list) else by_name(parent)
 
-    return lambda document: any(map(holds, _parents(document, names)))
+    # `$elemMatch` reads a nested array as an object.
+    return lambda subject: any(map(holds, _parents(_as_object(subject, names[0]), names)))
+
+
+def _as_object(value: Any, name: str) -> Any:
+    """Return an array as an object with the element that a name stands for, if any. Other values stay."""
+    if not isinstance(value, list):
+        return value
+    position = position_of(name)
+    return {} if position is None or position >= len(value) else {name: value[position]}
 
 
 def _parents(parent: Any, names: Sequence[str]) -> Iterator[Any]:
@@ -108,11 +113,9 @@ def _parents(parent: Any, names: Sequence[str]) -> Iterator[Any]:
     if not rest:
         yield parent
         return
-    value = member_at(parent, [name])
-    if isinstance(parent, list) and (position := position_of(name)) is not None:
-        value = parent[position] if position < len(parent) else None
-        if not _is_container(value):
-            return
+    value = member_at(_as_object(parent, name), [name])
+    if isinstance(parent, list) and not _is_container(value):
+        return
     children = [value]
     if isinstance(value, list):
         children = [element for element in value if isinstance(element, dict)]
