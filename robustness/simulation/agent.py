@@ -74,7 +74,7 @@ class Agent:
         assert first is not None
         self.view = process.loop.inside(lambda: TopologyView(first))
         self.store = process.loop.inside(
-            lambda: EmbeddedStore(node.state, self._change, self._linearize, catch_up_s=2.0)
+            lambda: EmbeddedStore(node.state, self._change, self._linearize, catch_up_s=2.0, has_etcd_limits=True)
         )
         self.keeper = TopologyManager(self.store, self.view, self._fence, self.me)
         self._told: Topology | None = None

@@ -263,3 +263,44 @@ def test_a_restored_etcd_is_given_what_the_nodes_know_and_nothing_is_lost(on_etc
     until(lambda: cluster.admin("status").returncode == 0, "a cluster without findings")
     cluster.stop(first)
     assert "nothing to write back" in write_back(first, "--yes").stdout
+
+
+def test_a_node_that_missed_the_lost_changes_gives_out_no_collection_id_again(on_etcd: Cluster) -> None:
+    cluster = on_etcd
+    (member,) = cluster.state.etcd
+    first, second, stale = cluster.nodes
+    backup, name = Path(cluster.state.dir, "backup"), urn(1, "late")
+    cluster.stop(stale)
+    process.send(member, signal.SIGTERM)
+    assert process.wait_gone(member)
+    shutil.copytree(member.data, backup)
+    etcd.start([member])
+    until(lambda: cluster.put(first, name, {"a": 1}).is_success, "a collection that the backup lacks")
+    assert cluster.get(second, name).status_code == 200
+
+    # Everything stops, and the node that knows least is the first to start.
+    cluster.stop(first)
+    cluster.stop(second)
+    process.send(member, signal.SIGTERM)
+    assert process.wait_gone(member)
+    shutil.rmtree(member.data)
+    shutil.copytree(backup, member.data)
+    etcd.start([member])
+    cluster.start(stale)
+    assert "a majority of the nodes must confirm" in create(cluster, stale, "other").json()["detail"]
+    for _ in range(50):  # takes the revisions past those that the others have seen
+        assert cluster.ask(stale, "POST", "/api/admin/join-tokens", json={}).is_success
+
+    cluster.start(second)
+    for node in (stale, second):
+        assert create(cluster, node, "other").json()["code"] == "metadata_outdated"
+    assert cluster.get(stale, name).json()["code"] == "metadata_outdated"
+
+    done = write_back(first, "--yes")
+    assert done.returncode == 0, done.stdout + done.stderr
+    cluster.start(first)
+    cluster.whole()
+    assert create(cluster, stale, "other").status_code == 201
+    for node in cluster.nodes:
+        assert cluster.get(node, name).status_code == 200
+        assert cluster.get(node, urn(1, "other")).status_code == 404

@@ -240,7 +240,7 @@ class InProcess:
         limits = DispatchLimits(self._leader_wait_s, self._timeout_s)
         self.dispatcher = Dispatcher(self.routing, self.routing_changes, SystemClock(), limits, self._hedge)
         self.metadata = MetadataGroup(self.routing, self.dispatcher, patience_s=self._leader_wait_s)
-        self.store = EmbeddedStore(self.state, self.metadata.change, self.metadata.linearize)
+        self.store = EmbeddedStore(self.state, self.metadata.change, self.metadata.linearize, has_etcd_limits=True)
         self.catalog = Catalog(self.store, **self._auto)
         self.catalog_sync = CatalogSync(self.catalog, lambda: self.metadata.is_alone, clock)
         self.shards = Shards(self.routing, self.dispatcher, SystemClock())

@@ -17,6 +17,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
 from themis_server.metadata.access import CHANGED, TOKENS, TokenRecord, UserRecord
 from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.limits import batches
 from themis_server.metadata.store import Delete, Put
 from themis_server.observability.log import get_logger
 from themis_server.security.passwords import is_same_password
@@ -33,7 +34,7 @@ _KEPT_MS: Final = 86_400_000
 """How long an expired token is kept. Deleting it stops the queries that it began."""
 _SWEEP_S: Final = 60.0
 _DELETES_MAX: Final = 100
-"""Per transaction; etcd takes 128 operations."""
+"""Along with one new token."""
 
 _log = get_logger(__name__).limited()
 
@@ -173,8 +174,8 @@ class Credentials:
             for token_id, token in records.tokens.items()
             if token.expires_ms <= kept_ms or records.holder(token) is None
         ]
-        for start in range(0, len(ended), _DELETES_MAX):
-            await self._commit(ended[start : start + _DELETES_MAX])
+        for batch in batches(ended):
+            await self._commit(batch)
 
     def _check_manages(self, caller: Principal, name: str) -> None:
         if not self._users.is_self(caller, name):

@@ -18,6 +18,7 @@ import msgspec
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.maintenance.constraint_recovery import ConstraintReport
+from themis_server.metadata.high_water_mark import HighWaterMark
 from themis_server.peer.identity import Identity
 from themis_server.replication.outcome import NotLeader
 from themis_server.replication.views import GroupStatus
@@ -47,11 +48,20 @@ class MetadataSeen(msgspec.Struct, frozen=True):
         revision: The highest store revision seen.
         last_change: The revision of the last change made by a node of this cluster.
         catalog: A digest of the cached catalog (`local_cache.fingerprint`).
+        marker: The revision of the node's marker; 0 before release 0.6.
+        catalog_revision: That of the last change in the cached catalog; 0 before release 0.6.
     """
 
     revision: int = 0
     last_change: int = 0
     catalog: str = ""
+    marker: int = 0
+    catalog_revision: int = 0
+
+    @property
+    def mark(self) -> HighWaterMark:
+        """The revisions that the store must have reached."""
+        return HighWaterMark(self.revision, self.last_change, self.marker)
 
 
 class NodeStatus(msgspec.Struct, frozen=True):

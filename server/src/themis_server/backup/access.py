@@ -15,7 +15,6 @@ from msgspec.structs import replace
 
 from themis_server.backup.definitions import Access
 from themis_server.backup.errors import listed
-from themis_server.backup.publication import OPERATIONS_MAX
 from themis_server.metadata.access import (
     CHANGED,
     GRANTS_MAX,
@@ -29,7 +28,8 @@ from themis_server.metadata.access import (
     UserRecord,
 )
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog
-from themis_server.metadata.store import Put
+from themis_server.metadata.limits import batches
+from themis_server.metadata.store import Delete, Put
 from themis_server.security.rights import ALL, Grant
 
 _STRICTNESS: Final = get_args(Mode)
@@ -70,8 +70,8 @@ class AccessRestore:
         """Add the missing users and grants; return notes for the operator."""
         # These keep an older backup from bringing back users that this one knows as removed.
         tombstones = [Put(REMOVED + name, b"{}") for name in self._access.removed if name not in self._live.removed]
-        for start in range(0, len(tombstones), OPERATIONS_MAX):
-            await self._commit(tombstones[start : start + OPERATIONS_MAX])
+        for batch in batches(tombstones):
+            await self._commit(batch)
         tokens: defaultdict[str, dict[str, TokenRecord]] = defaultdict(dict)
         for token_id, token in self._access.tokens.items():
             tokens[token.user][token_id] = token
@@ -152,7 +152,7 @@ class AccessRestore:
     def _note_grant(self, note: str, name: str, grant: Grant) -> None:
         self._notes[note].append(f"{name} as {grant.role} in {grant.namespace}")
 
-    async def _commit(self, puts: Sequence[Put], mode: Mode | None = None) -> None:
+    async def _commit(self, puts: Sequence[Put | Delete], mode: Mode | None = None) -> None:
         """Commit unless a user or a grant has changed since the cached state from which `puts` were planned."""
         marks = [Put(MODE, msgspec.json.encode(mode or self._live.mode)), Put(CHANGED, b"{}")]
         await self._catalog.commit({MODE: self._live.revision}, [*puts, *marks], NO_EXTRAS)

@@ -34,7 +34,7 @@ from themis_server.metadata.registry import Registry
 from themis_server.metadata.store import Delete, Put
 
 OPERATIONS_MAX: Final = 120
-"""Per transaction; etcd allows 128 by default."""
+"""Per transaction, unless one collection needs more."""
 _BYTES_MAX: Final = 512 << 10
 
 

@@ -33,6 +33,7 @@ from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedNam
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection, TransactionExtras
 from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord
+from themis_server.metadata.limits import batches
 from themis_server.metadata.store import Delete, MetadataStore, Put, Value
 from themis_server.security.rights import SYSTEM
 
@@ -123,8 +124,8 @@ class Restorer:
         notes += await self._drop_notes(plan)
         notes += await self._restore_access(plan, prefix)  # last: the mode may lock the caller out
         keys = [f"{prefix}{position}" for position in (_NEW, *range(len(ids)))]
-        for start in range(0, len(keys), publication.OPERATIONS_MAX):
-            await self._store.transaction({}, list(map(Delete, keys[start : start + publication.OPERATIONS_MAX])))
+        for batch in batches(map(Delete, keys)):
+            await self._store.transaction({}, batch)
         return RestoreStatus("done", chunks, 1.0, notes)
 
     async def load(self, restore_id: str, position: int, number: int, data: bytes) -> None:

@@ -17,13 +17,12 @@ from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras, namespace_key
 from themis_server.metadata.foreign_key_changes import check_collection_drop
+from themis_server.metadata.limits import batches
 from themis_server.metadata.registry import marker_key
 from themis_server.metadata.store import Delete, MetadataStore, Put, Value
 
 _IDEMPOTENCY_PREFIX = "/idempotency/"
 _RETRIES_MAX = 4
-_DELETES_MAX = 100
-"""Per transaction; etcd allows 128 operations by default."""
 _BACKOFF_S = 0.001
 _LOST_RACE = {
     ErrorCode.NAMESPACE_EXISTS,
@@ -179,8 +178,8 @@ class CatalogChanges:
         now_ms = self._clock.unix_ms()
         listing = await self._store.list(_IDEMPOTENCY_PREFIX)
         due = [key for key, value in listing.values.items() if _decoder.decode(value.data).expires_ms <= now_ms]
-        for start in range(0, len(due), _DELETES_MAX):
-            await self._store.transaction({}, [Delete(key) for key in due[start : start + _DELETES_MAX]])
+        for batch in batches(map(Delete, due)):
+            await self._store.transaction({}, batch)
 
     async def drop_collection(self, namespace: str, name: str, extras: TransactionExtras) -> None:
         """Drop a collection and remove its data from every shard."""

@@ -32,7 +32,7 @@ REMOVED: Final = ROOT + "removed/"
 CHANGED: Final = ROOT + "changed"
 
 TOKEN_WRITES_MAX: Final = 32
-"""Per transaction; etcd takes 128 operations."""
+"""Per transaction, since all tokens together may exceed its size limit."""
 USERS_MAX: Final = 1000
 GRANTS_MAX: Final = 256
 """Per user."""

@@ -43,6 +43,7 @@ from themis_server.metadata.collection import Collection as Collection
 from themis_server.metadata.collection_ids import COUNTERS, IdAllocator
 from themis_server.metadata.foreign_keys import ForeignKeys, collect_keys
 from themis_server.metadata.graphs import graph_registry
+from themis_server.metadata.limits import batches
 from themis_server.metadata.quotas import check_collections
 from themis_server.metadata.registry import marker_key
 from themis_server.metadata.saved_queries import query_registry
@@ -153,7 +154,7 @@ class Catalog:
         self.quotas.clear()  # others hold this object
         for key, value in listing.values.items():
             self._apply(key, value.data, value.revision)
-        self.changed_at = max([value.revision for value in listing.values.values()], default=0)
+        self.changed_at = listing.changed_at
         self.barrier.advance(listing.revision)
 
     async def follow(self) -> None:
@@ -515,7 +516,8 @@ class Catalog:
 
     async def end_drop(self, ids: Sequence[int]) -> None:
         """Record that every shard has removed the data of these dropped collections."""
-        await self._store.transaction({}, [Delete(f"{_DROPPING}{collection_id}") for collection_id in ids])
+        for batch in batches([Delete(f"{_DROPPING}{collection_id}") for collection_id in ids]):
+            await self._store.transaction({}, batch)
 
     async def unfinished_drops(self) -> list[int]:
         """Return the ids of dropped collections whose data may remain because a node stopped during the drop."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -17,6 +17,7 @@ from themis_server.metadata.store import MetadataStore
 CHANGED: Final = "/catalog/changed"
 CATCH_UP_S: Final = 5.0
 _CONFLICT_CATCH_UP_S: Final = 1.0
+_READS_MAX: Final = 16
 
 
 class CatalogBarrier:
@@ -92,8 +93,10 @@ class CatalogBarrier:
                 ErrorCode.METADATA_UNAVAILABLE, "this node lags behind the metadata", retry_after_s=1
             ) from None
 
-    async def catch_up(self, keys: Iterable[str]) -> None:
+    async def catch_up(self, keys: Collection[str]) -> None:
         """Wait briefly until this node has seen the current values of the keys."""
+        if len(keys) > _READS_MAX:
+            keys = [CHANGED]
         values = await asyncio.gather(*[self._store.get(key) for key in keys])
         latest = max((value.revision for value in values if value is not None), default=0)
         with contextlib.suppress(ThemisServerError):

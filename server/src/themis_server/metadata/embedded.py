@@ -13,6 +13,7 @@ from contextlib import contextmanager, suppress
 from itertools import takewhile
 
 from themis_server.errors import ErrorCode, ThemisServerError, data_damaged
+from themis_server.metadata.limits import fits_etcd
 from themis_server.metadata.store import Compacted, Delete, LeaseLost, Listing, Put, Value, WatchEvent
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import (
@@ -55,6 +56,7 @@ class EmbeddedStore:
             `ThemisServerError` (no_leader: nothing happened; outcome_unknown).
         barrier: Returns once the replica has everything acknowledged before the call; raises likewise.
         catch_up_s: How long to wait for a committed change to reach the local replica.
+        has_etcd_limits: Whether to reject the transactions that etcd would reject; for tests.
 
     The node calls `publish` with the changes applied by the state machine of group 0, before the proposer gets its
     response, and `on_snapshot_installed` after a snapshot.
@@ -67,7 +69,9 @@ class EmbeddedStore:
         barrier: Callable[[], Awaitable[object]] = _no_barrier,
         *,
         catch_up_s: float = _CATCH_UP_S,
+        has_etcd_limits: bool = False,
     ) -> None:
+        self._has_etcd_limits = has_etcd_limits
         self._engine = engine
         self._propose = change
         self._barrier = barrier
@@ -112,6 +116,9 @@ class EmbeddedStore:
 
     async def transaction(self, compares: dict[str, int], ops: Sequence[Put | Delete]) -> int | None:
         """Make all changes if every key is at the revision given; return the new revision, None if one is not."""
+        if self._has_etcd_limits and not fits_etcd(compares, ops):
+            detail = f"{len(compares)} comparisons and {len(ops)} operations exceed etcd's --max-request-bytes"
+            raise ThemisServerError(ErrorCode.METADATA_UNAVAILABLE, detail)
         changes = tuple(
             MetadataOp(op.key, op.data, op.lease) if isinstance(op, Put) else MetadataOp(op.key, None) for op in ops
         )

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from typing import Protocol
 
@@ -85,9 +85,17 @@ class CachingStore:
         store: The underlying store.
         local: Persists the copy.
         prefix: The prefix to cache, for example `/catalog/`.
+        admit: Raises if a transaction must not be sent.
     """
 
-    def __init__(self, store: MetadataStore, local: LocalCache, prefix: str) -> None:
+    def __init__(
+        self,
+        store: MetadataStore,
+        local: LocalCache,
+        prefix: str,
+        admit: Callable[[Sequence[Put | Delete]], Awaitable[None]] | None = None,
+    ) -> None:
+        self._admit = admit
         self._store = store
         self._local = local
         self._prefix = prefix
@@ -124,6 +132,8 @@ class CachingStore:
 
     async def transaction(self, compares: dict[str, int], ops: Sequence[Put | Delete]) -> int | None:
         """Change the store."""
+        if self._admit is not None:
+            await self._admit(ops)
         return await self._store.transaction(compares, ops)
 
     async def watch(self, prefix: str, after_revision: int) -> AsyncIterator[WatchEvent]:
@@ -150,6 +160,12 @@ class CachingStore:
         """The `fingerprint` of the copy."""
         listing = self._cached_listing()
         return fingerprint({} if listing is None else {key: value.data for key, value in listing.values.items()})
+
+    @property
+    def changed_at(self) -> int:
+        """The revision of the newest value in the copy."""
+        listing = self._cached_listing()
+        return 0 if listing is None else listing.changed_at
 
     def flush(self) -> None:
         """Save pending changes now, at shutdown. On a full disk the older copy stays."""

@@ -34,6 +34,11 @@ class Listing:
     values: dict[str, Value]
     revision: int
 
+    @property
+    def changed_at(self) -> int:
+        """The revision of the newest value."""
+        return max([value.revision for value in self.values.values()], default=0)
+
 
 @dataclass(frozen=True, slots=True)
 class Put:
@@ -90,7 +95,7 @@ class MetadataStore(Protocol):
         """Apply all operations if every key is at the given revision, where 0 means "does not exist".
 
         Return the new revision, or None if a comparison failed or a lease has ended. Watchers of the same store object
-        may not have seen the change yet when this returns.
+        may not have seen the change yet when this returns. See `metadata.limits` for its size.
         """
         ...
 

@@ -3,6 +3,9 @@
 Every node rejects a rolled-back store (`fencing`), but the changes since the backup are not lost: each node caches the
 last topology and catalog it saw. The node with the newest state writes them back, with an epoch and revisions above any
 that a node has seen, after which all nodes accept the store again.
+
+Revisions and epochs are comparable only within one history. A node that missed the lost changes may have followed the
+restored store to higher ones, and is still the older one.
 """
 
 from __future__ import annotations
@@ -13,12 +16,13 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.metadata import catalog, fencing
+from themis_server.metadata import access, catalog, fencing
 from themis_server.metadata.catalog_barrier import CHANGED
 from themis_server.metadata.collection_ids import COUNTERS, skip_ids
+from themis_server.metadata.high_water_mark import MARKERS, WRITTEN_BACK, HighWaterMark, StoreMarks
 from themis_server.metadata.local_cache import LocalCache, fingerprint, load_listing
 from themis_server.metadata.store import Delete, Listing, Put
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology import KEY, Topology, encode
 
 EPOCHS_SKIPPED: Final = 1000
 """Used when a node that may have newer state was excluded."""
@@ -34,12 +38,16 @@ class CachedMetadata(NamedTuple):
         catalog: The catalog, by key.
         revision: The highest store revision it has seen.
         last_change: The revision of the last change of this cluster that it has seen.
+        marker: The revision of its marker.
+        catalog_revision: The revision of the last change in its catalog.
     """
 
     topology: Topology
     catalog: Mapping[str, bytes]
     revision: int
     last_change: int
+    marker: int = 0
+    catalog_revision: int = 0
 
     def is_behind(self, other: PeerState) -> bool:
         """Return whether another node has newer state than this one.
@@ -48,7 +56,11 @@ class CachedMetadata(NamedTuple):
         """
         if other.epoch is None or other.epoch > self.topology.epoch:
             return True
-        return other.last_change > self.last_change and other.catalog != fingerprint(self.catalog)
+        if other.catalog == fingerprint(self.catalog):
+            return False
+        if other.catalog_revision not in (0, self.catalog_revision):  # a node's copy may lag behind its mark
+            return other.catalog_revision > self.catalog_revision
+        return other.last_change > self.last_change
 
 
 class PeerState(NamedTuple):
@@ -59,6 +71,8 @@ class PeerState(NamedTuple):
     revision: int = 0
     last_change: int = 0
     catalog: str = ""
+    marker: int = 0
+    catalog_revision: int = 0
 
 
 class StoreState(NamedTuple):
@@ -69,16 +83,22 @@ class StoreState(NamedTuple):
     catalog: Listing
     revision: int
     last_change: int
+    markers: Mapping[str, int] = {}
+
+    def lacks(self, node_id: str, node: CachedMetadata | PeerState) -> bool:
+        """Return whether a node has seen changes that the store does not have."""
+        seen = HighWaterMark(node.revision, node.last_change, node.marker)
+        return StoreMarks(self.revision, self.last_change, self.markers).lacks(node_id, seen)
 
 
-def load_cached(local: LocalCache, seen: tuple[int, int]) -> CachedMetadata | None:
+def load_cached(local: LocalCache, seen: HighWaterMark) -> CachedMetadata | None:
     """Return a node's cached metadata, or None if it has never seen a topology; `seen` is its high-water mark."""
     topology = fencing.Fence(local).seen
     if topology is None or not topology.tokens:
         return None
     listing = load_listing(local, catalog.ROOT)
     values = {} if listing is None else {key: value.data for key, value in listing.values.items()}
-    return CachedMetadata(topology, values, *seen)
+    return CachedMetadata(topology, values, *seen, catalog_revision=0 if listing is None else listing.changed_at)
 
 
 @dataclass(frozen=True)
@@ -90,12 +110,14 @@ class Comparison:
         stored: The contents of the store.
         others: The other nodes of the topology.
         without: The nodes that the operator excludes.
+        me: This node.
     """
 
     cached: CachedMetadata
     stored: StoreState
     others: Sequence[PeerState]
     without: frozenset[str]
+    me: str = ""
 
     @property
     def responders(self) -> list[PeerState]:
@@ -108,16 +130,16 @@ class Comparison:
         stored, epoch = self.stored, self.cached.topology.epoch
         if stored.topology is None or stored.topology.epoch < epoch:
             return True
-        seen = [(other.revision, other.last_change) for other in self.responders]
-        seen.append((self.cached.revision, self.cached.last_change))
-        return any(revision > stored.revision or last > stored.last_change for revision, last in seen)
+        return stored.lacks(self.me, self.cached) or any(stored.lacks(one.node_id, one) for one in self.responders)
 
     def rejection_reason(self) -> str:
         """Return why the write-back is unsafe; empty if it is safe."""
         local_copy, stored = self.cached.topology, self.stored.topology
         if stored is not None and stored.cluster and local_copy.cluster and stored.cluster != local_copy.cluster:
             return f"the store belongs to another cluster: {stored.cluster}, this node belongs to {local_copy.cluster}"
-        if stored is not None and stored.epoch > local_copy.epoch:
+        is_ahead = self.stored.lacks(self.me, self.cached)
+        followers = [one for one in self.responders if is_ahead and not self.stored.lacks(one.node_id, one)]
+        if stored is not None and stored.epoch > local_copy.epoch and not (followers or (is_ahead and self.without)):
             return f"the store's topology has epoch {stored.epoch}, which is newer than this node's {local_copy.epoch}"
         unknown = self.without - {other.node_id for other in self.others}
         if unknown:
@@ -130,9 +152,30 @@ class Comparison:
                     f"{other.node_id} is not responding and may have newer metadata: start it, or exclude it "
                     f"(--without {other.node_id}) if it is lost"
                 )
-            if self.cached.is_behind(other):
+            if other in followers:
+                if diverged := self._diverged_keys():
+                    return (
+                        f"{other.node_id} has used the restored etcd, where {len(diverged)} entries have "
+                        f"changed since, such as {diverged[0]}: discard those changes with --without {other.node_id}, "
+                        f"or write back from there with --without {self.me}"
+                    )
+            elif self.cached.is_behind(other) or (not is_ahead and self.stored.lacks(other.node_id, other)):
                 return f"{other.node_id} has newer metadata: start this node, stop that one, and write back from there"
         return ""
+
+    def _diverged_keys(self) -> list[str]:
+        """Return the definitions, users and placement that the store has changed in a history of its own."""
+        cached, ignored = self.cached, (*COUNTERS, CHANGED, access.TOKENS, access.CHANGED)
+        keys = [
+            key
+            for key, value in self.stored.catalog.values.items()
+            if value.revision > cached.catalog_revision
+            and value.data != cached.catalog.get(key)
+            and not key.startswith(ignored)
+        ]
+        own, stored = cached.topology, self.stored.topology or cached.topology
+        placements = [(one.tokens, [shard.voters for shard in one.shards]) for one in (own, stored)]
+        return [KEY, *keys] if stored.epoch >= own.epoch and placements[0] != placements[1] else keys
 
     @property
     def revision(self) -> int:
@@ -145,7 +188,8 @@ class Comparison:
         local_copy = self.cached.topology
         responded = {other.node_id for other in self.responders}
         all_responded = all(other.node_id in responded for other in self.others)
-        highest = max([local_copy.epoch, *(other.epoch or 0 for other in self.others)])
+        stored = self.stored.topology or local_copy
+        highest = max([local_copy.epoch, stored.epoch, *(other.epoch or 0 for other in self.others)])
         return msgspec.structs.replace(local_copy, epoch=highest + (1 if all_responded else EPOCHS_SKIPPED))
 
     def catalog(self) -> list[Put | Delete]:
@@ -156,8 +200,15 @@ class Comparison:
             if key.startswith(COUNTERS):
                 desired[key] = max(desired.get(key, value.data), value.data, key=int)
         desired |= skip_ids(desired.get)
+        desired.pop(CHANGED, None)  # see `completion`
         puts: list[Put | Delete] = [Put(key, data) for key, data in sorted(desired.items())]
-        return [*puts, *(Delete(key) for key in sorted(stored.keys() - desired.keys()))]
+        return [*puts, *(Delete(key) for key in sorted(stored.keys() - desired.keys() - {CHANGED}))]
+
+    def completion(self) -> list[Put]:
+        """Return the last transaction, after which every node accepts the store and loads it anew."""
+        topology = self.topology()
+        markers = [Put(MARKERS + node.node_id, b"") for node in topology.nodes]
+        return [Put(KEY, encode(topology)), Put(CHANGED, b"{}"), Put(WRITTEN_BACK, b""), *markers]
 
     def differences(self) -> tuple[int, int, int]:
         """Return how many catalog entries are missing from the store, differ, and exist only in the store."""

@@ -19,6 +19,7 @@ not depend on how they work.
     membership           detects removal from the cluster, and split brain
     metadata_service     topology, catalog, registration and the placement controller
     external_store       the metadata in etcd
+    rollback_guard       compares etcd with what the other nodes have seen
     services             the gateway, query services and HTTP handlers
     health, watchdog     give up leadership on a bad disk or a blocked event loop
     gauges, cluster_gauges, group_stats, driver_observer    metrics collection

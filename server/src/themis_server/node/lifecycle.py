@@ -36,7 +36,6 @@ from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.embedded import EmbeddedStore
 from themis_server.metadata.fencing import Fence
 from themis_server.metadata.join import METHOD as JOIN
-from themis_server.metadata.local_cache import CachingStore
 from themis_server.metadata.placer.leaders import Transfer
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import Node as Entry
@@ -47,13 +46,7 @@ from themis_server.node.admin_reset import AdminReset
 from themis_server.node.catalog_cleanup import clean_catalog
 from themis_server.node.cluster_gauges import ClusterSources
 from themis_server.node.driver_observer import DriverObserver
-from themis_server.node.external_store import (
-    check_store_kind,
-    close,
-    initial_groups,
-    metadata_seen,
-    open_external_store,
-)
+from themis_server.node.external_store import EtcdService, check_store_kind, initial_groups, open_external_store
 from themis_server.node.first_start import FirstStart, renew_certificate
 from themis_server.node.gauges import Gauges
 from themis_server.node.group_stats import GroupStatsCollector
@@ -115,6 +108,7 @@ class Node:
         self._tasks: list[asyncio.Task[None]] = []
         self._edge: Edge | None = None
         self._port: PeerPort | None = None
+        self._etcd: EtcdService | None = None
         self._split_brain: str | None = None
         self.removed = asyncio.Event()
         """Set when this node was removed from the cluster and must be stopped."""
@@ -207,7 +201,8 @@ class Node:
         await asyncio.to_thread(thread.stop)
         if self._replication.snapshots is not None:
             await self._replication.snapshots.close()
-        await self._close_store()
+        if self._etcd is not None:
+            await self._etcd.close()
         self._stores.close(self._instruments)
         _log.info("node.stopped")
 
@@ -240,7 +235,7 @@ class Node:
         first = self._groups.recover_all(can_repair=True, is_state_lost=self._stores.state.is_lost)
         self._is_new = not first and self._fence.seen is None
         local = self._stores.local
-        self._external: MetadataStore | None = open_external_store(config, local)
+        self._external = open_external_store(config, local)
         self._first_start = FirstStart(config, local, self._stores.keys, is_new=self._is_new)
         if self._is_new and not config.cluster.join:
             first = self._groups.bootstrap(await initial_groups(self._external, self._stores.identity.shards))
@@ -290,11 +285,11 @@ class Node:
         self._reach = Dispatcher(routing, self._news, clock, dispatch_limits(config), hedge)
         self._metadata_group = MetadataGroup(routing, self._reach, patience_s=config.cluster.leader_wait_s)
         self._shards = Shards(routing, self._reach, clock)
-        self._store = self._make_store()
         self._node_calls = NodeCalls(calls, clock)
+        self._store = self._make_store()
         self._tokens = JoinTokens(self._store, clock)
         self._catalog = Catalog(
-            self._catalog_store(),
+            self._store if self._etcd is None else self._etcd.catalog_store,
             auto_create_namespaces=config.catalog.auto_create_namespaces,
             auto_create_collections=config.catalog.auto_create_collections,
         )
@@ -341,9 +336,7 @@ class Node:
             transfer=self._replication.transfer_leader,
             disk_free_bytes=lambda: self._stores.space.free_bytes,
             clock=clock,
-            metadata_seen=lambda: (
-                metadata_seen(self._external, self._caching_store) if self._external else MetadataSeen()
-            ),
+            metadata_seen=MetadataSeen if self._etcd is None else self._etcd.seen,
         )
         self._replication.serve_replicas()
         if self._port is not None:
@@ -370,6 +363,8 @@ class Node:
             self._spawn(name, run_forever(name, work))
         await self._repair.await_metadata()
         self._spawn("leaders", self._leaders.follow(self._news.announce))
+        if self._etcd is not None:
+            await self._etcd.check_peers()
         topology = await load_or_create(
             self._store,
             self._entry(),
@@ -393,21 +388,12 @@ class Node:
 
     def _make_store(self) -> MetadataStore:
         if self._external is not None:
+            me, local = self.config.node.id, self._stores.local
+            self._etcd = EtcdService(me, self._external, local, self._view, self._node_calls)
             return self._external
         store = EmbeddedStore(self._stores.state, self._metadata_group.change, self._metadata_group.linearize)
         self._replication.set_metadata_listener(store)
         return store
-
-    def _catalog_store(self) -> MetadataStore:
-        if self._external is None:
-            return self._store
-        self._caching_store = CachingStore(self._store, self._stores.local, "/catalog/")
-        return self._caching_store
-
-    async def _close_store(self) -> None:
-        if self._external is not None:
-            self._caching_store.flush()
-            await close(self._external)
 
     async def _join(self) -> None:
         """Join the cluster and wait for the metadata."""
@@ -484,6 +470,8 @@ class Node:
         indexing = IndexBuilder(self._replicas, self._catalog, self._groups.step_sizes)
         jobs["certificate-renewal"] = partial(renew_certificate, self.config, self._stores.keys, services.edge)
         jobs["indexing"] = partial(build_indexes, indexing, self._shards.routing)
+        if self._etcd is not None:
+            jobs |= self._etcd.tasks(lambda: self._metadata.is_controller)
         for name, work in jobs.items():
             self._spawn(name, run_forever(name, work))
         return services.edge
@@ -507,7 +495,7 @@ class Node:
                 health=lambda node_id: self._metadata.nodes.health(node_id),
                 degraded=lambda: self._report().health == "degraded",
                 is_controller=lambda: self._metadata.is_controller,
-                metadata_rejection=lambda: self._fence.rejection,
+                metadata_rejection=self._metadata_rejection,
                 clock=self._clock,
             ),
             self._shards.coalescer,
@@ -522,7 +510,10 @@ class Node:
 
     def _report(self) -> NodeReport:
         """Return this node's current report."""
-        return self._reporter.report(self._metadata.topology_manager.fence.rejection)
+        return self._reporter.report(self._metadata_rejection())
+
+    def _metadata_rejection(self) -> str:
+        return self._fence.rejection or ("" if self._external is None else self._external.rejection)
 
     async def _reconcile(self, topology: Topology) -> None:
         """Apply a topology to replicas, peers and routes."""

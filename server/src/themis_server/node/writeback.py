@@ -24,8 +24,7 @@ from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata import catalog, controller, writeback
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.fencing import Fence
-from themis_server.metadata.local_cache import InMemoryCache
-from themis_server.metadata.store import Put
+from themis_server.metadata.high_water_mark import load_mark
 from themis_server.metadata.topology import KEY, NODES, Topology
 from themis_server.metadata.writeback import CachedMetadata, Comparison, PeerState, StoreState
 from themis_server.node.encryption import unlock
@@ -102,10 +101,9 @@ def _read(config: Config) -> _Directory:
         with dry_run(path, binding) as databases:
             cache = DiskMetadataCache(databases.state)
             check_store_kind(config, Fence(cache).seen, ())
-            etcd = configured_etcd(config)
-            if etcd is None:
+            if configured_etcd(config) is None:
                 raise WriteBackRefused("metadata.store is embedded: there is no external store to write to")
-            cached = writeback.load_cached(cache, etcd.high_water_mark(cache))
+            cached = writeback.load_cached(cache, load_mark(cache))
     except (DataDirectoryError, EngineError) as error:
         raise WriteBackRefused(str(error)) from error
     finally:
@@ -142,14 +140,14 @@ async def _compare(config: Config, cached: CachedMetadata, calls: NodeCalls, wit
     statuses = await _fetch_statuses(calls, cached.topology, config.node.id)
     etcd = configured_etcd(config)
     assert etcd is not None
-    store = etcd.store(InMemoryCache())  # with no high-water mark, so it accepts the restored state
+    store = etcd.unfenced_store(cached.topology)
     try:
         topology, entries = await store.get(KEY), await store.list(catalog.ROOT)
         stored = StoreState(
             None if topology is None else topologies.decode(topology.data),
             0 if topology is None else topology.revision,
             entries,
-            *store.seen,
+            *await store.marks(),
         )
     finally:
         await store.close()
@@ -159,7 +157,7 @@ async def _compare(config: Config, cached: CachedMetadata, calls: NodeCalls, wit
         else PeerState(node_id, status.epoch, *msgspec.structs.astuple(status.metadata_seen))
         for node_id, status in sorted(statuses.items())
     ]
-    return Comparison(cached, stored, others, without)
+    return Comparison(cached, stored, others, without, config.node.id)
 
 
 def _print_comparison(me: str, comparison: Comparison, output: Output) -> None:
@@ -194,7 +192,7 @@ def _print_comparison(me: str, comparison: Comparison, output: Output) -> None:
 async def _rewrite(config: Config, comparison: Comparison, output: Output) -> None:
     etcd = configured_etcd(config)
     assert etcd is not None
-    rewriter = etcd.rewriter()
+    rewriter = etcd.rewriter(comparison.cached.topology)
     try:
         await rewriter.raise_revision(comparison.revision, lambda at: output(f"revision {at} of {comparison.revision}"))
         for prefix in (NODES, controller.KEY, join_tokens.PREFIX):
@@ -202,11 +200,11 @@ async def _rewrite(config: Config, comparison: Comparison, output: Output) -> No
         await rewriter.change(comparison.catalog())
     finally:
         await rewriter.close()
-    store = etcd.store(InMemoryCache())
+    store = etcd.unfenced_store(comparison.cached.topology)
     try:
         topology = comparison.topology()
         expected = {KEY: comparison.stored.topology_revision}
-        if await store.transaction(expected, [Put(KEY, topologies.encode(topology))]) is None:
+        if await store.transaction(expected, comparison.completion()) is None:
             raise WriteBackRefused(
                 "the topology in etcd was modified concurrently and was not replaced: check whether a running node "
                 "accepts this etcd, then run again without --yes."

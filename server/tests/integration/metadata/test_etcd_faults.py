@@ -26,6 +26,7 @@ from themis_server.metadata.catalog_records import CollectionOptions, NamespaceO
 from themis_server.metadata.etcd import EtcdSettings, EtcdStore
 from themis_server.metadata.etcd.connection import Member, rpc
 from themis_server.metadata.fencing import Fence
+from themis_server.metadata.high_water_mark import WRITTEN_BACK
 from themis_server.metadata.local_cache import CachingStore, InMemoryCache
 from themis_server.metadata.store import Compacted, Put
 from themis_server.metadata.topology import TopologyView
@@ -355,6 +356,46 @@ async def test_a_restored_etcd_that_others_have_written_to_since_is_recognised(
         await foreign.close()
 
         await refused(store.put("/a", b"3"), ErrorCode.METADATA_OUTDATED)
+
+
+async def test_writes_of_a_stale_node_do_not_make_a_restored_etcd_current(etcd: EtcdCluster, tmp_path: Path) -> None:
+    disks = {name: InMemoryCache() for name in ("writer", "observer", "stale")}
+    stores = []
+
+    def start(name):
+        stores.append(EtcdStore(etcd.settings(), PREFIX, disks[name], node_id=name, tracked=("/a",)))
+        return stores[-1]
+
+    writer, observer, stale = map(start, disks)
+    at = await stale.put("/a", b"1")
+    await asyncio.to_thread(etcd.back_up, tmp_path / "backup")
+    await answered(writer, "/a")
+    await writer.put("/a", b"2")
+    restarted = start("writer")  # as after a crash right after the change
+    await watched(observer, "/", at, 1)
+    await observer.update_marker()
+    await asyncio.to_thread(etcd.restore, tmp_path / "backup")
+    await answered(stale, "/a")
+    for _ in range(5):
+        await stale.put("/a", b"forked")
+
+    for store in (writer, restarted, observer):
+        await refused(store.get("/a"), ErrorCode.METADATA_OUTDATED)
+        await refused(store.put("/b", b""), ErrorCode.METADATA_OUTDATED)
+        await refused(store.transaction({}, [Put(f"/b{n}", b"") for n in range(200)]), ErrorCode.METADATA_OUTDATED)
+        await refused(watched(store, "/", at, 1), ErrorCode.METADATA_OUTDATED)
+    assert not (await stale.list("/b")).values
+    for store in stores:
+        await store.close()
+
+
+async def test_a_watch_does_not_resume_across_a_write_back(etcd: EtcdCluster) -> None:
+    async with opened(etcd.settings()) as store:
+        before, after = await store.put("/a", b"1"), await store.put(WRITTEN_BACK, b"")
+        await store.put("/a", b"2")
+        with pytest.raises(Compacted):
+            await watched(store, "/a", before, 1)
+        assert (await watched(store, "/a", after, 1))[0].data == b"2"
 
 
 # Slow

@@ -30,7 +30,9 @@ class Member:
     def __init__(self, group: LaggingGroup) -> None:
         self.engine = MemoryEngine()
         self.machine = meta.MetadataMachine(self.engine)
-        self.store = EmbeddedStore(self.engine, group.change, self.barrier, catch_up_s=group.catch_up_s)
+        self.store = EmbeddedStore(
+            self.engine, group.change, self.barrier, catch_up_s=group.catch_up_s, has_etcd_limits=True
+        )
         self._group = group
 
     @property

@@ -7,12 +7,14 @@ expiring leases and compacting history.
 from __future__ import annotations
 
 import asyncio
+import random
 from collections.abc import AsyncIterator
 from contextlib import aclosing
 from typing import Protocol
 
 import pytest
 
+from themis_server.errors import ThemisServerError
 from themis_server.metadata.store import (
     Compacted,
     Delete,
@@ -153,6 +155,36 @@ class StoreSuite:
 
         assert done is not None
         assert (await store.list("/")).values == {"/a": Value(b"2", done), "/b": Value(b"3", done)}
+
+    @pytest.mark.parametrize("count", [126, 127, 128, 129, 1601])
+    async def test_a_wide_transaction_is_atomic_and_ordered(self, store, other, count):
+        keys = [f"/wide/{number}" for number in range(count)]
+        created = await store.transaction(dict.fromkeys(keys, 0), [Put(key, key.encode()) for key in keys])
+        events = [WatchEvent(key, key.encode(), created) for key in keys]
+        assert await watched(other, "/wide/", created - 1, count) == events
+
+        current, deletes = dict.fromkeys(keys, created), [Delete(key) for key in keys]
+        for outdated in (keys[0], keys[count // 2], keys[-1]):
+            assert await store.transaction(current | {outdated: 0}, deletes) is None
+        assert await store.transaction(current, deletes) is not None
+        assert not (await other.list("/wide/")).values
+
+    @pytest.mark.parametrize(("count", "size"), [(1, 3 << 19), (2, (2 << 20) + 1), (200, 9000)])
+    async def test_the_values_of_a_transaction_may_exceed_a_request_to_etcd(self, store, other, count, size):
+        puts = [Put(f"/large/{number}", random.Random(number).randbytes(size)) for number in range(count)]
+        assert await store.transaction({"/absent": 1}, puts) is None
+        assert not (await other.list("/large/")).values
+
+        at = await store.transaction({"/absent": 0}, puts)
+        assert (await other.list("/large/")).values == {put.key: Value(put.data, at) for put in puts}
+        assert await watched(other, "/large/", at - 1, count) == [WatchEvent(put.key, put.data, at) for put in puts]
+
+    async def test_the_keys_of_a_transaction_must_fit_a_request_to_etcd(self, store):
+        puts = [Put(f"/long/{number:04000}", b"") for number in range(395)]
+        with pytest.raises(ThemisServerError, match="--max-request-bytes"):
+            await store.transaction({}, puts)
+        assert not (await store.list("/long/")).values
+        assert await store.transaction({}, puts[:380]) is not None
 
     async def test_no_count_is_lost_between_two_clients(self, store: MetadataStore, other: MetadataStore) -> None:
         await asyncio.gather(*[add_one(client, "/n") for client in (store, other) for _ in range(10)])

@@ -10,8 +10,8 @@ from server.tests.unit.inprocess import InProcess, prefix, refused
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import within_namespace
 from themis_server.gateway.graphs import GraphChanges
-from themis_server.metadata import embedded
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
+from themis_server.metadata import embedded, limits
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras, begin_removal
 from themis_server.metadata.catalog_records import CollectionOptions, NamespaceOptions
 from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
 from themis_server.metadata.saved_queries import QueryRecord
@@ -306,3 +306,10 @@ async def test_a_saved_query_does_not_outlive_a_concurrent_drop(turns: int) -> N
             await asyncio.sleep(0)
         await asyncio.gather(catalog.commit({}, [put], guard), drop, return_exceptions=True)
         assert bool(catalog.queries.in_namespace("app")) == ("app" in catalog.namespaces)
+
+
+async def test_more_drops_end_than_fit_a_transaction(node, monkeypatch):
+    await node.store.transaction({}, [begin_removal(number) for number in range(1, 400)])
+    monkeypatch.setattr(limits, "REQUEST_BYTES_MAX", 10_000)
+    await node.catalog.end_drop(await node.catalog.unfinished_drops())
+    assert await node.catalog.unfinished_drops() == []

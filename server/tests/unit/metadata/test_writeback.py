@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 import msgspec
 
 from server.tests.unit.metadata.world import node
@@ -121,3 +123,41 @@ def test_cached_metadata_is_loaded_from_disk() -> None:
     made = load_cached(local, (9, 8))
     assert made is not None
     assert made.catalog == {"/catalog/next_id": b"7"}
+
+
+def after_a_stale_node_wrote(**written: bytes) -> tuple[Comparison, Comparison]:
+    """Return the views of n001, which saw the lost changes, and of n002, which followed the restored store."""
+    raised = msgspec.structs.replace(_NEW, epoch=_NEW.epoch + 2)
+    values = {key: Value(data, 20) for key, data in _BACKUP.items()}
+    values |= {f"/catalog/collections/app/{name}": Value(data, 490) for name, data in written.items()}
+    stored = StoreState(raised, 480, Listing(values, 500), 500, 500, {"n001": 21, "n002": 495})
+    current = PeerState("n001", _NEW.epoch, 95, 80, fingerprint(_CATALOG), 71, 70)
+    stale = PeerState("n002", raised.epoch, 500, 500, fingerprint(_BACKUP), 495, 490)
+    return (
+        Comparison(CachedMetadata(_NEW, _CATALOG, 95, 80, 71, 70), stored, [stale], frozenset(), "n001"),
+        Comparison(CachedMetadata(raised, _BACKUP, 500, 500, 495, 490), stored, [current], frozenset(), "n002"),
+    )
+
+
+def test_higher_revisions_from_the_restored_store_do_not_make_a_node_newer() -> None:
+    current, stale = after_a_stale_node_wrote()
+
+    assert (current.needed, stale.needed) == (True, True)
+    assert current.rejection_reason() == ""
+    assert current.topology().epoch == _NEW.epoch + 3
+    assert "n001 has newer metadata" in stale.rejection_reason()
+
+
+def test_the_operator_chooses_between_two_histories_that_both_changed_the_catalog() -> None:
+    current, stale = after_a_stale_node_wrote(forked=b"new")
+
+    assert "app/forked" in current.rejection_reason()
+    assert dataclasses.replace(current, without=frozenset({"n002"})).rejection_reason() == ""
+    assert dataclasses.replace(stale, without=frozenset({"n001"})).rejection_reason() == ""
+
+
+def test_a_copy_of_the_catalog_that_lags_behind_its_mark_does_not_win() -> None:
+    cached = CachedMetadata(_NEW, _BACKUP, 95, 80, 80, catalog_revision=60)
+
+    assert cached.is_behind(other("n002", last_change=79)._replace(catalog_revision=70))
+    assert not cached.is_behind(other("n002", last_change=81)._replace(catalog_revision=50))

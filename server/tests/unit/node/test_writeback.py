@@ -12,6 +12,7 @@ from server.tests.unit.metadata.world import node
 from themis_server.admin.node_status import MetadataSeen, NodeStatus
 from themis_server.config import Config
 from themis_server.metadata import topology as topologies
+from themis_server.metadata.high_water_mark import StoreMarks
 from themis_server.metadata.store import Listing, Value
 from themis_server.metadata.writeback import CachedMetadata
 from themis_server.node import writeback
@@ -25,9 +26,8 @@ class Etcd:
     def __init__(self) -> None:
         self.revision = 50
 
-    @property
-    def seen(self) -> tuple[int, int]:
-        return self.revision, self.revision
+    async def marks(self) -> StoreMarks:
+        return StoreMarks(self.revision, self.revision, {})
 
     def changes(self) -> int:
         self.revision += 1
@@ -50,7 +50,7 @@ class Etcd:
 
 async def test_a_concurrent_change_is_not_mistaken_for_a_rollback(monkeypatch: pytest.MonkeyPatch) -> None:
     etcd = Etcd()
-    monkeypatch.setattr(writeback, "configured_etcd", lambda _: SimpleNamespace(store=lambda _: etcd))
+    monkeypatch.setattr(writeback, "configured_etcd", lambda _: SimpleNamespace(unfenced_store=lambda _: etcd))
 
     found = await writeback._compare(Config(), CachedMetadata(_TOPOLOGY, {}, 50, 50), etcd, frozenset())  # type: ignore[arg-type]
 

@@ -7,6 +7,6 @@ Only this package imports etcd3 and grpc, which the `etcd` extra installs.
 
 from themis_server.metadata.etcd.connection import EtcdSettings
 from themis_server.metadata.etcd.rewriter import EtcdRewriter
-from themis_server.metadata.etcd.store import EtcdStore, load_high_water_mark
+from themis_server.metadata.etcd.store import EtcdStore
 
-__all__ = ["EtcdRewriter", "EtcdSettings", "EtcdStore", "load_high_water_mark"]
+__all__ = ["EtcdRewriter", "EtcdSettings", "EtcdStore"]

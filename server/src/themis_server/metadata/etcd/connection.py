@@ -35,10 +35,9 @@ T = TypeVar("T")
 
 _THREADS: Final = 8
 _PAUSE_S: Final = 0.1
-_MESSAGE_BYTES_MAX: Final = 64 << 20
 _CHANNEL_OPTIONS: Final = [
-    ("grpc.max_receive_message_length", _MESSAGE_BYTES_MAX),
-    ("grpc.max_send_message_length", _MESSAGE_BYTES_MAX),
+    # A listing is as large as the catalog, and a watch catches up by 1,000 revisions. etcd's quota bounds both.
+    ("grpc.max_receive_message_length", -1),
     ("grpc.initial_reconnect_backoff_ms", 100),
     ("grpc.min_reconnect_backoff_ms", 100),
     ("grpc.max_reconnect_backoff_ms", 1000),
@@ -62,6 +61,8 @@ _NOT_APPLIED: Final = (
     "etcdserver: too many requests",
     "grpc: received message larger than max",  # the server's response to an oversized request
 )
+LEASE_LOST: Final = "requested lease not found"
+_TOO_LARGE: Final = ("request is too large", "larger than max")
 
 
 class EtcdSettings(msgspec.Struct, frozen=True):
@@ -166,6 +167,30 @@ class EtcdConnection:
                     ) from error
                 await asyncio.sleep(_PAUSE_S)
 
+    async def repeat(self, operation: Callable[[Member, float], T]) -> T:
+        """Run an idempotent call; raises metadata_unavailable."""
+        try:
+            return await self.call(operation, idempotent=True)
+        except EtcdError as failed:
+            raise unavailable(failed) from failed
+
+    async def read(self, *requests: Any) -> list[Any]:
+        """Read ranges from one member, one after the other; raises metadata_unavailable."""
+        return await self.repeat(lambda member, timeout_s: [member.kv.Range(one, timeout_s) for one in requests])
+
+    async def write(self, transaction: Any) -> Any:
+        """Run an idempotent transaction; raises metadata_unavailable."""
+        return await self.repeat(lambda member, timeout_s: member.kv.Txn(transaction, timeout_s))
+
+    async def revoke(self, lease: int) -> None:
+        """End a lease, unless it has ended; raises metadata_unavailable."""
+        request = rpc.LeaseRevokeRequest(ID=lease)
+        try:
+            await self.call(lambda member, timeout_s: member.lease.LeaseRevoke(request, timeout_s), idempotent=True)
+        except EtcdError as failed:
+            if LEASE_LOST not in failed.detail:
+                raise unavailable(failed) from failed
+
     @property
     def _has_multiple_members(self) -> bool:
         return len(self._members) > 1
@@ -234,6 +259,19 @@ class WatchStream:
     def _deliver(self, item: object) -> None:
         with suppress(RuntimeError):  # the loop is closed, so there is no reader
             self._loop.call_soon_threadsafe(self._queue.put_nowait, item)
+
+
+def unavailable(failed: EtcdError) -> ThemisServerError:
+    """Convert an etcd rejection to a metadata_unavailable error."""
+    detail = f"etcd rejected a request: {failed.detail}"
+    if "too many operations" in failed.detail:
+        detail += "; start etcd with a larger --max-txn-ops, of at least 128"
+    elif any(sign in failed.detail for sign in _TOO_LARGE):
+        detail += (
+            "; finish the upgrade of the cluster, drop some collections before their namespace, "
+            "or raise etcd's --max-request-bytes (1.5 MiB by default)"
+        )
+    return ThemisServerError(ErrorCode.METADATA_UNAVAILABLE, detail, retry_after_s=1)
 
 
 def _invoke(operation: Callable[[Member, float], T], member: Member, timeout_s: float) -> T:

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable, Sequence
-from contextlib import suppress
-from typing import Any, Final
+from typing import Final
 
-from themis_server.metadata.etcd.connection import EtcdConnection, EtcdError, EtcdSettings, Member, rpc
-from themis_server.metadata.etcd.store import LEASE_LOST, prefix_end, unavailable
-from themis_server.metadata.store import Delete, LeaseLost, Put
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.metadata.etcd.connection import EtcdConnection, EtcdSettings
+from themis_server.metadata.etcd.overflow import OverflowValues
+from themis_server.metadata.etcd.requests import Keyspace
+from themis_server.metadata.limits import batches
+from themis_server.metadata.store import Delete, Put
 
-_OPS_MAX: Final = 100
-"""Per transaction; etcd's default limit is 128."""
 _CONCURRENCY: Final = 8
 _SCRATCH: Final = "/write-back"
 """The key written to advance the revision; removed afterwards."""
@@ -26,9 +26,10 @@ _PROGRESS_EVERY: Final = 10_000
 class EtcdRewriter:
     """Rewrites the keys under a prefix. Event loop only; must be closed."""
 
-    def __init__(self, settings: EtcdSettings, prefix: str) -> None:
+    def __init__(self, settings: EtcdSettings, prefix: str, may_overflow: Callable[[], bool]) -> None:
         self._connection = EtcdConnection(settings)
-        self._prefix = prefix.rstrip("/")
+        self._keys = Keyspace(prefix)
+        self._overflow = OverflowValues(self._connection, self._keys, may_overflow)
 
     async def close(self) -> None:
         """Close the connections."""
@@ -43,7 +44,7 @@ class EtcdRewriter:
             to: The target revision.
             on_progress: Called periodically with the current revision.
         """
-        put = rpc.RequestOp(request_put=rpc.PutRequest(key=self._key(_SCRATCH)))
+        put = Put(_SCRATCH, b"")
         revision = await self._execute([put])
         reported = revision
         while revision < to:
@@ -53,12 +54,12 @@ class EtcdRewriter:
             if revision - reported >= _PROGRESS_EVERY:
                 reported = revision
                 on_progress(revision)
-        return await self._execute([_delete_op(self._key(_SCRATCH))])
+        return await self._execute([Delete(_SCRATCH)])
 
     async def change(self, ops: Sequence[Put | Delete]) -> None:
         """Make changes, in several transactions if need be."""
-        for start in range(0, len(ops), _OPS_MAX):
-            await self._execute([self._operation(op) for op in ops[start : start + _OPS_MAX]])
+        for batch in batches(ops):
+            await self._execute(batch)
 
     async def end_leases(self, prefix: str) -> None:
         """Revoke the leases of all keys under `prefix`, which deletes the keys.
@@ -66,47 +67,14 @@ class EtcdRewriter:
         A node may still be renewing a lease restored from the backup. Its key would hold an outdated value that the
         node would never rewrite.
         """
-        start = self._key(prefix)
-
-        def read(member: Member, timeout_s: float) -> Any:
-            return member.kv.Range(rpc.RangeRequest(key=start, range_end=prefix_end(start)), timeout_s)
-
-        found = await self._call(read)
+        (found,) = await self._connection.read(self._keys.scan(prefix))
         for lease in {kv.lease for kv in found.kvs if kv.lease}:
+            await self._connection.revoke(lease)
+        await self._connection.write(self._keys.delete_all(prefix))
 
-            def end(member: Member, timeout_s: float, lease: int = lease) -> Any:
-                return member.lease.LeaseRevoke(rpc.LeaseRevokeRequest(ID=lease), timeout_s)
-
-            with suppress(LeaseLost):
-                await self._call(end)
-        await self._execute([_delete_op(start, prefix_end(start))])
-
-    async def _execute(self, operations: Sequence[Any]) -> int:
-        request = rpc.TxnRequest(success=operations)
-
-        def change(member: Member, timeout_s: float) -> Any:
-            return member.kv.Txn(request, timeout_s)
-
-        revision: int = (await self._call(change)).header.revision
+    async def _execute(self, ops: Sequence[Put | Delete]) -> int:
+        response = await self._connection.write(self._keys.transaction(*await self._overflow.shrink((), ops)))
+        if not response.succeeded:
+            raise ThemisServerError(ErrorCode.METADATA_CONFLICT, "a running node removed a partly written value")
+        revision: int = response.header.revision
         return revision
-
-    async def _call(self, operation: Callable[[Member, float], Any]) -> Any:
-        try:
-            # All of these operations are idempotent.
-            return await self._connection.call(operation, idempotent=True)
-        except EtcdError as error:
-            if LEASE_LOST in error.detail:
-                raise LeaseLost(error.detail) from error
-            raise unavailable(error) from error
-
-    def _operation(self, op: Put | Delete) -> Any:
-        if isinstance(op, Put):
-            return rpc.RequestOp(request_put=rpc.PutRequest(key=self._key(op.key), value=op.data))
-        return _delete_op(self._key(op.key))
-
-    def _key(self, key: str) -> bytes:
-        return (self._prefix + key).encode()
-
-
-def _delete_op(key: bytes, end: bytes = b"") -> Any:
-    return rpc.RequestOp(request_delete_range=rpc.DeleteRangeRequest(key=key, range_end=end))

@@ -1,52 +1,51 @@
 """The `MetadataStore` implementation on etcd.
 
-Keys are prefixed with the cluster name, as in `/themis/{cluster}/topology`. Every transaction also writes
-`/themis/{cluster}#last-change` and requires its revision to be at least the one this node has seen. An etcd restored
-from an old backup therefore rejects, within the transaction, every change from a node that knew the newer state.
-Nothing is overwritten and no id is reused, regardless of the state of that node's watch. The high-water mark survives
-restarts.
+Keys are prefixed with the cluster name, as in `/themis/{cluster}/topology`. Every read and every transaction requires
+that etcd has reached this node's high-water mark (see `metadata.high_water_mark`). An etcd restored from an old backup
+therefore rejects, within the transaction, every change from a node that knew the newer state, regardless of the state
+of that node's watch.
 """
 
 from __future__ import annotations
 
 import asyncio
 import math
-import time
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator, Callable, Sequence
 from typing import Any, Final
-
-import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.etcd.connection import (
     FULL,
+    LEASE_LOST,
     EtcdConnection,
     EtcdError,
     EtcdSettings,
     Member,
     WatchStream,
     rpc,
+    unavailable,
 )
+from themis_server.metadata.etcd.overflow import OverflowValues
+from themis_server.metadata.etcd.requests import COMPARISON_FAILED, Keyspace
 from themis_server.metadata.fencing import OLDER, outdated
+from themis_server.metadata.high_water_mark import (
+    LAST_CHANGE,
+    MARKERS,
+    WRITTEN_BACK,
+    HighWaterMark,
+    StoreMarks,
+    load_mark,
+    save_mark,
+)
 from themis_server.metadata.local_cache import InMemoryCache, LocalCache
 from themis_server.metadata.store import Compacted, Delete, LeaseLost, Listing, Put, Value, WatchEvent
 from themis_server.observability.log import get_logger
+from themis_server.storage.engine import DiskFull
 
-NAME: Final = "etcd"
-_LAST_CHANGE: Final = "#last-change"
 _SAVE_AFTER_S: Final = 0.5
 _REWATCH_S: Final = 0.1
-LEASE_LOST: Final = "requested lease not found"
-_TOO_MANY_OPS: Final = "too many operations"
 
 _log = get_logger(__name__).limited(burst=3, interval_s=60.0)
-
-
-class _HighWaterMark(msgspec.Struct, frozen=True):
-    """The highest revisions that a node has seen: of etcd as a whole, and of the `last-change` key."""
-
-    revision: int = 0
-    last_change: int = 0
 
 
 class EtcdStore:
@@ -56,24 +55,41 @@ class EtcdStore:
         settings: How to connect.
         prefix: The prefix of all keys, for example `/themis/mycluster`.
         local: Persists the high-water mark.
+        node_id: The node whose marker it keeps.
+        tracked: The keys whose changes the marker follows.
+        may_overflow: Returns whether every node can read values that are stored out of line.
     """
 
-    def __init__(self, settings: EtcdSettings, prefix: str, local: LocalCache | None = None) -> None:
+    def __init__(
+        self,
+        settings: EtcdSettings,
+        prefix: str,
+        local: LocalCache | None = None,
+        *,
+        node_id: str = "",
+        tracked: tuple[str, ...] = (),
+        may_overflow: Callable[[], bool] = lambda: True,
+    ) -> None:
         self._connection = EtcdConnection(settings)
-        self._prefix = prefix.rstrip("/")
+        self._keys = Keyspace(prefix)
+        self._overflow = OverflowValues(self._connection, self._keys, may_overflow)
         self._local: LocalCache = InMemoryCache() if local is None else local
-        self._seen = _HighWaterMark(*load_high_water_mark(self._local))
+        self._marker = MARKERS + node_id
+        self._tracked = tracked
+        self._tracked_revision = 0
         self._save_timer: asyncio.TimerHandle | None = None
+        self.seen = load_mark(self._local)
+        self.rejection = ""
+        """Set while another node is known to have seen changes that the store lacks."""
 
     @property
-    def seen(self) -> tuple[int, int]:
-        """The high-water mark: the store's revision, and that of the last change made by any node."""
-        return self._seen.revision, self._seen.last_change
+    def generation(self) -> int:
+        """Changes with each lost connection, after which etcd may be a restored one."""
+        return self._connection.attempt
 
     async def close(self) -> None:
         """Close the connections; watches end."""
         if self._save_timer is not None:
-            self._save_timer.cancel()
             self._save()
         await self._connection.close()
 
@@ -81,32 +97,32 @@ class EtcdStore:
 
     async def get(self, key: str, *, stale: bool = False) -> Value | None:
         """Return the value at `key`."""
-        _, found = await self._range(rpc.RangeRequest(key=self._key(key)))
-        return None if not found else Value(found[0].value, found[0].mod_revision)
+        return (await self._range(self._keys.get(key))).values.get(key)
 
     async def list(self, prefix: str, *, stale: bool = False) -> Listing:
         """Return everything under `prefix`, in key order."""
-        start = self._key(prefix)
-        header, found = await self._range(
-            rpc.RangeRequest(key=start, range_end=prefix_end(start), sort_order=rpc.RangeRequest.ASCEND)
-        )
-        return Listing({self._name(kv.key): Value(kv.value, kv.mod_revision) for kv in found}, header.revision)
+        return await self._range(self._keys.scan(prefix))
 
-    async def _range(self, request: Any) -> tuple[Any, Any]:
-        """Read a range, then `last-change`: if the store is not rolled back now, it was not for the range either.
+    async def _range(self, request: Any) -> Listing:
+        """Read a range, then the marks: if the store is not rolled back now, it was not for the range either.
 
         This is not one transaction because many etcd releases reject even read-only transactions when full.
         """
+        keys, before = self._keys, self.seen
+        found, last, marker = await self._connection.read(request, keys.get(LAST_CHANGE), keys.get(self._marker))
+        self.require_accepted()
+        self._advance_mark(before, HighWaterMark(marker.header.revision, _modified(last), _modified(marker)))
+        try:
+            values = {keys.name(kv.key): Value(await self._value(kv), kv.mod_revision) for kv in found.kvs}
+        except Compacted as error:
+            raise ThemisServerError(ErrorCode.METADATA_UNAVAILABLE, str(error), retry_after_s=1) from error
+        return Listing(values, found.header.revision)
 
-        def read(member: Member, timeout_s: float) -> Any:
-            deadline_s = time.monotonic() + timeout_s
-            response = member.kv.Range(request, timeout_s)
-            return response, member.kv.Range(self._last_change_range(), max(0.05, deadline_s - time.monotonic()))
-
-        before = self._seen
-        response, marker = await self._call(read, idempotent=True)
-        self._advance_mark(before, marker.header.revision, marker.kvs[0].mod_revision if marker.kvs else 0)
-        return response.header, response.kvs
+    async def _value(self, kv: Any) -> bytes:
+        if self._keys.name(kv.key) in self._tracked:
+            self._tracked_revision = max(self._tracked_revision, kv.mod_revision)
+            self.seen = self.seen.merged(HighWaterMark(kv.mod_revision, kv.mod_revision))
+        return await self._overflow.resolve(kv.value)
 
     # Writing
 
@@ -127,28 +143,31 @@ class EtcdStore:
         """Make all changes if every key is at the revision given; return the new revision, None if one is not."""
         return await self._change(compares, ops)
 
+    async def collect_garbage(self) -> None:
+        """Delete the out-of-line values that no key points to; call it periodically."""
+        await self._overflow.collect_garbage()
+
     async def _change(self, compares: dict[str, int], ops: Sequence[Put | Delete]) -> int | None:
-        before = self._seen
+        self.require_accepted()
+        keys = self._keys
         last = {op.key: op for op in ops}  # etcd allows each key once per transaction; the last operation wins
-        request = rpc.TxnRequest(
-            compare=[
-                *[_compare(self._key(key), rpc.Compare.EQUAL, revision) for key, revision in compares.items()],
-                _compare(self._key(_LAST_CHANGE), rpc.Compare.GREATER, before.last_change - 1),
-            ],
-            success=[
-                *[self._operation(op) for op in last.values()],
-                rpc.RequestOp(request_put=rpc.PutRequest(key=self._key(_LAST_CHANGE))),
-            ],
-            failure=[rpc.RequestOp(request_range=self._last_change_range())],
-        )
+        if not last.keys().isdisjoint(self._tracked):
+            last[self._marker] = Put(self._marker, b"")
+        staged, shrunk = await self._overflow.shrink(compares, [*last.values(), Put(LAST_CHANGE, b"")])
+        before = self.seen
+        marks = {LAST_CHANGE: before.last_change, self._marker: before.marker}
 
         def change(member: Member, timeout_s: float) -> Any:
+            conditions = [keys.modified_at(key, revision) for key, revision in compares.items()]
+            guards = [keys.modified_since(key, revision) for key, revision in marks.items()]
+            request = keys.transaction([*conditions, *staged], shrunk, guards)
+            request.failure.extend([rpc.RequestOp(request_range=keys.get(key)) for key in marks])
             return member.kv.Txn(request, timeout_s)
 
         try:
-            response = await self._call(change, idempotent=False)
+            response = await self._connection.call(change, idempotent=False)
         except EtcdError as failed:
-            if LEASE_LOST in failed.detail:
+            if LEASE_LOST in failed.detail or COMPARISON_FAILED in failed.detail:
                 return None
             raise unavailable(failed) from failed
         except ThemisServerError as error:
@@ -157,25 +176,20 @@ class EtcdStore:
             raise
         revision: int = response.header.revision
         if response.succeeded:
-            self._advance_mark(before, revision, revision)
+            marker = revision if self._marker in last else before.marker
+            self._advance_mark(before, HighWaterMark(revision, revision, marker))
             return revision
-        found = response.responses[0].response_range.kvs
-        self._advance_mark(before, revision, found[0].mod_revision if found else 0)
+        found = [_modified(one.response_range) for one in response.responses]
+        self._advance_mark(before, HighWaterMark(revision, *found))
         return None
 
-    async def _unchanged_since(self, before: _HighWaterMark) -> bool:
+    async def _unchanged_since(self, before: HighWaterMark) -> bool:
         """Return whether the store is reachable and unchanged since `before`."""
         try:
-            _, last = await self._range(self._last_change_range())
+            last = await self.get(LAST_CHANGE)
         except ThemisServerError:
             return False
-        return bool(last) and last[0].mod_revision == before.last_change
-
-    def _operation(self, op: Put | Delete) -> Any:
-        if isinstance(op, Put):
-            put = rpc.PutRequest(key=self._key(op.key), value=op.data, lease=op.lease)
-            return rpc.RequestOp(request_put=put)
-        return rpc.RequestOp(request_delete_range=rpc.DeleteRangeRequest(key=self._key(op.key)))
+        return last is not None and last.revision == before.last_change
 
     # Leases
 
@@ -186,7 +200,7 @@ class EtcdStore:
             return member.lease.LeaseGrant(rpc.LeaseGrantRequest(TTL=math.ceil(ttl_s)), timeout_s)
 
         # If a retry grants a second lease, the first one expires unused.
-        granted: int = (await self._call(grant, idempotent=True)).ID
+        granted: int = (await self._connection.repeat(grant)).ID
         return granted
 
     async def keep_lease(self, lease: int, ttl_s: float) -> bool:
@@ -196,20 +210,12 @@ class EtcdStore:
             responses = member.lease.LeaseKeepAlive(iter([rpc.LeaseKeepAliveRequest(ID=lease)]), timeout_s)
             return next(iter(responses)).TTL
 
-        alive: int = await self._call(keep, idempotent=True)
+        alive: int = await self._connection.repeat(keep)
         return alive > 0
 
     async def end_lease(self, lease: int) -> None:
         """End a lease and remove its keys."""
-
-        def end(member: Member, timeout_s: float) -> Any:
-            return member.lease.LeaseRevoke(rpc.LeaseRevokeRequest(ID=lease), timeout_s)
-
-        try:
-            await self._call(end, idempotent=True)
-        except EtcdError as failed:
-            if LEASE_LOST not in failed.detail:
-                raise unavailable(failed) from failed
+        await self._connection.revoke(lease)
 
     # Watching
 
@@ -221,10 +227,9 @@ class EtcdStore:
         back.
         """
         seen = after_revision
-        start = self._key(prefix)
         while True:
             attempt = self._connection.attempt
-            create = rpc.WatchCreateRequest(key=start, range_end=prefix_end(start), start_revision=seen + 1)
+            create = rpc.WatchCreateRequest(**self._keys.span(prefix), start_revision=seen + 1)
             stream: WatchStream | None = None
             try:
                 stream = self._connection.stream(rpc.WatchRequest(create_request=create))
@@ -239,12 +244,11 @@ class EtcdStore:
                     if response.created:
                         # Check for a rollback only now that the watch exists, so that the store cannot be swapped in
                         # between. A watch on a rolled-back store would stay silent until that store caught up.
-                        await self._check_not_rolled_back()
-                    for event in response.events:
-                        deleted = event.type == event.DELETE
-                        yield WatchEvent(
-                            self._name(event.kv.key), None if deleted else event.kv.value, event.kv.mod_revision
-                        )
+                        await self._check_history(seen)
+                    self.require_accepted()
+                    # Resolved first, so that nobody sees a part of a transaction while a value is fetched.
+                    for event in [await self._event(one) for one in response.events]:
+                        yield event
                     if response.events:
                         seen = response.events[-1].kv.mod_revision
             except EtcdError as failed:
@@ -255,76 +259,68 @@ class EtcdStore:
                 if stream is not None:
                     stream.cancel()
 
-    async def _check_not_rolled_back(self) -> None:
-        """Raise metadata_outdated if the store was rolled back, or `EtcdError` if it is unreachable."""
+    async def _event(self, event: Any) -> WatchEvent:
+        data = None if event.type == event.DELETE else await self._value(event.kv)
+        return WatchEvent(self._keys.name(event.kv.key), data, event.kv.mod_revision)
+
+    async def _check_history(self, revision: int) -> None:
+        """Raise metadata_outdated or `Compacted` unless the store continues a revision; `EtcdError` if it is down."""
         try:
-            await self.get(_LAST_CHANGE)
+            written_back = await self.get(WRITTEN_BACK)
         except ThemisServerError as error:
             if error.code != ErrorCode.METADATA_UNAVAILABLE:
                 raise
             raise EtcdError("UNAVAILABLE", error.detail, not_applied=True) from error
+        if written_back is not None and written_back.revision > revision:
+            raise Compacted(f"the metadata was written back at revision {written_back.revision}")
 
     # The high-water mark
 
-    def _advance_mark(self, before: _HighWaterMark, revision: int, last_change: int) -> None:
+    def require_accepted(self) -> None:
+        """Raise metadata_outdated while there is a `rejection`."""
+        if self.rejection:
+            raise outdated(self.rejection)
+
+    async def marks(self) -> StoreMarks:
+        """Return the store's marks, even if it is rejected."""
+        keys = self._keys
+        markers, last = await self._connection.read(keys.scan(MARKERS), keys.get(LAST_CHANGE))
+        by_node = {keys.name(kv.key).removeprefix(MARKERS): kv.mod_revision for kv in markers.kvs}
+        return StoreMarks(last.header.revision, _modified(last), by_node)
+
+    async def update_marker(self) -> None:
+        """Write this node's marker if it has seen a later change of a tracked key; call it periodically."""
+        if self._tracked_revision > self.seen.marker:
+            await self.put(self._marker, b"")
+
+    def _advance_mark(self, before: HighWaterMark, stored: HighWaterMark) -> None:
         """Advance the high-water mark from a response; raises metadata_outdated if the store was rolled back.
 
         Responses to concurrent calls arrive in any order, so each is compared with the mark at the start of its call.
         """
-        if revision < before.revision or last_change < before.last_change:
+        if before.exceeds(stored):
             raise outdated(
-                f"{OLDER}: etcd is at revision {revision}, its last change at {last_change}; this node has seen "
-                f"{before.revision} and {before.last_change}"
+                f"{OLDER}: etcd is at revision {stored.revision}, its last change at {stored.last_change} and this "
+                f"node's marker at {stored.marker}, instead of {before.revision}, {before.last_change} and "
+                f"{before.marker}; bring back a current etcd, or run `metadata write-back`"
             )
-        known = self._seen
-        self._seen = _HighWaterMark(max(revision, known.revision), max(last_change, known.last_change))
-        if last_change > known.last_change and self._save_timer is None:
+        known, self.seen = self.seen, self.seen.merged(stored)
+        if stored.marker > known.marker:
+            self._save()  # before anything is stored under a new collection id
+        elif stored.last_change > known.last_change and self._save_timer is None:
             self._save_timer = asyncio.get_running_loop().call_later(_SAVE_AFTER_S, self._save)
 
     def _save(self) -> None:
-        self._save_timer = None
-        self._local.save(NAME, msgspec.msgpack.encode(self._seen))
-
-    async def _call(self, operation: Any, *, idempotent: bool) -> Any:
+        if self._save_timer is not None:
+            self._save_timer.cancel()
+            self._save_timer = None
         try:
-            return await self._connection.call(operation, idempotent=idempotent)
-        except EtcdError as failed:
-            if LEASE_LOST in failed.detail or not idempotent:
-                raise
-            raise unavailable(failed) from failed
-
-    # Keys
-
-    def _key(self, key: str) -> bytes:
-        return (self._prefix + key).encode()
-
-    def _name(self, key: bytes) -> str:
-        return key.decode()[len(self._prefix) :]
-
-    def _last_change_range(self) -> Any:
-        return rpc.RangeRequest(key=self._key(_LAST_CHANGE))
+            save_mark(self._local, self.seen)
+        except DiskFull as full:  # drops must go on, and the next change saves it again
+            _log.warning("etcd.mark.unsaved", why=str(full))
 
 
-def _compare(key: bytes, result: Any, revision: int) -> Any:
-    """Return the condition that a key was last modified at a revision (0: never), or after it."""
-    return rpc.Compare(key=key, target=rpc.Compare.MOD, result=result, mod_revision=revision)
-
-
-def load_high_water_mark(local: LocalCache) -> tuple[int, int]:
-    """Return the persisted high-water mark (`EtcdStore.seen`), or zeros if there is none."""
-    saved = local.load(NAME)
-    seen = _HighWaterMark() if saved is None else msgspec.msgpack.decode(saved, type=_HighWaterMark)
-    return seen.revision, seen.last_change
-
-
-def prefix_end(prefix: bytes) -> bytes:
-    """Return the smallest key above every key that begins with `prefix`, which is text and so has no byte 0xff."""
-    return prefix[:-1] + bytes([prefix[-1] + 1])
-
-
-def unavailable(failed: EtcdError) -> ThemisServerError:
-    """Convert an etcd rejection to a metadata_unavailable error."""
-    detail = f"etcd rejected a request: {failed.detail}"
-    if _TOO_MANY_OPS in failed.detail:
-        detail += "; start etcd with a larger --max-txn-ops"
-    return ThemisServerError(ErrorCode.METADATA_UNAVAILABLE, detail, retry_after_s=1)
+def _modified(response: Any) -> int:
+    """Return the revision of the key that a range has read; 0 if it does not exist."""
+    revision: int = response.kvs[0].mod_revision if response.kvs else 0
+    return revision
