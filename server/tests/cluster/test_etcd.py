@@ -16,8 +16,9 @@ from pathlib import Path
 import httpx
 import pytest
 
-from server.tests.cluster.harness import Cluster, Written, join_token, load, newcomer, until, urn
+from server.tests.cluster.harness import Cluster, Written, join_token, keyed, load, newcomer, until, urn
 from server.tests.process import SERVER
+from themis import ThemisClient
 from tools.cluster import __main__ as command
 from tools.cluster import etcd, process
 from tools.cluster.state import NodeState
@@ -98,6 +99,12 @@ def test_a_cluster_on_etcd_outlives_a_node_and_does_without_etcd_for_a_while(on_
         cluster.start(victim)
     assert set(written.statuses) == {201}, (written.statuses, written.errors[:3])
     assert set(seen) == {200}
+    with ThemisClient([node.endpoint for node in others], namespace="app") as db:
+        query = "FOR d IN load FILTER d._key == @key RETURN d.a"
+        assert db.run_transaction(lambda tx: tx.query(query, key=name[-36:]), read_only=True) == [1]
+    body, headers = {"query": "INSERT {} INTO load RETURN NEW._key", "namespace": "app"}, keyed()
+    once, again = [cluster.ask(node, "POST", "/query/aql", json=body, headers=headers) for node in others]
+    assert once.json()["results"] == again.json()["results"]
     refused = cluster.ask(others[0], "POST", "/namespaces/app/collections", json={"name": "late", "model": "document"})
     assert (refused.status_code, refused.json()["code"]) == (503, "metadata_unavailable")
 

@@ -31,7 +31,9 @@ class QueryRecord:
         """Return the value; empty if there is none."""
         records = self._gateway.records
         while created_ms := namespace_of(found := await records.swap(self.name, fingerprint, None, b"")):
-            await self._gateway.catalog_sync.confirm_all()
+            sync = self._gateway.catalog_sync
+            # A replay needs no metadata store, but only the store can tell that the query must run again.
+            await (sync.confirm_if_available() if created_ms == self._created_ms() else sync.confirm_all())
             if created_ms == self._created_ms():
                 break
             # Renew it, since it must last as long as the next.

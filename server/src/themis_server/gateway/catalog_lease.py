@@ -61,8 +61,10 @@ class CatalogLease:
             try:
                 await self.renew()
             except ThemisServerError:  # reads ask the shards meanwhile, and the status reports the outage
+                self._catalog_sync.is_store_down = True
                 await asyncio.sleep(_RETRY_S)
             else:
+                self._catalog_sync.is_store_down = False
                 await asyncio.sleep(_RENEW_S)
 
     async def renew(self) -> None:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Final, TypeVar
 
 from themis_server.clock import Clock
@@ -46,6 +47,8 @@ class CatalogSync:
         self._now_s = clock.monotonic_s
         self._waiting: dict[tuple[str, str], asyncio.Future[None]] = {}
         self._rounds: asyncio.Task[None] | None = None
+        self.is_store_down = False
+        """Whether the last renewal of the `CatalogLease` failed."""
         self.rounds = 0
         """Rounds begun so far."""
 
@@ -67,6 +70,12 @@ class CatalogSync:
         """Bring the whole catalog up to date as of this call."""
         if not self._is_current():
             await self._join(_EVERYTHING)
+
+    async def confirm_if_available(self) -> None:
+        """Like `confirm_all`, for work that goes on with this node's catalog during an outage, without delay."""
+        if not self.is_store_down:
+            with suppress(ThemisServerError):
+                await self.confirm_all()
 
     async def confirm_access(self) -> None:
         """Bring the users, tokens and access mode up to date as of this call."""

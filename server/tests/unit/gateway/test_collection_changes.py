@@ -273,6 +273,21 @@ async def test_a_node_that_missed_a_rename_and_cannot_catch_up_refuses_strong_re
     await refused(contract.get(stale), ErrorCode.METADATA_UNAVAILABLE)
 
 
+async def test_a_read_only_transaction_begins_without_waiting_during_a_metadata_outage(cluster):
+    await contract.prepare(cluster, contract.get, 8)
+    node = cluster.nodes["node-5"]
+    gateway = node.gateway
+    lose_metadata(node)
+    assert (await gateway.pinned_snapshots.open()).catalog_revision <= node.catalog.revision
+
+    renewing = asyncio.create_task(gateway.catalog_lease.run())
+    await cluster.until(lambda: gateway.catalog_sync.is_store_down)
+    rounds = gateway.catalog_sync.rounds
+    await gateway.pinned_snapshots.open()
+    renewing.cancel()
+    assert gateway.catalog_sync.rounds == rounds
+
+
 async def test_one_shard_renews_the_lease_during_a_metadata_outage(cluster, lease_time, monkeypatch):
     async def last_shard_only(wanted):
         ((place, _),) = wanted

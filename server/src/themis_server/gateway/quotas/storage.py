@@ -13,7 +13,7 @@ import asyncio
 import math
 from collections import Counter
 from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
-from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager, suppress
+from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
 from typing import Final, Protocol
 
 from themis_server.clock import Clock
@@ -161,8 +161,7 @@ class StorageQuotas:
         await asyncio.shield(self._next_measurement(namespace, account))
         if self._refusal(namespace, account, size) is None:
             return
-        with suppress(ThemisServerError):  # then this node's catalog is the best there is
-            await self._catalog_sync.confirm_all()
+        await self._catalog_sync.confirm_if_available()
         # Writes that ended meanwhile may be counted twice, and another node may have dropped what was measured.
         if account.written_bytes or self._catalog.changed_at != changed_at:
             await asyncio.shield(self._next_measurement(namespace, account))

@@ -36,7 +36,8 @@ class PinnedSnapshots:
 
     async def open(self, user: str = "") -> SnapshotRef:
         """Open a snapshot that lasts while it is used; raises as `Snapshots.acquire`."""
-        await self._catalog_sync.confirm_all()
+        # An older revision is safe: a change that this node has missed then ends the snapshot, as a later one does.
+        await self._catalog_sync.confirm_if_available()
         revision = self._catalog_sync.catalog.revision
         async with self._snapshots.open() as snapshot:
             shared = snapshot.consistency.snapshot

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Container, Sequence
-from contextlib import suppress
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
@@ -51,8 +50,7 @@ class ConstraintInspector:
 
     async def constraints(self, collections: Sequence[int]) -> list[Constraints]:
         """Return the constraints of collections, by id; none for one that does not exist."""
-        with suppress(ThemisServerError):  # then this node's catalog is the best there is
-            await self._catalog_sync.confirm_all()
+        await self._catalog_sync.confirm_if_available()
         keys, found = self._catalog.foreign_keys, []
         has_large = is_enabled(Feature.LARGE_CASCADES, self._shards.routing.topology.current)
         has_large &= self._service.limits.allows_large_cascades

@@ -15,7 +15,6 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Container, Iterable, Mapping, Sequence
-from contextlib import suppress
 from functools import partial
 from itertools import islice
 from typing import Final, NamedTuple
@@ -120,8 +119,7 @@ class ForeignKeyConstraint:
         if unbuilt is None and not transaction.failures:
             return
         # No shard sees a refused write, so none can tell this node that the foreign key has been removed.
-        with suppress(ThemisServerError):  # then this node's catalog is the best there is
-            await self._catalog_sync.confirm_all()
+        await self._catalog_sync.confirm_if_available()
         if self._catalog.foreign_keys is not keys:
             raise Retry
         if unbuilt is not None:
