@@ -14,6 +14,7 @@ import httpx
 import pytest
 
 from server.tests.cluster.harness import Cluster, join_token, load, newcomer, until, urn
+from themis_server._generated.operations import OPERATIONS
 from themis_server.security import certificates
 from tools.cluster import process
 from tools.cluster.state import ClusterError, NodeState
@@ -188,6 +189,9 @@ def test_a_founder_that_lost_its_directory_does_not_found_a_second_cluster_in_si
     assert "\nthemis_ready 0\n" in own_cluster.ask(first, "GET", "/metrics").text
     refused = own_cluster.put(first, urn(), {"a": 1})
     assert (refused.status_code, refused.json()["code"]) == (503, "not_ready")
+    for operation in OPERATIONS:
+        answer = own_cluster.ask(first, operation.method, operation.path)
+        assert answer.status_code == (200 if operation.path in ("/health/live", "/metrics") else 503), operation.path
     written = own_cluster.put(second, urn(), {"a": 1})
     assert written.status_code == 201, written.text
 

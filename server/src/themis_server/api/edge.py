@@ -29,7 +29,7 @@ from themis_server.api.request import Request
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler, Routes
 from themis_server.config import Config
-from themis_server.errors import ThemisServerError, data_damaged
+from themis_server.errors import ThemisServerError, data_damaged, not_ready
 from themis_server.gateway.feed.position import CHARACTERS_PER_SHARD_MAX, SHORT_SHARDS_MAX
 from themis_server.ids import RequestIds
 from themis_server.metadata.topology import TopologyView
@@ -45,6 +45,7 @@ _REQUEST_ID: Final = re.compile(r"[A-Za-z0-9._-]{1,128}")
 _log = get_logger(__name__)
 _UNMATCHED: Final = "unmatched"
 _SAFE_METHODS: Final = frozenset(("GET", "HEAD", "OPTIONS"))
+_PROBES: Final = frozenset(("getLive", "getMetrics"))
 _CONSOLE_PREFIXES: Final = frozenset(("/", "/console"))
 """The first eight characters of paths that may be the console's; a cheap pre-check."""
 _OIDC_HEADER_BYTES: Final = 32 << 10
@@ -85,6 +86,8 @@ class Edge:
         self._connections = ConnectionCounter(config.limits.connections_per_address_max)
         self._listener: Listener | None = None
         self._server: Server | None = None
+        self.refusal: str | None = None
+        """While set, why this node answers nothing but its probes."""
         self.in_flight = 0
         self._closing = False
         self._budget = BodyBudget(config.limits.bodies_bytes_max)
@@ -204,6 +207,8 @@ class Edge:
                 route, parameters = self._routes.find(request.method, path)
                 metrics = route.metrics
                 metrics.begin()
+                if self.refusal is not None and route.operation.operation_id not in _PROBES:
+                    raise not_ready(self.refusal)
                 if ANY_MEDIA_TYPE in route.operation.request_media_types:
                     self._cors.check_write(request, takes_any_type=True)
                 call = Call(

@@ -136,7 +136,9 @@ class Node:
                 raise StartRefusedError(str(error)) from error
             except ThemisServerError as error:
                 raise StartRefusedError(f"the node's metadata cannot be used: {error.detail}") from error
+            self._split_brain = await self._membership.await_former_peers()
             self._edge = self._serve()
+            self._edge.refusal = self._split_brain
             await self._first_start.secure(self._catalog, self._admin, is_alone=len(self._view.current.nodes) == 1)
             self._spawn("admin-reset", run_forever("admin-reset", self._admin.run))
             await self._wait_for_scopes()
@@ -154,7 +156,7 @@ class Node:
         self._monitors.start(HistoryFile(self._stores.directory.path, self._stores.keys))
         self._watchdog.start()
         self._why_not_ready = None
-        self._instruments.ready.set(1)
+        self._instruments.ready.set(0 if self._split_brain else 1)
         _log.info(
             "node.ready",
             endpoint=self.endpoint,
@@ -325,7 +327,13 @@ class Node:
         )
         counters = () if self._port is None else (self._port.counters, self._port.stream_counters)
         self._membership = MembershipMonitor(
-            config.node.id, self._view, self._metadata.topology_manager, counters, clock
+            config.node.id,
+            self._view,
+            self._metadata.topology_manager,
+            counters,
+            clock,
+            local=self._stores.local,
+            is_empty=lambda: not self._catalog.by_id,
         )
         self._status = StatusService(
             config.node.id,
@@ -559,7 +567,8 @@ class Node:
             _log.error("node.dismissed", why=why)
             self._why_not_ready = why
             self.removed.set()
-        self._split_brain = self._membership.split_brain_reason()
+        assert self._edge is not None
+        self._split_brain = self._edge.refusal = self._membership.split_brain_reason()
         self._instruments.ready.set(
             0 if self._why_not_ready or self._split_brain or self._repair.why_not_ready() else 1
         )
