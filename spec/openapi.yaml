@@ -657,7 +657,7 @@ paths:
       summary: Apply all of some writes, or none.
       description: |
         The writes are applied only if every `if_match` holds; otherwise the error is transaction_conflict. Each URN may
-        occur once, unless `mode` is `sequential`.
+        occur once, unless `mode` is `sequential` or `auto`.
         Deleting a missing entity without `if_match` succeeds; patching one fails with entity_not_found. An
         invalid operation fails the whole request, and `pointer` names it. A transaction that writes also creates the
         missing collections in which it only checks or deletes, in order to lock those keys.
@@ -6731,14 +6731,16 @@ components:
         token: {type: string, description: Its token.}
     TransactionMode:
       type: string
-      enum: [simultaneous, sequential, collapsed, preview]
+      enum: [simultaneous, sequential, collapsed, preview, auto]
       description: >-
         With `simultaneous` the order is irrelevant, and deletes cascade after all operations. With `sequential` each
         operation takes effect in turn, with its defaults and cascades, and a URN may recur; `if_match` refers to the
         version before the transaction, and the results to that after it. `collapsed` is `simultaneous` for the net
         writes of steps that are too many to send, and fails with transaction_too_large where their order may matter.
         `preview` writes nothing: its items are the entities that `sequential` would leave removed by a cascade, with
-        their current versions.
+        their current versions. `auto` (release 0.6) is `sequential`, but cascades after all operations if a step
+        would otherwise fail or a moved child would lose data. It fails with foreign_key_violation if a parent that
+        is deleted and put again would lose children.
     TransactionOperation:
       type: object
       description: What a transaction does with one entity. A member that the operation does not take is an error.

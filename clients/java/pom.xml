@@ -35,6 +35,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <jackson.version>2.21.0</jackson.version>
+    <jackson3.version>3.0.3</jackson3.version>
     <jspecify.version>1.0.0</jspecify.version>
     <opentelemetry.version>1.62.0</opentelemetry.version>
     <junit.version>5.13.4</junit.version>
@@ -72,6 +73,12 @@
       <artifactId>opentelemetry-api</artifactId>
       <version>${opentelemetry.version}</version>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson3.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

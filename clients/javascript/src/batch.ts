@@ -163,7 +163,15 @@ export async function batchGet(
       const urn = sent[index]?.urn;
       if (urn !== undefined && found?.version !== undefined && found.doc !== undefined) {
         const { version, doc, name = null } = found;
-        return { urn, version, doc: withKey(doc, name ?? urn.uuid), name, role: null, lagMs: null, node: null };
+        return {
+          urn,
+          version,
+          doc: withKey(doc, name ?? urn.uuid, version),
+          name,
+          role: null,
+          lagMs: null,
+          node: null,
+        };
       }
       // As in get(), a missing collection or namespace counts as a missing entity.
       const isAbsent = urn !== undefined && isNotFoundCode(codeOf(outcome));

@@ -234,7 +234,8 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
     const parsed = { ...record };
     for (const image of ["document", "before"] as const) {
       if (record[image]) {
-        parsed[image] = (await parseDocument(withKey(record[image], record.key), this.#type, record.urn)) as Document;
+        const document = withKey(record[image], record.key, image === "document" ? record.version : 0);
+        parsed[image] = (await parseDocument(document, this.#type, record.urn)) as Document;
       }
     }
     return parsed;

@@ -32,7 +32,7 @@ import type { CallOptions, NamespaceOption, ReadOptions, WriteOptions } from "./
 import { defaultTransport } from "./platform.js";
 import { withRowKeys } from "./primary_keys.js";
 import { QueryMethods } from "./query_methods.js";
-import { parseDocument, type TypeOption } from "./schema.js";
+import { parseFetched, type TypeOption } from "./schema.js";
 import { TokenSource } from "./token.js";
 import { beginTransaction, runTransaction } from "./transaction.js";
 import type { ExplicitTransaction, RunTransactionOptions, Transaction, TransactionOptions } from "./transaction.js";
@@ -139,7 +139,7 @@ export class ThemisClient extends QueryMethods {
   ): Promise<T | null> {
     checkOptionNames(options, [...GET_OPTIONS, "namespace"]);
     return this.#withAddress(model, collection, key, options, async ({ urn }) =>
-      parseDocument(await entities.get(this.#core, urn, options), options.type, urn),
+      parseFetched(await entities.get(this.#core, urn, options), options.type, urn, this.#core.options.fillKeys),
     );
   }
 
@@ -149,7 +149,7 @@ export class ThemisClient extends QueryMethods {
     const document = await withAddress(this.#core, urn, options, (found, remaining) =>
       entities.get(this.#core, found.urn, remaining),
     );
-    return parseDocument(document, options.type, urn);
+    return parseFetched(document, options.type, urn, this.#core.options.fillKeys);
   }
 
   /** Read a document with its version, or null if it does not exist. */

@@ -40,12 +40,19 @@ import {
   CHANGE_OPTIONS,
   GET_ENTITY_OPTIONS,
   GET_OPTIONS,
+  isIgnorable,
   PUT_OPTIONS,
   READ_OPTIONS,
   WRITE_OPTIONS,
 } from "./option_names.js";
 import { withRowKeys } from "./primary_keys.js";
-import { type KeyContext, splitKey, stripSystemAttributes } from "./system_attributes.js";
+import {
+  hasFilledAttributes,
+  type KeyContext,
+  splitKey,
+  stripSystemAttributes,
+  withRevision,
+} from "./system_attributes.js";
 import type {
   ChangeOptions,
   Document,
@@ -62,7 +69,7 @@ import { asDuplicateKey } from "./entity_errors.js";
 import type { BatchPutOptions, CallOptions, NamespaceOption, ReadOptions, WriteOptions } from "./options.js";
 import type { AppendPointsOptions, PointColumns, SeriesPoint } from "./points.js";
 import { type Documents, putMany } from "./put_many.js";
-import { parseDocument, parseEntity, type Schema, type TypeOption } from "./schema.js";
+import { parseEntity, parseFetched, type Schema, type TypeOption } from "./schema.js";
 import { MODELS } from "./urn.js";
 import { bindOptions, checkOptionNames, typeTag } from "./validation.js";
 
@@ -148,7 +155,12 @@ export class CollectionHandle<
   ): Promise<unknown> {
     const { type = this.#type } = this.#check(options, GET_OPTIONS);
     return this.#runByKey(key, options, async ({ urn }) =>
-      parseDocument(await entities.get(this.#core, urn, options), type, urn),
+      parseFetched(
+        await entities.get(this.#core, urn, options),
+        type,
+        urn,
+        this.#type !== undefined || this.#core.options.fillKeys,
+      ),
     );
   }
 
@@ -168,8 +180,9 @@ export class CollectionHandle<
   async insert(document: DocumentInput<T>, options: WriteOptions = {}): Promise<string> {
     const { key, document: fields } = splitKey(document, this.#keys);
     this.#check(options, WRITE_OPTIONS);
-    if (key === null) {
-      return this.#run(options, null, () => entities.insert(this.#core, this.#locate, fields, options));
+    if (key === null || hasFilledAttributes(document)) {
+      const data = key === null ? fields : document;
+      return this.#run(options, null, () => entities.insert(this.#core, this.#locate, data, options));
     }
     await this.put(key, fields as T, { ...options, ifNoneMatch: "*" }).catch((error: unknown) => {
       throw asDuplicateKey(error, this.name, key);
@@ -362,7 +375,8 @@ export class CollectionHandle<
     if (typeTag(filter) === "Object") {
       const names = Object.keys(filter);
       const optionNames = options === undefined ? names.filter((name) => READ_OPTIONS.includes(name)) : [];
-      if (optionNames.length === names.length) {
+      const isShared = (name: string): boolean => optionNames.length > 0 && isIgnorable(name, READ_OPTIONS);
+      if (names.every((name) => optionNames.includes(name) || isShared(name))) {
         return this.#countAll(options ?? filter);
       }
       if (optionNames.length > 0) {
@@ -389,9 +403,10 @@ export class CollectionHandle<
   async *[Symbol.asyncIterator](): AsyncGenerator<Named<T>, undefined> {
     let hasBegun = false;
     try {
-      for await (const { urn, name, doc } of this.iterate()) {
+      for await (const { urn, name, version, doc } of this.iterate()) {
         hasBegun = true;
-        yield { _key: name ?? urn.uuid, ...(doc as T) };
+        const key = name ?? urn.uuid;
+        yield withRevision({ _key: key, ...(doc as T) }, key, version);
       }
     } catch (error) {
       // As in `get`, a missing collection counts as empty.

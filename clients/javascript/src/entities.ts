@@ -5,7 +5,7 @@ import { type OperationId, OPERATIONS } from "./_generated/operations.js";
 import type { Address, KeyResolver } from "./addresses.js";
 import { decimalsIn, decodeReply, keyHeader, limitsOf, withQuery } from "./calls.js";
 import { type Call, type CallReply, type ClientCore, perform } from "./core.js";
-import { ConfigurationError, SchemaViolationError } from "./errors.js";
+import { ConfigurationError, PreconditionFailedError, SchemaViolationError } from "./errors.js";
 import { newUuid } from "./ids.js";
 import { decodeJson, decodeUtf8, encodeDocument } from "./json.js";
 import { asDuplicateKey, withName } from "./entity_errors.js";
@@ -13,7 +13,7 @@ import { uuidOfKey } from "./names.js";
 import type { CallOptions, ReadOptions, WriteOptions } from "./options.js";
 import { keyHalves } from "./placement.js";
 import { isObject } from "./shapes.js";
-import { withKey, withoutOwnKey } from "./system_attributes.js";
+import { hasFilledAttributes, storedFields, withKey, withoutOwnKey } from "./system_attributes.js";
 import type { Urn } from "./urn.js";
 import { invalidArgument } from "./validation.js";
 
@@ -202,6 +202,9 @@ export async function insert(
   data: object,
   options: WriteOptions,
 ): Promise<string> {
+  if (hasFilledAttributes(data)) {
+    return insertFetched(core, locate, data, options);
+  }
   const { idempotencyKey: key } = options;
   const headers = { "Content-Type": JSON_TYPE, "If-None-Match": "*" };
   const { urn } = locate(typeof key === "string" ? uuidOfKey(key) : newUuid());
@@ -227,6 +230,36 @@ export async function insert(
     throw reply.error();
   }
   return urn.uuid;
+}
+
+/** Creates an entity under the key that `get` has filled in. If that is taken, stores a copy. */
+async function insertFetched(
+  core: ClientCore,
+  locate: KeyResolver,
+  data: { readonly _key?: string },
+  options: WriteOptions,
+): Promise<string> {
+  const [key, fields] = [data._key, storedFields(data)];
+  if (key === undefined) {
+    return insert(core, locate, fields, options);
+  }
+  try {
+    await put(core, locate(key), fields, { ...options, ifNoneMatch: "*" });
+    return key;
+  } catch (error) {
+    // The copy of a row has another primary key.
+    if (!(error instanceof PreconditionFailedError || error instanceof SchemaViolationError)) {
+      throw error;
+    }
+  }
+  // The failed request has used up the caller's idempotency key.
+  const used = options.idempotencyKey;
+  return insert(
+    core,
+    locate,
+    fields,
+    typeof used === "string" ? { ...options, idempotencyKey: uuidOfKey(used) } : options,
+  );
 }
 
 /** Merge changes into an existing entity (RFC 7396). */
@@ -368,9 +401,13 @@ function addIfMatch(headers: Record<string, string>, ifMatch: VersionMatch | und
   }
 }
 
-function versionOf(reply: CallReply): number {
+function versionIfAny(reply: CallReply): number | null {
   // A proxy that compresses makes a tag weak; it is the same version.
-  const version = parseEtag((reply.response.headers["etag"] ?? "").replace(/^W\//, ""));
+  return parseEtag((reply.response.headers["etag"] ?? "").replace(/^W\//, ""));
+}
+
+function versionOf(reply: CallReply): number {
+  const version = versionIfAny(reply);
   if (version === null) {
     throw reply.malformed("its ETag is not a valid version");
   }
@@ -379,7 +416,7 @@ function versionOf(reply: CallReply): number {
 
 function documentOf(core: ClientCore, reply: CallReply, urn: Urn): Document {
   const document = decodeReply(core, reply, isObject, "JSON object", decimalsIn(core, null));
-  return withKey(document, nameOf(reply.response.headers["themis-name"]) ?? urn.uuid);
+  return withKey(document, nameOf(reply.response.headers["themis-name"]) ?? urn.uuid, versionIfAny(reply) ?? 0);
 }
 
 function writeResultOf(reply: CallReply, { urn, name }: Address, created: boolean): WriteResult {

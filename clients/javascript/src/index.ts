@@ -68,6 +68,7 @@ export {
   type SchemaResult,
   type TypeOption,
 } from "./schema.js";
+export { ignoreOptions } from "./option_names.js";
 export type { DocumentKey } from "./addresses.js";
 export type {
   DocumentPage,

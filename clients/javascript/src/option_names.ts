@@ -9,3 +9,32 @@ export const CHANGE_OPTIONS = [...WRITE_OPTIONS, "ifMatch"];
 export const PUT_OPTIONS = [...CHANGE_OPTIONS, "ifNoneMatch"];
 export const BATCH_WRITE_OPTIONS = [...WRITE_OPTIONS, "ordered"];
 export const COLLECTION_OPTIONS = ["model", "namespace", "type"];
+
+/** Limits and read levels, which mean nothing to a call that lacks them. */
+const ALWAYS_HARMLESS = ["consistency", "maxLagMs", "batchSize", "pageSize", "maxFailures"];
+const applicationOptions = /* @__PURE__ */ new Set<string>();
+
+/**
+ * Makes all clients ignore these names where they are not options, instead of rejecting them.
+ *
+ * Use it if your options objects also carry fields of your own: `ignoreOptions("traceId")`.
+ */
+export function ignoreOptions(...names: string[]): void {
+  names.forEach((name) => applicationOptions.add(name));
+}
+
+/** Whether a call that accepts `allowed` may ignore another option, so that calls can share one options object. */
+export function isIgnorable(name: string, allowed: readonly string[]): boolean {
+  if (applicationOptions.has(name)) {
+    return true;
+  }
+  // Settings, update operators and transactions ignore nothing.
+  if (!CALL_OPTIONS.every((option) => allowed.includes(option))) {
+    return false;
+  }
+  const reads = allowed.includes("consistency");
+  const writes = allowed.includes("idempotencyKey") || allowed.includes("maxFailures");
+  return (
+    ALWAYS_HARMLESS.includes(name) || (name === "idempotencyKey" && reads) || (name === "type" && writes && !reads)
+  );
+}

@@ -120,6 +120,11 @@ export interface ClientOptions {
   readonly rack?: string;
   /** Whether follower reads guarantee read-your-writes and monotonic reads. Default: true. */
   readonly sessions?: boolean;
+  /**
+   * Whether `get(key, { type })` fills an optional `_key`. If unset it does, but `insert` and `putMany` never replace
+   * a document because of such a key. Handles with a `type` always fill it.
+   */
+  readonly fillKeys?: boolean;
 }
 
 /** Alias of {@link ClientOptions}. */
@@ -183,6 +188,7 @@ export interface ResolvedOptions {
   readonly datacenter: string | undefined;
   readonly rack: string | undefined;
   readonly sessions: boolean;
+  readonly fillKeys: boolean | undefined;
 }
 
 /** Browsers have no `process`. */
@@ -220,6 +226,7 @@ const CLIENT_OPTIONS = Object.keys({
   datacenter: true,
   rack: true,
   sessions: true,
+  fillKeys: true,
 } satisfies Record<keyof ClientOptions, true>);
 const DEFAULT_ENDPOINT = "http://127.0.0.1:8080";
 // Sources of the default endpoints, in order of precedence.
@@ -289,6 +296,9 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
   if (typeof sessions !== "boolean") {
     throw invalidArgument("sessions", "a boolean", sessions);
   }
+  if (options.fillKeys !== undefined && typeof options.fillKeys !== "boolean") {
+    throw invalidArgument("fillKeys", "a boolean", options.fillKeys);
+  }
   if (rack !== undefined && datacenter === undefined) {
     throw new ConfigurationError("rack requires datacenter");
   }
@@ -312,6 +322,7 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
     datacenter: datacenter === undefined ? undefined : checkName(datacenter, "datacenter"),
     rack: rack === undefined ? undefined : checkName(rack, "rack"),
     sessions,
+    fillKeys: options.fillKeys,
   };
 }
 

@@ -23,9 +23,12 @@ import {
   ConfigurationError,
   EncodingError,
   InvalidUrnError,
+  NotFoundError,
+  PreconditionFailedError,
   SchemaViolationError,
   type ThemisError,
 } from "./errors.js";
+import { AMBIGUOUS_WRITE, type FetchedKey, fetchedKey } from "./fetched_keys.js";
 import { newUuid } from "./ids.js";
 import { encodeDocument, RawJson } from "./json.js";
 import { invalidArgument } from "./validation.js";
@@ -85,6 +88,8 @@ interface Entry {
   /** The UUID of its key; null if the key was generated. */
   readonly uuid: string | null;
   readonly document: RawJson;
+  /** Set if `get` filled in the key. Then the document is only created. */
+  readonly fetched?: FetchedKey | undefined;
 }
 
 /** The documents of one request. */
@@ -108,6 +113,8 @@ class BulkLoad {
   readonly #failures: BatchFailure[] = [];
   /** The UUIDs of documents that were sent again under their primary keys. */
   readonly #repeated = new Set<string>();
+  /** Whether several documents came from the same read, which makes them copies. */
+  readonly #isCopied = new WeakMap<FetchedKey, boolean>();
   #schema: CollectionSchema | undefined;
   /** Resolves when the batch that was sent last is settled. */
   #last: Promise<void> = Promise.resolve();
@@ -140,10 +147,15 @@ class BulkLoad {
       const [named, document] = this.#splitInput(input);
       key = named ?? "";
       const encoded = new RawJson(encodeDocument(document, this.#options.keys.formats));
+      const fetched = fetchedKey(input);
+      const isCopy = fetched !== undefined && this.#isCopied.has(fetched);
+      if (fetched !== undefined) {
+        this.#isCopied.set(fetched, isCopy);
+      }
       const entry =
-        named === null
+        named === null || isCopy
           ? (this.#primaryKeyEntry(position, encoded) ?? { position, key: newUuid(), uuid: null, document: encoded })
-          : this.#entry(position, named, encoded);
+          : this.#entry(position, named, encoded, fetched);
       if (entry.uuid === null) {
         this.#firstUnkeyed ??= batch;
       } else {
@@ -232,9 +244,9 @@ class BulkLoad {
     return [keyText(key, keys), stripSystemAttributes(document, key, keys)];
   }
 
-  #entry(position: number, key: string, document: RawJson): Entry {
+  #entry(position: number, key: string, document: RawJson, fetched?: FetchedKey): Entry {
     const { urn, name } = this.#options.keys.locate(key);
-    return { position, key: name ?? urn.uuid, uuid: urn.uuid, document };
+    return { position, key: name ?? urn.uuid, uuid: urn.uuid, document, fetched };
   }
 
   /** The entry under the document's primary key; null if that is missing or invalid, which the server reports. */
@@ -256,24 +268,37 @@ class BulkLoad {
     await previous;
     if (
       this.#schema === undefined &&
-      entries.some((entry) => entry.uuid === null && isPrimaryKeyMismatch(errors.get(entry)))
+      entries.some((entry) =>
+        entry.fetched === undefined
+          ? entry.uuid === null && isPrimaryKeyMismatch(errors.get(entry))
+          : errors.has(entry),
+      )
     ) {
       await this.#options.schema().then(
         (schema) => (this.#schema = schema),
-        (error: unknown) => this.#stop(error),
+        (error: unknown) =>
+          error instanceof NotFoundError && error.code === "schema_not_found" ? undefined : this.#stop(error),
       );
     }
     const retries: Entry[] = [];
     for (const entry of entries) {
       const error = errors.get(entry);
       const keyed =
-        error !== undefined && entry.uuid === null ? this.#primaryKeyEntry(entry.position, entry.document) : null;
+        error !== undefined && (entry.uuid === null || entry.fetched !== undefined)
+          ? this.#primaryKeyEntry(entry.position, entry.document)
+          : null;
       if (keyed !== null) {
         this.#repeated.add(keyed.uuid as string);
         retries.push(keyed);
+      } else if (entry.fetched !== undefined && error instanceof PreconditionFailedError) {
+        if (this.#isCopied.get(entry.fetched) === true) {
+          retries.push(this.#entry(entry.position, newUuid(), entry.document));
+        } else {
+          this.#recordOutcome(entry, new ConfigurationError(AMBIGUOUS_WRITE));
+        }
       } else if (error === undefined && this.#repeated.has(entry.uuid ?? "")) {
         // An earlier document with its key may have been written after it.
-        retries.push(entry);
+        retries.push({ ...entry, fetched: undefined });
       } else {
         this.#recordOutcome(entry, error);
       }
@@ -292,7 +317,7 @@ class BulkLoad {
     if (cause === undefined) {
       try {
         const { failed, ordered } = await this.#options.write(
-          entries.map(({ key, document }) => [key, document]),
+          entries.map(({ key, document, fetched }) => (fetched === undefined ? [key, document] : [key, document, 0])),
           this.#isOrdered,
         );
         this.#isOrdered = ordered;

@@ -7,6 +7,8 @@
 
 import type { SystemAttributes } from "./document_types.js";
 import { EncodingError } from "./errors.js";
+import { markFetched } from "./fetched_keys.js";
+import { isObject } from "./shapes.js";
 import { withKey } from "./system_attributes.js";
 import type { Urn } from "./urn.js";
 import { invalidArgument } from "./validation.js";
@@ -49,6 +51,8 @@ export interface SchemaPathPart {
 }
 
 const ISSUES_SHOWN = 3;
+/** Whether a schema accepts documents without a `_key`. */
+const hasOptionalKey = /* @__PURE__ */ new WeakMap<object, boolean>();
 
 /**
  * Parse a value, such as a query row, with a schema.
@@ -84,16 +88,46 @@ export async function parseDocument<T>(
     : readAs(document, schema, label.toString());
 }
 
+/** Like `parseDocument`, for the result of `get`. `fillKeys` is the client's option. */
+export async function parseFetched<T>(
+  document: unknown,
+  schema: Schema<T> | undefined,
+  label: { toString(): string },
+  fillKeys: boolean | undefined,
+): Promise<T | null> {
+  if (document === null || schema === undefined) {
+    return document as T | null;
+  }
+  const parsed = await readAs(document, schema, label.toString());
+  if (fillKeys === true || !isObject(parsed) || !Object.prototype.propertyIsEnumerable.call(parsed, "_key")) {
+    return parsed;
+  }
+  if (!hasOptionalKey.has(schema)) {
+    hasOptionalKey.set(schema, (await schema["~standard"].validate({ ...document })).issues === undefined);
+  }
+  if (hasOptionalKey.get(schema) === false) {
+    return parsed;
+  }
+  const result: Record<string, unknown> = Object.isExtensible(parsed) ? parsed : { ...parsed };
+  if (fillKeys === false) {
+    delete result["_key"];
+  } else {
+    markFetched(result);
+  }
+  return (Object.isFrozen(parsed) ? Object.freeze(result) : result) as T;
+}
+
 /** Parses the document of an entity with the schema, if there is one. */
-export async function parseEntity<E extends { urn: Urn; name: string | null; doc: unknown }, T>(
+export async function parseEntity<E extends { urn: Urn; name: string | null; version: number; doc: unknown }, T>(
   entity: E,
   schema: Schema<T> | undefined,
 ): Promise<Omit<E, "doc"> & { doc: T }> {
   const { urn, name, doc } = entity;
+  withKey(doc, name ?? urn.uuid, entity.version);
   if (schema === undefined) {
     return entity as E & { doc: T };
   }
-  return { ...entity, doc: (await parseDocument(withKey(doc, name ?? urn.uuid), schema, urn)) as T };
+  return { ...entity, doc: (await parseDocument(doc, schema, urn)) as T };
 }
 
 /** Parses a query row with the schema, if there is one. Its system attributes are kept, even by a strict schema. */

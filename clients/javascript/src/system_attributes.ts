@@ -7,6 +7,7 @@
 
 import type { Address, DocumentKey, KeyResolver } from "./addresses.js";
 import { ConfigurationError } from "./errors.js";
+import { fetchedKey } from "./fetched_keys.js";
 import type { ValueFormats } from "./formats.js";
 import { decodeJson, encodeDocument, hasToJson, RAW_DECIMALS } from "./json.js";
 import { isObject } from "./shapes.js";
@@ -14,18 +15,23 @@ import { typeTag } from "./validation.js";
 
 const SYSTEM_ATTRIBUTES: ReadonlySet<string> = new Set(["_key", "_id", "_rev"]);
 
-const KEY = Symbol("key");
+const HIDDEN = Symbol("key and version");
 // Shared by all documents: a getter per document would make V8 store them as slow dictionaries.
-const KEY_ACCESSOR: PropertyDescriptor = {
-  configurable: true,
-  get(this: { [KEY]: string }) {
-    return this[KEY];
-  },
-  // An assigned `_key` is an ordinary field.
-  set(value: unknown) {
-    Object.defineProperty(this, "_key", { value, writable: true, enumerable: true, configurable: true });
-  },
-};
+const KEY_ACCESSOR = /* @__PURE__ */ hiddenAccessor("_key", 0);
+const REVISION_ACCESSOR = /* @__PURE__ */ hiddenAccessor("_rev", 1);
+
+function hiddenAccessor(name: string, index: 0 | 1): PropertyDescriptor {
+  return {
+    configurable: true,
+    get(this: { [HIDDEN]: [key: string, version: number] }) {
+      return String(this[HIDDEN][index]);
+    },
+    // An assigned attribute is an ordinary field.
+    set(value: unknown) {
+      Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
+    },
+  };
+}
 
 /** The context needed to resolve the keys of one collection. */
 export interface KeyContext {
@@ -73,7 +79,7 @@ export function splitKey(document: object, keys: KeyContext): KeyedDocument {
 /** Removes the system attributes. Throws ConfigurationError if they contradict `key`. */
 export function stripSystemAttributes(document: object, key: DocumentKey, keys: KeyContext): object {
   const { key: embeddedKey, document: rest } = splitKey(document, keys);
-  if (embeddedKey !== null) {
+  if (embeddedKey !== null && fetchedKey(document) === undefined) {
     checkSame(embeddedKey, key, keys);
   }
   return rest;
@@ -86,26 +92,48 @@ export function keyText(key: DocumentKey, { locate }: KeyContext): string {
 }
 
 /**
- * Adds a non-enumerable `_key` to a document that was read. Schemas and typed code can read it, but it is invisible to
- * JSON, to comparisons and to writes, so the document can still be stored under another key.
+ * Adds a non-enumerable `_key` and `_rev` to a document that was read. Schemas and typed code can read them, but JSON,
+ * comparisons and writes skip them, so the document can still be stored under another key.
  */
-export function withKey<D>(document: D, key: string): D {
+export function withKey<D>(document: D, key: string, version = 0): D {
   if (document !== null) {
-    Object.defineProperty(document, KEY, { value: key, configurable: true });
+    withRevision(document, key, version);
     Object.defineProperty(document, "_key", KEY_ACCESSOR);
   }
   return document;
 }
 
+/** Like `withKey`, for a document that has a visible `_key`. */
+export function withRevision<D>(document: D, key: string, version: number): D {
+  Object.defineProperty(document, HIDDEN, { value: [key, version], configurable: true });
+  return version > 0 && !isVisible(document as object, "_rev")
+    ? Object.defineProperty(document, "_rev", REVISION_ACCESSOR)
+    : document;
+}
+
 /** Removes the system attributes if `_key` names the target of the write. The server rejects any others. */
 export function withoutOwnKey(document: unknown, { urn, name }: Address): unknown {
+  if (hasFilledAttributes(document)) {
+    return storedFields(document as object);
+  }
   if (!isObject(document) || !isVisible(document, "_key") || hasToJson(document)) {
     return document;
   }
   return document["_key"] === (name ?? urn.uuid) ? storedFields(document) : document;
 }
 
-function storedFields(document: object): object {
+/** Whether a schema has copied a fetched `_key`, or only the `_rev`, into a document. */
+export function hasFilledAttributes(document: unknown): boolean {
+  if (!isObject(document) || hasToJson(document)) {
+    return false;
+  }
+  return isVisible(document, "_key")
+    ? fetchedKey(document) !== undefined
+    : isVisible(document, "_rev") && !isVisible(document, "_id") && /^\d+$/.test(String(document["_rev"]));
+}
+
+/** A copy of a document without its system attributes. */
+export function storedFields(document: object): object {
   return Object.fromEntries(Object.entries(document).filter(([name]) => !SYSTEM_ATTRIBUTES.has(name)));
 }
 

@@ -20,7 +20,15 @@ import {
   type TransactionPutOptions,
 } from "./transaction_collection.js";
 import { Heartbeat } from "./transaction_heartbeat.js";
-import { bindOptions, checkName, checkOptionNames, checkSignal, checkTimeout, invalidArgument } from "./validation.js";
+import {
+  bindOptions,
+  checkChoice,
+  checkName,
+  checkOptionNames,
+  checkSignal,
+  checkTimeout,
+  invalidArgument,
+} from "./validation.js";
 
 // The cap is low because a client that sleeps long keeps losing to those that have just begun.
 const BACKOFF = /* @__PURE__ */ new RetryPolicy({ backoffBaseMs: 10, backoffMaxMs: 500 });
@@ -38,6 +46,11 @@ export interface TransactionOptions {
   readonly signal?: AbortSignal;
   /** Reads one snapshot, taken at the first read. The transaction cannot write, and never conflicts. */
   readonly readOnly?: boolean;
+  /**
+   * Whether deletes cascade at their step or at the commit. Without it, a parent cannot be deleted and put again if
+   * that would affect its children.
+   */
+  readonly cascades?: "immediate" | "deferred";
 }
 
 /** Options of `query` in a transaction. */
@@ -223,9 +236,14 @@ export class ExplicitTransaction extends Transaction {
 /** Begin one attempt. */
 export function beginTransaction(core: ClientCore, options: TransactionOptions): ExplicitTransaction {
   checkNotNested(core);
-  const { signal, readOnly = false } = checkOptionNames(options, ["signal", "readOnly"]);
+  const { signal, readOnly = false } = checkOptionNames(options, ["signal", "readOnly", "cascades"]);
   return new ExplicitTransaction(
-    new TransactionAttempt(core, { signal: checkSignal(signal), readOnly, isManaged: false }),
+    new TransactionAttempt(core, {
+      signal: checkSignal(signal),
+      readOnly,
+      cascades: cascadesOf(options),
+      isManaged: false,
+    }),
   );
 }
 
@@ -239,7 +257,7 @@ export async function runTransaction<T>(
     maxAttempts = Infinity,
     maxElapsed,
     readOnly = false,
-  } = checkOptionNames(options, ["signal", "readOnly", "maxAttempts", "maxElapsed"]);
+  } = checkOptionNames(options, ["signal", "readOnly", "cascades", "maxAttempts", "maxElapsed"]);
   if (typeof maxAttempts !== "number" || !(maxAttempts >= 1)) {
     throw invalidArgument("maxAttempts", "at least 1", maxAttempts);
   }
@@ -249,7 +267,13 @@ export async function runTransaction<T>(
   const outer = checkNotNested(core);
   let reservation: TransactionHandle = {};
   for (let attempts = 1, conflicts = 0, durationMs = 0, gapMs = 0; ; attempts++) {
-    const attempt = new TransactionAttempt(core, { signal, readOnly, isManaged: true, reservation: reservation.token });
+    const attempt = new TransactionAttempt(core, {
+      signal,
+      readOnly,
+      cascades: cascadesOf(options),
+      isManaged: true,
+      reservation: reservation.token,
+    });
     const heartbeat = new Heartbeat(core, reservation, signal);
     const began = clock();
     let ended: number | undefined;
@@ -297,4 +321,8 @@ function checkNotNested(core: ClientCore): TransactionAttempt[] {
     throw new ConfigurationError("transactions cannot be nested: pass the open transaction on instead");
   }
   return outer;
+}
+
+function cascadesOf({ cascades }: TransactionOptions): TransactionOptions["cascades"] {
+  return cascades === undefined ? undefined : checkChoice(cascades, "cascades", ["immediate", "deferred"] as const);
 }

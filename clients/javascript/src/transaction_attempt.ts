@@ -25,6 +25,7 @@ import {
   TransactionConflictError,
   TransactionEndedError,
 } from "./errors.js";
+import { fetchedKey } from "./fetched_keys.js";
 import { newUuid } from "./ids.js";
 import { decodeJson, encodeDocument, encodeStrict, RAW_DECIMALS, RawJson } from "./json.js";
 import { membersOf, objectOf } from "./merge_patch.js";
@@ -34,7 +35,7 @@ import { keyHalves } from "./placement.js";
 import { unhandledRejections } from "./platform.js";
 import type { QueryOptions, QueryParams, QueryResult } from "./queries.js";
 import { CHECKS_MAX, type CommitOperation, labelOf, localError, TransactionBuffer } from "./transaction_buffer.js";
-import { openSnapshot, release, reserve, Statement } from "./transaction_requests.js";
+import { openSnapshot, release, reserve, Statement, refusesModes } from "./transaction_requests.js";
 import { Urn } from "./urn.js";
 import { WatchedPromise } from "./watched_promise.js";
 
@@ -46,6 +47,7 @@ const SYSTEM_ATTRIBUTES = ["_key", "_id", "_rev"];
 export interface AttemptOptions {
   readonly signal: AbortSignal | undefined;
   readonly readOnly: boolean;
+  readonly cascades: TransactionBuffer["cascades"];
   /** Whether it belongs to `runTransaction`. */
   readonly isManaged: boolean;
   readonly reservation?: string | undefined;
@@ -72,7 +74,8 @@ export class TransactionAttempt {
   #isOpen = true;
   #commitError: unknown;
 
-  constructor(core: ClientCore, { signal, readOnly, isManaged, reservation }: AttemptOptions) {
+  constructor(core: ClientCore, { signal, readOnly, cascades, isManaged, reservation }: AttemptOptions) {
+    this.#buffer.cascades = cascades;
     this.#readOnly = readOnly;
     this.#isManaged = isManaged;
     this.#reservation = reservation;
@@ -222,8 +225,12 @@ export class TransactionAttempt {
   /** Buffers the creation of an entity, and returns its key. */
   insert(collection: CollectionRef, data: object): Promise<string> {
     const { system, document } = this.#encode(data);
+    const fetched = fetchedKey(data)?.key;
     return this.#write(collection, [], async (keys) => {
-      const explicitKey = splitKey(system, keys).key ?? (await this.#primaryKey(collection, document));
+      // If a fetched key is taken, the document is a copy.
+      const isFree = typeof fetched === "string" && !(await this.#isTaken(keys.locate(fetched)));
+      const explicitKey =
+        (isFree ? fetched : splitKey(system, keys).key) ?? (await this.#primaryKey(collection, document));
       const address = keys.locate(explicitKey ?? newUuid());
       const key = address.name ?? address.urn.uuid;
       if (explicitKey !== null && (await this.#isTaken(address))) {
@@ -363,12 +370,12 @@ export class TransactionAttempt {
     const key = keyHeader(this.core, undefined);
     const mode = this.#buffer.mode();
     try {
-      await this.#send(mode === "sequential" ? this.#buffer.steps() : operations, key, mode);
+      await this.#send(mode === "sequential" || mode === "auto" ? this.#buffer.steps() : operations, key, mode);
     } catch (error) {
-      if (!refusesModes(error)) {
+      if (!refusesModes(error) || this.#buffer.cascades === "immediate") {
         throw error;
       }
-      // A cluster with nodes of release 0.4 takes only the net writes.
+      // Older nodes get the net writes, which cascade at the commit.
       await this.#send(operations, key);
     }
   }
@@ -502,13 +509,13 @@ export class TransactionAttempt {
       system[name] = JSON.parse(members.get(name) ?? "null");
       members.delete(name);
     }
-    return { system, document: objectOf(members) };
+    return { system: fetchedKey(data) === undefined ? system : {}, document: objectOf(members) };
   }
 
   #parsed(document: string | null, address: Address, buffer = this.#buffer): unknown {
     const parsed =
       document === null ? null : decodeJson(document, this.core.options.integers, decimalsIn(this.core, null));
-    return withKey(parsed, buffer.keyOf(address));
+    return withKey(parsed, buffer.keyOf(address), buffer.version(address.urn));
   }
 
   async #read(urn: Urn): Promise<void> {
@@ -528,7 +535,12 @@ export class TransactionAttempt {
     const buffer = this.#buffer;
     if ((await this.#document(address)) !== null && buffer.mayHideCascades && buffer.mode() !== "collapsed") {
       try {
-        for (const { urn, version } of await this.#send(buffer.steps(), keyHeader(this.core, undefined), "preview")) {
+        const removed = await this.#send(buffer.steps(), keyHeader(this.core, undefined), "preview");
+        const isFreed = removed.some(({ urn }) => urn === String(address.urn));
+        if (removed.length > 0 && !isFreed && buffer.cascades === undefined) {
+          return true; // taken under either timing, so the choice stays open
+        }
+        for (const { urn, version } of removed) {
           buffer.recordCascade(Urn.parse(urn), version);
         }
       } catch (error) {
@@ -573,10 +585,6 @@ export class TransactionAttempt {
     const problem = { code: "precondition_failed", title: "Precondition failed", detail };
     return localError(412, { ...problem, version: version === 0 ? null : version });
   }
-}
-
-function refusesModes(error: unknown): boolean {
-  return error instanceof ApiError && error.code === "invalid_body" && error.detail.includes("member 'mode'");
 }
 
 function isLockTimeout(error: unknown): error is ApiError & { readonly code: "lock_timeout" } {

@@ -58,6 +58,9 @@ export class TransactionBuffer {
   /** The read sets of statements, in the server's opaque form. */
   readonly statementReads = new Set<string>();
   readCount = 0;
+  /** If the caller chose none, it becomes immediate once the transaction can have observed a cascade. */
+  cascades: "immediate" | "deferred" | undefined;
+  #writesAfterDelete = false;
 
   /** Whether anything was written. */
   get hasWrites(): boolean {
@@ -114,6 +117,7 @@ export class TransactionBuffer {
 
   /** Records that the steps so far remove an entity, provided that it keeps its version. */
   recordCascade(urn: Urn, version: number): void {
+    this.cascades = "immediate";
     this.#reads.set(String(urn), { urn, version: this.version(urn) ?? version, document: null });
     const write = this.#writes.get(String(urn));
     if (write !== undefined) {
@@ -180,13 +184,16 @@ export class TransactionBuffer {
     return [...Array.from(this.#writes.values(), (write) => this.#operation(write.urn, write)), ...checks];
   }
 
-  /** The mode of the commit: `steps` are sent as sequential, `operations` otherwise. */
-  mode(): "sequential" | "collapsed" | undefined {
-    if (!this.#dependsOnOrder) {
+  /** The mode of the commit: `steps` are sent as sequential or auto, `operations` otherwise. */
+  mode(): "sequential" | "auto" | "collapsed" | undefined {
+    if (!this.#dependsOnOrder || this.cascades === "deferred") {
       return undefined;
     }
     const count = this.#steps.length + this.#unwritten().length;
-    return count <= OPERATIONS_MAX && this.#stepBytes <= BYTES_MAX ? "sequential" : "collapsed";
+    if (count > OPERATIONS_MAX || this.#stepBytes > BYTES_MAX) {
+      return "collapsed";
+    }
+    return this.cascades === undefined && this.#writesAfterDelete ? "auto" : "sequential";
   }
 
   /** Every write in the order made, then a check for each entity that was only read. */
@@ -196,6 +203,12 @@ export class TransactionBuffer {
 
   /** The writes that a statement must see: the name of those that a node has cached, and the others. */
   writes(): { writeSet: string | undefined; operations: CommitOperation[] } {
+    if (this.cascades === "deferred" && this.#dependsOnOrder) {
+      const deletesLast = [...this.#writes.values()].sort(
+        (a, b) => Number(a.op === "delete") - Number(b.op === "delete"),
+      );
+      return { writeSet: undefined, operations: deletesLast.map((write) => this.#operation(write.urn, write)) };
+    }
     const hasAllSteps = this.#steps.length <= OPERATIONS_MAX && this.#stepBytes <= BYTES_MAX;
     const writes = hasAllSteps ? this.#steps.slice(this.#cached?.count) : this.#writes.values();
     const operations = Array.from(writes, (write) => this.#operation(write.urn, write));
@@ -204,6 +217,7 @@ export class TransactionBuffer {
 
   /** Records the name under which a node has cached all writes so far, or that none has. */
   recordWriteSet(name: string | undefined): void {
+    this.cascades ??= "immediate";
     this.#cached = name === undefined ? undefined : { name, count: this.#steps.length };
   }
 
@@ -279,7 +293,8 @@ export class TransactionBuffer {
       this.#steps.push(step);
     }
     this.#stepBytes += step.bytes;
-    this.mayHideCascades ||= step.op === "delete";
+    this.mayHideCascades ||= step.op === "delete" && this.cascades !== "deferred";
+    this.#writesAfterDelete ||= this.#hasDelete && step.op !== "delete";
     this.#hasDelete ||= step.op === "delete";
     this.#dependsOnOrder ||= this.#hasDelete && this.#stepBytes > 0;
   }

@@ -20,7 +20,7 @@ import type {
   UpdateOperators,
 } from "./document_types.js";
 import type { Document, VersionMatch } from "./entities.js";
-import { parseDocument, type Schema, type TypeOption } from "./schema.js";
+import { parseDocument, parseFetched, type Schema, type TypeOption } from "./schema.js";
 import type { TransactionAttempt } from "./transaction_attempt.js";
 import { checkOptionNames, invalidArgument } from "./validation.js";
 
@@ -67,7 +67,8 @@ export class TransactionCollection<
   get<R = T>(key: DocumentKey, options?: TypeOption<R>): Promise<R | null>;
   async get(key: DocumentKey, options: { readonly type?: Schema<unknown> | undefined } = {}): Promise<unknown> {
     const { type = this.#type } = checkOptionNames(options, ["type"]);
-    return parseDocument(await this.#attempt.get(this.#collection, key), type, key);
+    const fillKeys = this.#type !== undefined || this.#attempt.core.options.fillKeys;
+    return parseFetched(await this.#attempt.get(this.#collection, key), type, key, fillKeys);
   }
 
   /** Check whether a document exists. This counts as a read of it. */

@@ -151,3 +151,12 @@ function ignoreSdkError(error: unknown): undefined {
     throw error;
   }
 }
+
+/** Whether the cluster is too old for the mode of a commit. */
+export function refusesModes(error: unknown): boolean {
+  return (
+    error instanceof ApiError &&
+    error.code === "invalid_body" &&
+    (error.detail.includes("member 'mode'") || error.problem["pointer"] === "/mode")
+  );
+}

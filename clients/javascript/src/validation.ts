@@ -1,6 +1,7 @@
 /** Validation of arguments. Each `check` function throws ConfigurationError for an invalid value. */
 
 import { ConfigurationError } from "./errors.js";
+import { isIgnorable } from "./option_names.js";
 
 /** The longest timeout: a day. */
 export const TIMEOUT_MS_MAX = 86_400_000;
@@ -97,10 +98,12 @@ export function checkObject(value: unknown, what: string, example: string): void
 export function checkOptionNames<O extends object>(options: O, allowed: readonly string[]): O {
   checkOptionsObject(options);
   for (const name in options) {
-    if (options[name] !== undefined && !allowed.includes(name)) {
+    if (options[name] !== undefined && !allowed.includes(name) && !isIgnorable(name, allowed)) {
       const similar = allowed.find((candidate) => canonicalName(candidate) === canonicalName(name));
       const hint =
-        similar === undefined ? `supported options: ${allowed.join(", ") || "none"}` : `did you mean ${similar}?`;
+        similar === undefined
+          ? `supported options: ${allowed.join(", ") || "none"}; see also ignoreOptions()`
+          : `did you mean ${similar}?`;
       throw new ConfigurationError(`unsupported option ${name.slice(0, SHOWN_CHARS)}; ${hint}`);
     }
   }

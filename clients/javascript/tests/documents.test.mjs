@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { z } from "zod";
 import {
   EntityNotFoundError,
+  ignoreOptions,
   InvalidNameError,
   PreconditionFailedError,
   SchemaViolationError,
@@ -208,4 +209,89 @@ live("any string or integer can be a primary key value", async (users, db) => {
     assert.deepEqual(reads, Array(3).fill({ id, n: 3 }));
   }
   assert.equal(await users.count(), 4);
+});
+
+const Seat = z.object({ _key: z.string().optional(), _rev: z.string().optional(), row: z.number() });
+const rowsOf = async (seats) => (await seats.find({}, { sort: "row" })).map(({ row }) => row);
+
+live("copies of a fetched object never replace it", async (seats, db) => {
+  await seats.put("a", { row: 0 });
+  const seat = await seats.get("a", { type: Seat });
+  const inRow = (row) => ({ ...seat, row });
+  await seats.putMany([1, 2].map(inRow));
+  const once = { idempotencyKey: db.namespace };
+  assert.equal(await seats.insert(inRow(3), once), await seats.insert(inRow(3), once));
+  await db.insert("document", "users", inRow(4));
+  await db.put("document", "users", "b", inRow(5));
+  await seats.put("c", inRow(6));
+  await db.runTransaction(async (tx) => {
+    await tx.collection("users").insert(inRow(7));
+    await tx.collection("users").put("d", inRow(8));
+  });
+  await assert.rejects(seats.putMany([inRow(9)]), /fillKeys/);
+  assert.deepEqual(await rowsOf(seats), [0, 1, 2, 3, 4, 5, 6, 7, 8]);
+  assert.equal(await db.collection("archive").insert(seat), "a");
+  const typed = db.collection("users", { type: Seat });
+  assert.deepEqual(
+    (await typed.putMany([await typed.get("a"), await seats.get("b", { type: Seat.required() })])).keys,
+    ["a", "b"],
+  );
+});
+
+for (const fillKeys of [true, false]) {
+  live(
+    `fillKeys: ${fillKeys} decides between a replacement and a copy`,
+    async (seats, db) => {
+      await seats.put("a", { row: 0 });
+      const seat = await seats.get("a", { type: Seat });
+      await db.put("document", "users", "a", seat);
+      await seats.putMany([{ ...seat, row: 1 }]);
+      assert.deepEqual(await rowsOf(seats), fillKeys ? [1] : [0, 1]);
+    },
+    { fillKeys },
+  );
+}
+
+live("every read fills the revision", async (plain, db) => {
+  const seats = db.collection("users", { type: Seat });
+  const { version } = await seats.put("a", { row: 0 });
+  const found = [
+    await plain.get("a"),
+    await seats.get("a"),
+    (await seats.getEntity("a")).doc,
+    ...(await seats.batchGet(["a"])),
+  ];
+  for (const readOnly of [false, true]) {
+    found.push(await db.runTransaction((tx) => tx.collection("users", { type: Seat }).get("a"), { readOnly }));
+  }
+  for (const handle of [plain, seats]) {
+    for await (const seat of handle) {
+      found.push(seat);
+    }
+    for await (const { doc } of handle.iterate()) {
+      found.push(doc);
+    }
+    for await (const { document } of handle.changes({ since: "start", follow: false })) {
+      found.push(document);
+    }
+  }
+  assert.deepEqual(
+    found.map(({ _rev }) => _rev),
+    Array(12).fill(String(version)),
+  );
+});
+
+live("calls share options that cannot change their result", async (seats, db) => {
+  const shared = { timeout: 20_000, consistency: "bounded", maxLagMs: 0, pageSize: 5 };
+  await seats.putMany({ a: { row: 0 } }, shared);
+  const keyed = { ...shared, idempotencyKey: db.namespace, type: Seat };
+  await seats.patch("a", { row: (await seats.get("a", keyed)).row + 1 }, keyed);
+  await db.listCollections(shared);
+  await seats.put("b", { row: await seats.count(shared) }, shared);
+  await assert.rejects(seats.batchDelete(["a"], { ifMatch: 1 }), /unsupported option ifMatch/);
+  await assert.rejects(seats.putMany([], keyed), /unsupported option idempotencyKey/);
+  await assert.rejects(seats.delete("b", { traceId: 1 }), /ignoreOptions/);
+  ignoreOptions("traceId");
+  await seats.delete("b", { traceId: 1 });
+  assert.deepEqual(await rowsOf(seats), [1]);
 });

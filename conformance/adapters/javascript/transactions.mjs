@@ -30,7 +30,11 @@ function step(client, tx, input, results) {
   }[op]();
 }
 
-export async function transaction(client, { steps, once, max_attempts: maxAttempts, read_only: readOnly }, signal) {
+export async function transaction(
+  client,
+  { steps, once, max_attempts: maxAttempts, read_only: readOnly, cascades },
+  signal,
+) {
   let attempts = 0;
   const run = async (tx) => {
     attempts++;
@@ -43,13 +47,13 @@ export async function transaction(client, { steps, once, max_attempts: maxAttemp
   };
   try {
     if (!once) {
-      const options = { maxAttempts, readOnly, signal };
+      const options = { maxAttempts, readOnly, cascades, signal };
       return {
         results: await client.runTransaction(run, options),
         attempts,
       };
     }
-    const tx = client.transaction({ readOnly, signal });
+    const tx = client.transaction({ readOnly, cascades, signal });
     const results = await run(tx);
     await tx.commit();
     return { results, attempts };

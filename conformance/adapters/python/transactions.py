@@ -41,11 +41,11 @@ class Script:
     """Runs the steps of one `transaction` call and counts its attempts."""
 
     def __init__(self, args: JSON) -> None:
-        if unexpected := set(args) - {"steps", "once", "max_attempts", "read_only"}:
+        if unexpected := set(args) - {"steps", "once", "max_attempts", "read_only", "cascades"}:
             raise Unsupported(f"unknown arguments for transaction: {sorted(unexpected)}")
         self._args = args
         self._attempts = 0
-        self._mode = {"read_only": True} if args.get("read_only") else {}
+        self._mode = {name: args[name] for name in ("read_only", "cascades") if args.get(name)}
 
     def run(self, client: ThemisClient) -> JSON:
         """Run the steps with the blocking client."""

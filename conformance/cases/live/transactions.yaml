@@ -42,8 +42,8 @@ cases:
 
 - name: cascades-and-defaults-apply-step-by-step
   about: >-
-    A parent that is deleted and put again keeps only its later children, and a patch sees the defaults of the preceding
-    put.
+    With immediate cascades, a parent that is deleted and put again keeps only its later children. A patch sees the
+    defaults of the preceding put.
   collections: {cards: document}
   requires: {features: [schemas]}
   steps:
@@ -53,6 +53,7 @@ cases:
   - {query: "INSERT {_key: 'old', account: 'a'} INTO cards", rows: []}
   - call: transaction
     args:
+      cascades: immediate
       steps:
       - {op: put, collection: cards, uuid: before, data: {account: a}}
       - {op: delete, collection: accounts, uuid: a}
@@ -63,6 +64,32 @@ cases:
     args: {steps: [{op: put, collection: cards, uuid: patched, data: {}}, {op: patch, collection: cards, uuid: patched, changes: {limits: {week: 5}}}]}
     any: true
   - {query: "FOR c IN cards SORT c._key RETURN [c._key, c.limits]", rows: [[after, {day: 1}], [patched, {day: 1, week: 5}]]}
+
+- name: no-child-is-lost-without-a-cascade-timing
+  about: Rewriting a parent needs a choice, and a child that is moved after the delete survives.
+  collections: {cards: document}
+  requires: {features: [schemas]}
+  steps:
+  - call: set_schema
+    args: {collection: cards, schema: {}, foreign_keys: [{fields: [account], references: accounts, on_delete: cascade}]}
+    any: true
+  - {query: "FOR k IN ['x', 'y'] INSERT {_key: k, account: 'a'} INTO cards", rows: []}
+  - call: transaction
+    args: {steps: [{op: delete, collection: accounts, uuid: a}, {op: put, collection: accounts, uuid: a, data: {}}]}
+    error: {code: foreign_key_violation}
+  - call: transaction
+    args:
+      cascades: deferred
+      once: true
+      steps:
+      - {op: delete, collection: accounts, uuid: a}
+      - {op: put, collection: accounts, uuid: a, data: {}}
+      - {op: query, query: "RETURN LENGTH(cards)"}
+    value: {attempts: 1, results: [null, null, [2]]}
+  - call: transaction
+    args: {steps: [{op: delete, collection: accounts, uuid: a}, {op: patch, collection: cards, uuid: x, changes: {account: b}}]}
+    any: true
+  - {query: "FOR c IN cards RETURN [c._key, c.account]", rows: [[x, b]]}
 
 - name: a-cascade-frees-its-keys
   about: An insert after a delete asks the server once which entities the delete cascaded to. Other keys remain taken.

@@ -99,7 +99,10 @@ export type DocumentWriteOp = (typeof DocumentWriteOp)[keyof typeof DocumentWrit
  * `simultaneous` for the net writes of steps that are too many to send, and
  * fails with transaction_too_large where their order may matter. `preview`
  * writes nothing: its items are the entities that `sequential` would leave
- * removed by a cascade, with their current versions.
+ * removed by a cascade, with their current versions. `auto` (release 0.6) is
+ * `sequential`, but cascades after all operations if a step would otherwise
+ * fail or a moved child would lose data. It fails with foreign_key_violation if
+ * a parent that is deleted and put again would lose children.
  */
 export const TransactionMode = {
   /** `simultaneous`. */
@@ -110,6 +113,8 @@ export const TransactionMode = {
   COLLAPSED: "collapsed",
   /** `preview`. */
   PREVIEW: "preview",
+  /** `auto`. */
+  AUTO: "auto",
 } as const;
 
 // prettier-ignore
@@ -121,7 +126,10 @@ export const TransactionMode = {
  * `simultaneous` for the net writes of steps that are too many to send, and
  * fails with transaction_too_large where their order may matter. `preview`
  * writes nothing: its items are the entities that `sequential` would leave
- * removed by a cascade, with their current versions.
+ * removed by a cascade, with their current versions. `auto` (release 0.6) is
+ * `sequential`, but cascades after all operations if a step would otherwise
+ * fail or a moved child would lose data. It fails with foreign_key_violation if
+ * a parent that is deleted and put again would lose children.
  */
 export type TransactionMode = (typeof TransactionMode)[keyof typeof TransactionMode];
 

@@ -56,6 +56,7 @@ def build_core(
     discover: bool = True,
     datetimes: DatetimeFormat | None = None,
     decimals: DecimalFormat = "text",
+    fill_keys: bool | None = None,
 ) -> Core:
     """The core of a client; raises ConfigurationError."""
     login = None if user is None and password is None else PasswordLogin(user, password)
@@ -82,6 +83,7 @@ def build_core(
             model=model,
             discover=discover,
             formats=ValueFormats(datetimes, decimals),
+            fill_keys=fill_keys,
         ),
         login=login,
     )

@@ -89,6 +89,7 @@ class AsyncThemisClient(
             cluster. False uses only `endpoints`.
         datetimes: How datetimes are written: `milliseconds`, `sortable` or `original`. See `ThemisClient`.
         decimals: How a `Decimal` is written: `text`, `number` or `exact`. See `ThemisClient`.
+        fill_keys: Whether `get(type=...)` fills an optional `_key` field. See `ThemisClient`.
     """
 
     def __init__(
@@ -121,6 +122,7 @@ class AsyncThemisClient(
         discover: bool = True,
         datetimes: DatetimeFormat | None = None,
         decimals: DecimalFormat = "text",
+        fill_keys: bool | None = None,
     ) -> None:
         self._core = build_core(
             endpoints,
@@ -146,6 +148,7 @@ class AsyncThemisClient(
             discover=discover,
             datetimes=datetimes,
             decimals=decimals,
+            fill_keys=fill_keys,
         )
         if transport is None:
             transport = StreamTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)

@@ -19,6 +19,7 @@ from themis.cancellation import CancellationToken, WaitCanceled
 from themis.core import Core
 from themis.document_type import DocumentT
 from themis.errors import ApiError, ClientClosed, ConfigurationError, TimeoutError, TransportError
+from themis.field_aliases import stored_request
 from themis.flow import Flow, Sleep
 from themis.hooks import logger
 from themis.json_codec import encode_document
@@ -83,6 +84,7 @@ class ChangeReader:
             raise ConfigurationError(f'since must be "start", "now" or a position, not {since!r}')
         if types is not None and (isinstance(types, str) or not types):
             raise ConfigurationError(f'types must be a non-empty list such as ["delete"], not {types!r}')
+        filter = stored_request(type, {"filter": filter})["filter"]
         condition = None if filter is None else encode_document(filter, "the filter", formats=core.options.formats)
         given = [collection] if isinstance(collection, str) else collection
         if not isinstance(cast("object", given), Sequence):
@@ -113,7 +115,7 @@ class ChangeReader:
         if not self._buffer:
             return None
         record, collection = self._buffer[0], self._path["collection"]
-        document = convert_document(record.document, self._type, collection, record.key)
+        document = convert_document(record.document, self._type, collection, record.key, record.version)
         before = convert_document(record.before, self._type, collection, record.key)
         self._buffer.popleft()  # only after decoding, so that an error skips no change
         # With many shards, a position may be a suffix to the previous one.

@@ -92,6 +92,8 @@ class ThemisClient(
             time; so does the default, with a warning.
         decimals: `number` writes a `Decimal` as a JSON number, so that queries compare it as one; `text` as a string.
             `exact` is like `number`, and also keeps the digits of long numbers in untyped results.
+        fill_keys: Whether `get(type=...)` fills an optional `_key` field. If unset it does, but `insert` and `put_many`
+            never replace a document because of such a key. Typed handles always fill it.
     """
 
     def __init__(
@@ -124,6 +126,7 @@ class ThemisClient(
         discover: bool = True,
         datetimes: DatetimeFormat | None = None,
         decimals: DecimalFormat = "text",
+        fill_keys: bool | None = None,
     ) -> None:
         self._core = build_core(
             endpoints,
@@ -149,6 +152,7 @@ class ThemisClient(
             discover=discover,
             datetimes=datetimes,
             decimals=decimals,
+            fill_keys=fill_keys,
         )
         if transport is None:
             transport = SocketTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)

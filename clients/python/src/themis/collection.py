@@ -26,6 +26,7 @@ from themis.json_codec import Document
 from themis.keys import EntityKey
 from themis.listing import AsyncEntityIterator, EntityIterator
 from themis.options import Consistency
+from themis.primary_keys import find_schema
 from themis.put_many import Batch, BulkLoader, Documents, Outcome
 
 __all__ = ["AsyncCollectionHandle", "CollectionHandle"]
@@ -61,7 +62,7 @@ class CollectionHandle(CollectionMethods[DocumentT], FilterMethods[DocumentT], H
 
         def send(batch: Batch) -> Outcome:
             try:
-                return self.batch_put(batch.items, timeout=timeout, ordered=loader.is_ordered)
+                return self.batch_put(batch.entries(), timeout=timeout, ordered=loader.is_ordered)
             except ThemisError as error:
                 return error
 
@@ -72,7 +73,7 @@ class CollectionHandle(CollectionMethods[DocumentT], FilterMethods[DocumentT], H
                 outcome = oldest.result()
                 if loader.needs_schema(batch, outcome):
                     try:
-                        loader.schema = self.get_schema(timeout=timeout)
+                        loader.schema = self._drive(find_schema(self._core, self.namespace, self.name, timeout))
                     except ThemisError as error:
                         loader.cause = error
                 del in_flight[oldest]
@@ -193,7 +194,7 @@ class AsyncCollectionHandle(AsyncCollectionMethods[DocumentT], AsyncFilterMethod
 
         async def send(batch: Batch) -> Outcome:
             try:
-                return await self.batch_put(batch.items, timeout=timeout, ordered=loader.is_ordered)
+                return await self.batch_put(batch.entries(), timeout=timeout, ordered=loader.is_ordered)
             except ThemisError as error:
                 return error
 
@@ -204,7 +205,7 @@ class AsyncCollectionHandle(AsyncCollectionMethods[DocumentT], AsyncFilterMethod
                 outcome = await oldest
                 if loader.needs_schema(batch, outcome):
                     try:
-                        loader.schema = await self.get_schema(timeout=timeout)
+                        loader.schema = await self._drive(find_schema(self._core, self.namespace, self.name, timeout))
                     except ThemisError as error:
                         loader.cause = error
                 del in_flight[oldest]

@@ -14,6 +14,7 @@ from themis.calls import key_header
 from themis.core import OPERATION, Call, Core
 from themis.entities import IfMatch, versions_of
 from themis.errors import ApiError, ConfigurationError, EncodingError, EntityNotFound
+from themis.field_aliases import stored_request
 from themis.flow import Flow
 from themis.formats import warn_caller
 from themis.json_codec import Document, decode_document, encode_document
@@ -176,7 +177,7 @@ class DocumentQueries:
     def _call(self, operation: Operation, headers: dict[str, str], **members: Any) -> Call:
         options = self.core.options
         body = {"namespace": self.namespace, "collection": self.collection}
-        body |= {name: value for name, value in members.items() if value is not None}
+        body |= {name: value for name, value in stored_request(self.kind, members).items() if value is not None}
         return Call(
             operation,
             operation.path,

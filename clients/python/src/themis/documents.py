@@ -15,12 +15,13 @@ from uuid import UUID
 import msgspec
 
 from themis.errors import ConfigurationError
+from themis.fetched_keys import fetched_key
 from themis.formats import ValueFormats
 from themis.json_codec import Document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey, keys_in
 from themis.typed_decoding import SYSTEM_ATTRIBUTES
 
-__all__ = ["encode_for", "split_address", "stored_fields", "strip_system_attributes"]
+__all__ = ["encode_for", "has_only_revision", "split_address", "stored_fields", "strip_system_attributes"]
 
 _SYSTEM_NAME: Final = re.compile(rb'"_(?:key|id|rev)"')
 # Concrete types come first: the check of an abstract class is ten times slower.
@@ -64,7 +65,7 @@ def strip_system_attributes(
     document: Document, key: EntityKey | Address, keys: CollectionKeys, formats: ValueFormats
 ) -> Document:
     """Strip the system attributes of a document to be written under `key`. Raises ConfigurationError on a conflict."""
-    if not isinstance(document, _UNTYPED):
+    if _is_typed(document):
         return msgspec.Raw(stored_fields(encode_document(document, formats=formats)))
     own, rest = split_address(document, keys, formats)
     if own is not None:
@@ -81,9 +82,9 @@ def encode_for(document: Document, where: Address, formats: ValueFormats) -> byt
     if isinstance(document, msgspec.Raw) or not isinstance(document, _MAPPING):
         if not _SYSTEM_NAME.search(encoded):
             return encoded
-    elif document.get("_key") != where.key:
+    elif document.get("_key") != where.key and not has_only_revision(document) and fetched_key(document) is None:
         return encoded
-    if not isinstance(document, _UNTYPED):
+    if _is_typed(document):
         return stored_fields(encoded)
     keys = keys_in(where.urn.model, where.urn.namespace, where.urn.collection)
     return encode_document(strip_system_attributes(msgspec.Raw(encoded), where, keys, formats))
@@ -95,6 +96,16 @@ def stored_fields(encoded: bytes) -> bytes:
         return encoded
     members = _raw_members(encoded)
     return msgspec.json.encode({name: value for name, value in members.items() if name not in SYSTEM_ATTRIBUTES})
+
+
+def has_only_revision(document: Mapping[str, Any]) -> bool:
+    """Whether a mapping looks like a TypedDict without a key, whose `_rev` a read has filled."""
+    return "_rev" in document and str(document["_rev"]).isdigit() and "_key" not in document and "_id" not in document
+
+
+def _is_typed(document: Document) -> bool:
+    """Whether a document is an object of the application. A TypedDict can be told only by its fetched key."""
+    return not isinstance(document, _UNTYPED) or fetched_key(document) is not None
 
 
 def _check_same_key(own: Address, key: Address) -> None:

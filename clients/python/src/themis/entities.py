@@ -15,19 +15,22 @@ from themis.arrays import as_builtin
 from themis.calls import key_header, timeout_of
 from themis.core import OPERATION, Call, Core, Reply, perform
 from themis.document_type import DocumentT
-from themis.documents import encode_for, split_address
+from themis.documents import encode_for, has_only_revision, split_address
 from themis.errors import (
     ConfigurationError,
+    DuplicateKey,
     EntityNotFound,
     PreconditionFailed,
     SchemaViolation,
 )
+from themis.fetched_keys import fetched_key
 from themis.flow import Flow
-from themis.json_codec import Document, FloatHook, decode_as, decode_document, encode_document
+from themis.json_codec import Document, FloatHook, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, PrimaryKeyValue, resolve_address
 from themis.named_errors import duplicate_key, with_name
 from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash
+from themis.typed_decoding import decoder_of
 from themis.urn import Urn
 
 __all__ = ["NOT_MODIFIED", "Entity", "IfMatch", "NotModified", "VersionMatch", "WriteResult"]
@@ -227,17 +230,30 @@ def put(
 
 
 def insert(
-    core: Core, keys: CollectionKeys, data: Document, idempotency_key: IdempotencyKey, timeout_s: float | None
+    core: Core,
+    keys: CollectionKeys,
+    data: Document,
+    idempotency_key: IdempotencyKey,
+    timeout_s: float | None,
+    *,
+    by_handle: bool = False,
 ) -> Flow[str]:
     """Create an entity under a new UUID, derived from the caller's idempotency key if there is one.
 
     If the collection has a primary key, the server reports the key to use instead. A typed document's own
-    `_key` comes first.
+    `_key` comes first, and with `by_handle` also a mapping's. If a key that `get` filled in is taken, a copy is stored.
     """
-    if not isinstance(data, Mapping):
+    is_fetched = fetched_key(data) is not None
+    if by_handle or is_fetched or not isinstance(data, Mapping) or has_only_revision(data):
         where, data = split_address(data, keys, core.options.formats)
         if where is not None:
-            return (yield from create(core, where, data, idempotency_key, timeout_s))
+            try:
+                return (yield from create(core, where, data, idempotency_key, timeout_s))
+            except (DuplicateKey, SchemaViolation):  # the copy of a row has another primary key
+                if not is_fetched:
+                    raise
+            # The failed request has used up the caller's idempotency key.
+            idempotency_key = idempotency_key and uuid5(NAMESPACE_OID, str(idempotency_key))
     uuid = uuid5(NAMESPACE_OID, str(idempotency_key)) if idempotency_key else uuid4()
     urn = keys.address(uuid).urn
     headers = {"Content-Type": _JSON, "If-None-Match": "*"}
@@ -386,9 +402,13 @@ def versions_of(match: VersionMatch, what: str) -> list[int]:
     return versions
 
 
-def _version(reply: Reply) -> int:
+def _version_if_any(reply: Reply) -> int | None:
     # A proxy that compresses makes a tag weak; it is the same version.
-    version = parse_etag(reply.response.headers.get("etag", "").removeprefix("W/"))
+    return parse_etag(reply.response.headers.get("etag", "").removeprefix("W/"))
+
+
+def _version(reply: Reply) -> int:
+    version = _version_if_any(reply)
     if version is None:
         raise reply.malformed("its ETag is not a version")
     return version
@@ -401,7 +421,11 @@ def _name(reply: Reply) -> str | None:
 def _decoded(core: Core, reply: Reply, where: Address, kind: type[_T] | None) -> dict[str, Any] | _T:
     if kind is None:
         return _document(reply, core.float_hook)
-    return decode_as(reply.response.body, kind, where.label, _name(reply) or where.key)
+    key, version = _name(reply) or where.key, _version_if_any(reply)
+    document: _T = decoder_of(kind).decode_entity(
+        reply.response.body, where.label, key, version, core.options.fill_keys
+    )
+    return document
 
 
 def _document(reply: Reply, float_hook: FloatHook = None) -> dict[str, Any]:

@@ -153,9 +153,9 @@ def decode_document(body: bytes, float_hook: FloatHook = None) -> dict[str, Any]
     return document
 
 
-def decode_as(body: bytes, kind: type[_T], what: str, key: str | None = None) -> _T:
-    """Decode JSON as a type, with `key` in its `_key` field. Raises EncodingError, naming `what`, on a mismatch."""
-    value: _T = decoder_of(kind).decode(body, what, key)
+def decode_as(body: bytes, kind: type[_T], what: str) -> _T:
+    """Decode JSON as a type. Raises EncodingError, naming `what`, on a mismatch."""
+    value: _T = decoder_of(kind).decode(body, what)
     return value
 
 

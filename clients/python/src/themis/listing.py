@@ -66,7 +66,7 @@ class _PageBuffer:
         entity = self.buffer.popleft()
         if self._type is None:
             return entity
-        document = convert_document(entity.doc, self._type, entity.urn.collection, entity.key)
+        document = convert_document(entity.doc, self._type, entity.urn.collection, entity.key, entity.version)
         return msgspec.structs.replace(entity, doc=document)
 
     def drop(self) -> None:

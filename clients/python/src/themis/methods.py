@@ -69,7 +69,7 @@ class _Handle:
     def __init__(
         self, core: Core, name: str, model: Model, namespace: str, finds_model: bool, kind: type[Any] | None
     ) -> None:
-        self._core = core
+        self._core = core if kind is None else core.with_options(fill_keys=True)
         self._type = kind
         self.name = name
         self.model: Model = model
@@ -127,7 +127,7 @@ class _Handle:
     def _with_key(self, entity: Entity | ListedEntity) -> Any:
         """Return an entity's document with its `_key`, as the handle's type."""
         row = {"_key": entity.key, **(entity.doc or {})}
-        return row if self._type is None else decoder_of(self._type).convert(row, self.name)
+        return row if self._type is None else decoder_of(self._type).convert(row, self.name, entity.version)
 
     def _with_model(self, call: Callable[[CollectionKeys], Flow[_T]], key: object) -> Flow[_T]:
         """Make a call that needs the model. A wrong model is rejected without effect, so retry with the right one."""

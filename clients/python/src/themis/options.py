@@ -156,6 +156,7 @@ class Options:
     query_idempotency_key: str | None = None
     formats: ValueFormats = field(default_factory=ValueFormats)
     has_default_timeout: bool = False
+    fill_keys: bool | None = None
 
     def __post_init__(self) -> None:
         check_name(self.namespace, "namespace")

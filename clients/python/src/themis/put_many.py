@@ -7,6 +7,9 @@ constraint makes their order matter.
 Documents without a key get a UUID. If the collection's primary key rejects that, its schema is fetched, keys are
 derived locally from then on, and the rejected documents are resent. Outcomes are recorded in input order, so the later
 of two documents with the same key wins.
+
+A document with a fetched key (see `fetched_keys`) is only created. If the key is taken, a primary key decides; else
+several documents from one read are copies, and a single one is refused.
 """
 
 from __future__ import annotations
@@ -21,7 +24,15 @@ from themis._generated.models import CollectionSchema
 from themis.batch_result import BatchFailure, BatchResult, PutManyResult
 from themis.documents import split_address, strip_system_attributes
 from themis.entities import WriteResult
-from themis.errors import ConfigurationError, EncodingError, PutManyError, SchemaViolation, ThemisError
+from themis.errors import (
+    ConfigurationError,
+    EncodingError,
+    PreconditionFailed,
+    PutManyError,
+    SchemaViolation,
+    ThemisError,
+)
+from themis.fetched_keys import AMBIGUOUS_WRITE, fetched_key
 from themis.formats import ValueFormats
 from themis.frame_documents import Frame
 from themis.json_codec import Document, encode_document
@@ -51,14 +62,15 @@ class Batch:
     """Documents that are sent in one call.
 
     Attributes:
-        items: The addresses and documents, as `batch_put` takes them.
+        items: The addresses and documents.
+        fetched: The fetched keys, by index.
         keys: The key of each; empty if it was generated.
         indexes: The 0-based input position of each.
         keyed_uuids: The UUIDs of the documents with explicit keys, which may recur in other batches.
         is_repeat: Whether this is the second, and last, attempt.
     """
 
-    __slots__ = ("indexes", "is_repeat", "items", "keyed_uuids", "keys", "size")
+    __slots__ = ("fetched", "indexes", "is_repeat", "items", "keyed_uuids", "keys", "size")
 
     def __init__(self, *, is_repeat: bool = False) -> None:
         self.is_repeat = is_repeat
@@ -66,7 +78,12 @@ class Batch:
         self.keys: list[str] = []
         self.indexes: list[int] = []
         self.keyed_uuids: set[str] = set()
+        self.fetched: dict[int, object] = {}
         self.size = 0
+
+    def entries(self) -> list[tuple[Any, Document, int | None]]:
+        """The items as `batch_put` takes them."""
+        return [(where, document, 0 if at in self.fetched else None) for at, (where, document) in enumerate(self.items)]
 
     def add(self, where: Address, document: msgspec.Raw, given_key: str, position: int) -> None:
         """Take a document."""
@@ -102,6 +119,9 @@ class BulkLoader:
         self._keys = keys
         self._formats = formats
         self._repeated: set[str] = set()
+        self._fetched: dict[int, object] = {}
+        """The fetched keys by identity, which they keep while they are held here."""
+        self._copied: set[int] = set()
         self.schema: CollectionSchema | None = None
         self._max_failures = max_failures
         self._batch = Batch()
@@ -126,6 +146,10 @@ class BulkLoader:
         given_key = ""
         try:
             where, document = self._read(item)
+            fetched = None if where is None else fetched_key(item)
+            if fetched is not None and id(fetched) in self._fetched:
+                self._copied.add(id(fetched))
+                where = fetched = None
             if where is not None:
                 given_key = where.key
             encoded = msgspec.Raw(encode_document(document, formats=self._formats))
@@ -139,6 +163,8 @@ class BulkLoader:
         # A primary key may reject the first generated UUIDs, and this document must not overtake theirs.
         full = self.flush() if where is not None and self._holds_first_unkeyed() else None
         batch = self._batch
+        if fetched is not None:
+            self._fetched[id(fetched)] = batch.fetched[len(batch.items)] = fetched
         # Generate the UUID here, so that a retry writes nothing twice.
         batch.add(where or self._keys().address(str(uuid4())), encoded, given_key, position)
         return full or (self.flush() if len(batch.items) >= _ITEMS or batch.size >= _BYTES else None)
@@ -181,10 +207,10 @@ class BulkLoader:
         return batch if batch.items else None
 
     def needs_schema(self, batch: Batch, outcome: Outcome) -> bool:
-        """Whether `schema` must be set before recording this batch: a primary key rejected a generated UUID."""
+        """Whether `schema` must be set before recording this batch: a primary key may determine a rejected key."""
         if self.schema is not None or self.cause is not None or isinstance(outcome, ThemisError):
             return False
-        return any(
+        return any(failure.index in batch.fetched for failure in outcome.failed) or any(
             violation.rule == "primary_key"
             for failure in outcome.failed
             if isinstance(failure.error, SchemaViolation) and not batch.keys[failure.index]
@@ -206,9 +232,15 @@ class BulkLoader:
         retry = Batch(is_repeat=True)
         for index, (where, document) in enumerate(batch.items):
             position, given_key, error = batch.indexes[index], batch.keys[index], errors.get(index)
-            if error is not None and not given_key and (own := self._derive_address(document)) is not None:
+            is_tentative = not given_key or index in batch.fetched
+            if error is not None and is_tentative and (own := self._derive_address(document)) is not None:
                 self._repeated.add(own.urn.uuid)
                 retry.add(own, document, own.key, position)
+            elif index in batch.fetched and isinstance(error, PreconditionFailed):
+                if id(batch.fetched[index]) in self._copied:
+                    retry.add(self._keys().address(str(uuid4())), document, "", position)
+                else:
+                    self._fail(position, given_key, ConfigurationError(AMBIGUOUS_WRITE))
             elif error is not None:
                 self._fail(position, given_key, error)
             elif not batch.is_repeat and where.urn.uuid in self._repeated:

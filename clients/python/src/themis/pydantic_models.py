@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable
+from dataclasses import is_dataclass
 from datetime import time, timedelta
 from decimal import Decimal
 from enum import Enum
@@ -21,6 +22,7 @@ __all__ = ["ModelDecoder", "dump_model", "is_model", "partial_members", "pydanti
 
 _SCALARS: Final = (str, int, float, type(None), bytes, Decimal, RealDateTypes.DATE, time, timedelta, UUID, Enum)
 _SCALAR_SET: Final[frozenset[type]] = frozenset({*_SCALARS, bool})
+_MUTABLE: Final = (list, dict, set, deque, bytearray, tuple)  # a tuple may hold the others
 _decode_exactly: Final = msgspec.json.Decoder(float_hook=msgspec.Raw).decode
 
 
@@ -50,7 +52,7 @@ def partial_members(value: Any) -> dict[str, Any]:
         if value.__pydantic_root_model__:
             return partial_members(value.root)
         aliases = {name: field.serialization_alias for name, field in value.__class__.model_fields.items()}
-        members = {aliases.get(name) or name: getattr(value, name) for name in value.model_fields_set}
+        members = {aliases.get(name) or name: getattr(value, name) for name in _changed_fields(value)}
     elif value.__class__ is dict:
         members = value
     return {
@@ -88,18 +90,18 @@ class ModelDecoder:
             adapter = _adapter_of(kind)
             self._schema = adapter.core_schema
             self._validate_json, self._validate_python = adapter.validate_json, adapter.validate_python
-        self._has_private_key = "_key" in getattr(kind, "__private_attributes__", ())
-        self._is_plain = not (self._has_private_key or needs_translation(self._schema, is_reading=True))
-        self.names = stored_names(self._schema)
-        if self._has_private_key:
-            self.names.add("_key")
+        self._private = {"_key", "_rev"}.intersection(getattr(kind, "__private_attributes__", ()))
+        self._is_plain = not (self._private or needs_translation(self._schema, is_reading=True))
+        self.names = stored_names(self._schema) | self._private
 
     def decode(self, body: bytes) -> Any:
         """Decode a stored document. Raises ValueError."""
         if self._is_plain:
             return self._validate_json(body)
         document, translator = _decode_exactly(body), DocumentTranslator(is_reading=True)
-        key = document.pop("_key", None) if self._has_private_key and document.__class__ is dict else None
+        private = {
+            name: document.pop(name) for name in self._private if document.__class__ is dict and name in document
+        }
         document = translator.translate(self._schema, document)
         if translator.needs_python_mode:
             # Outside JSON, strict fields would reject a datetime or a UUID that is given as a string.
@@ -107,8 +109,8 @@ class ModelDecoder:
             model = self._validate_python(plain, strict=False)
         else:
             model = self._validate_json(msgspec.json.encode(document))
-        if key is not None:
-            model.__pydantic_private__["_key"] = key
+        if private:
+            model.__pydantic_private__.update(private)
         return model
 
 
@@ -149,7 +151,42 @@ def _with_json_serializers(value: Any, dump: _JsonDump, path: tuple[Any, ...]) -
 
 def _set_fields(model: Any) -> dict[str, Any]:
     """The `include` of a patch. Unlike `exclude_unset` it keeps list items whole, because a patch replaces lists."""
-    return {name: _included(getattr(model, name)) for name in model.model_fields_set}
+    names, kind = _changed_fields(model), model.__class__
+    included = {name: _included(getattr(model, name)) for name in names}
+    # Computed from the defaults of a partial model, a value would contradict the stored fields.
+    return included | dict.fromkeys(kind.model_computed_fields if names >= kind.model_fields.keys() else (), True)
+
+
+def _changed_fields(model: Any) -> set[str]:
+    """The fields that were set, and those whose default was changed in place, which pydantic does not record."""
+    names: set[str] = {*model.model_fields_set, *(model.model_extra or ())}
+    for name, field in model.__class__.model_fields.items():
+        value = model.__dict__.get(name)
+        if name in names or not (is_model(value) or isinstance(value, _MUTABLE) or is_dataclass(value)):
+            continue
+        default = _default_of(field, model)
+        # A factory of random values or of the time gives nothing to compare with.
+        if _differs(value, default) and not _differs(_default_of(field, model), default):
+            names.add(name)
+    return names
+
+
+def _default_of(field: Any, model: Any) -> Any:
+    if getattr(field, "default_factory_takes_validated_data", False):
+        return field.default_factory(model.__dict__)
+    return field.get_default(call_default_factory=True)
+
+
+def _differs(value: Any, default: Any) -> bool:
+    """Whether a value was changed since it was a default. `validate_default` may have converted it to another type."""
+    if is_model(value):
+        if not is_model(default):
+            default = value.model_construct() if default is None else value.model_validate(default)
+        names = _changed_fields(value)
+        return names != _changed_fields(default) or any(
+            _differs(getattr(value, name), getattr(default, name)) for name in names
+        )
+    return bool(value or default) and bool(value != default)
 
 
 def _included(value: Any) -> Any:

@@ -19,6 +19,7 @@ from themis.methods import AsyncMethods, Methods
 from themis.queries import merge_params
 from themis.query_result import Rows, emit_warnings
 from themis.transaction_attempt import Attempt, CollectionRef
+from themis.transaction_buffer import CascadeTiming
 from themis.transaction_collection_methods import TransactionCollectionMethods
 from themis.transaction_methods import TransactionMethods
 from themis.transaction_reruns import RerunPolicy
@@ -122,13 +123,13 @@ class Transaction(TransactionMethods):
 class TransactionStarter(Methods):
     """The methods of `ThemisClient` that start transactions."""
 
-    def transaction(self, *, read_only: bool = False) -> Transaction:
+    def transaction(self, *, read_only: bool = False, cascades: CascadeTiming | None = None) -> Transaction:
         """Return a context manager for one attempt at a transaction. No request is sent.
 
         Leaving the block commits, and raises TransactionConflict if something that it read has changed. An exception
-        discards the writes. Prefer `run_transaction`, which handles conflicts and describes `read_only`.
+        discards the writes. Prefer `run_transaction`, which handles conflicts and describes the options.
         """
-        return Transaction(self._run, Attempt(self._core, read_only=read_only))
+        return Transaction(self._run, Attempt(self._core, read_only=read_only, cascades=cascades))
 
     def run_transaction(
         self,
@@ -137,6 +138,7 @@ class TransactionStarter(Methods):
         max_attempts: int | None = None,
         max_elapsed: float | None = None,
         read_only: bool = False,
+        cascades: CascadeTiming | None = None,
     ) -> _T:
         """Run a function in a serializable transaction, commit, and return the function's value.
 
@@ -149,13 +151,15 @@ class TransactionStarter(Methods):
             max_attempts: Maximum runs of the function; by default only time limits them.
             max_elapsed: Seconds after which no new run begins; by default the client's `timeout`.
             read_only: Read one snapshot, taken at the first read. The transaction cannot write, and never conflicts.
+            cascades: Whether deletes cascade at their step (`immediate`) or at the commit (`deferred`). Without it,
+                a parent cannot be deleted and put again if that would affect its children.
 
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
         if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
             raise ConfigurationError("a generator would run after its transaction has ended: return a list instead")
-        policy = RerunPolicy(self._core, max_attempts, max_elapsed, read_only=read_only)
+        policy = RerunPolicy(self._core, max_attempts, max_elapsed, read_only=read_only, cascades=cascades)
         while True:
             attempt = policy.next_attempt()
             try:
@@ -253,13 +257,13 @@ class AsyncTransaction(AsyncTransactionMethods):
 class AsyncTransactionStarter(AsyncMethods):
     """The methods of `AsyncThemisClient` that start transactions."""
 
-    def transaction(self, *, read_only: bool = False) -> AsyncTransaction:
+    def transaction(self, *, read_only: bool = False, cascades: CascadeTiming | None = None) -> AsyncTransaction:
         """Return a context manager for one attempt at a transaction. No request is sent.
 
         Leaving the block commits, and raises TransactionConflict if something that it read has changed. An exception
-        discards the writes. Prefer `run_transaction`, which handles conflicts and describes `read_only`.
+        discards the writes. Prefer `run_transaction`, which handles conflicts and describes the options.
         """
-        return AsyncTransaction(self._run, Attempt(self._core, read_only=read_only))
+        return AsyncTransaction(self._run, Attempt(self._core, read_only=read_only, cascades=cascades))
 
     async def run_transaction(
         self,
@@ -268,6 +272,7 @@ class AsyncTransactionStarter(AsyncMethods):
         max_attempts: int | None = None,
         max_elapsed: float | None = None,
         read_only: bool = False,
+        cascades: CascadeTiming | None = None,
     ) -> _T:
         """Run a function in a serializable transaction, commit, and return the function's value.
 
@@ -280,11 +285,13 @@ class AsyncTransactionStarter(AsyncMethods):
             max_attempts: Maximum runs of the function; by default only time limits them.
             max_elapsed: Seconds after which no new run begins; by default the client's `timeout`.
             read_only: Read one snapshot, taken at the first read. The transaction cannot write, and never conflicts.
+            cascades: Whether deletes cascade at their step (`immediate`) or at the commit (`deferred`). Without it,
+                a parent cannot be deleted and put again if that would affect its children.
 
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
-        policy = RerunPolicy(self._core, max_attempts, max_elapsed, read_only=read_only)
+        policy = RerunPolicy(self._core, max_attempts, max_elapsed, read_only=read_only, cascades=cascades)
         while True:
             attempt = policy.next_attempt()
             try:

@@ -35,18 +35,20 @@ from themis.errors import (
     TransactionConflict,
     TransactionEnded,
 )
+from themis.fetched_keys import fetched_key
 from themis.flow import Flow
-from themis.json_codec import Document, decode_as, decode_document, encode_document
+from themis.json_codec import Document, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
 from themis.merge_patch import apply_patch
 from themis.named_errors import duplicate_key, with_name
-from themis.options import STRONG
+from themis.options import STRONG, check_choice
 from themis.patches import has_null
 from themis.placement import key_hash
 from themis.primary_keys import find_schema, primary_key_of
 from themis.pydantic_models import dump_model, is_model
 from themis.query_result import Rows
-from themis.transaction_buffer import CHECKS_MAX, Operation, TransactionBuffer, local_error
+from themis.transaction_buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer, local_error
+from themis.typed_decoding import decoder_of
 from themis.urn import Urn
 
 __all__ = ["STILL_RUNNING", "Attempt", "CollectionRef"]
@@ -78,12 +80,22 @@ class Attempt:
         duration_s: For how long it was open.
     """
 
-    def __init__(self, core: Core, *, read_only: bool, is_managed: bool = False, token: str | None = None) -> None:
+    def __init__(
+        self,
+        core: Core,
+        *,
+        read_only: bool,
+        cascades: CascadeTiming | None = None,
+        is_managed: bool = False,
+        token: str | None = None,
+    ) -> None:
         if core.options.query_idempotency_key is not None:
             raise ConfigurationError(
                 "a transaction cannot honor query_idempotency_key, because each attempt needs a key of its own: "
                 "use a client without it"
             )
+        if cascades is not None:
+            check_choice(cascades, "option cascades", ("immediate", "deferred"))
         self.core = core
         self.is_managed = is_managed
         self.duration_s = 0.0
@@ -92,7 +104,7 @@ class Attempt:
         self._token = token
         self._conflict: TransactionConflict | None = None
         self._state: Literal["new", "open", "ended"] = "new"
-        self._buffer = TransactionBuffer()
+        self._buffer = TransactionBuffer(cascades)
         self._models: dict[CollectionRef, Model] = {}
         self._schemas: dict[CollectionRef, CollectionSchema | None] = {}
         self._calls_running = 0
@@ -173,12 +185,14 @@ class Attempt:
 
     # Reading
 
-    def get(self, collection: CollectionRef, key: EntityKey, kind: type[_T] | None) -> Flow[dict[str, Any] | _T | None]:
+    def get(
+        self, collection: CollectionRef, key: EntityKey, kind: type[_T] | None, *, by_typed_handle: bool = False
+    ) -> Flow[dict[str, Any] | _T | None]:
         """A new copy of the document; None if there is none."""
         with self._call():
             where = yield from self._address(collection, key)
-            document = yield from self._document(where)
-        return self._decode(document, where, kind)
+            source = yield from self._load(where)
+        return self._decode(source, where, kind, by_typed_handle or self.core.options.fill_keys)
 
     def exists(self, collection: CollectionRef, key: EntityKey) -> Flow[bool]:
         """Whether there is such an entity."""
@@ -193,8 +207,8 @@ class Attempt:
         with self._call():
             keys = yield from self._keys(collection)
             wanted = list(map((yield from keys.resolver(self.core, given, None)), given))
-            documents = yield from self._documents(wanted)
-        return [self._decode(document, where, kind) for document, where in zip(documents, wanted, strict=True)]
+            source = yield from self._load_all(wanted)
+        return [self._decode(source, where, kind, fill_keys=True) for where in wanted]
 
     # Writing
 
@@ -224,6 +238,8 @@ class Attempt:
             keys, formats = (yield from self._keys(collection)), self.core.options.formats
             where, rest = split_address(data, keys, formats)
             document = encode_document(rest, formats=formats)
+            if where is not None and fetched_key(data) is not None and (yield from self._is_taken(where)):
+                where = None  # a copy
             if where is None and (key := (yield from self._primary_key(collection, document))) is not None:
                 where = keys.address(key)
             if where is None:
@@ -322,13 +338,13 @@ class Attempt:
     def _commit(self, operations: list[Operation]) -> Flow[None]:
         key, mode = key_header(self.core, None), self._buffer.mode
         try:
-            yield from self._send(self._buffer.steps() if mode == "sequential" else operations, key, mode)
+            yield from self._send(self._buffer.steps() if mode in ("sequential", "auto") else operations, key, mode)
         except ApiError as error:
-            if mode is None or not _refuses_modes(error):
+            if mode is None or self._buffer.cascades == "immediate" or not _refuses_modes(error):
                 raise
         else:
             return
-        yield from self._send(operations, key)  # a cluster with nodes of release 0.4 takes only the net writes
+        yield from self._send(operations, key)  # older nodes get the net writes, which cascade at the commit
 
     def _send(
         self, operations: list[Operation], key: Mapping[str, str], mode: str | None = None
@@ -403,16 +419,21 @@ class Attempt:
 
     def _encode(self, where: Address, data: Document) -> bytes:
         formats = self.core.options.formats
-        if isinstance(data, Mapping):  # so that a conflicting key fails here, not at the commit
+        if isinstance(data, Mapping) and fetched_key(data) is None:  # a conflicting key fails here, not at the commit
             data = msgspec.Raw(encode_document(data, formats=formats))
         return encode_for(data, where, formats)
 
-    def _decode(self, document: bytes | None, where: Address, kind: type[_T] | None) -> dict[str, Any] | _T | None:
-        if document is None:
+    def _decode(
+        self, source: TransactionBuffer, where: Address, kind: type[_T] | None, fill_keys: bool | None
+    ) -> dict[str, Any] | _T | None:
+        if (document := source.document(where)) is None:
             return None
         if kind is None:
             return decode_document(document, self.core.float_hook)
-        return decode_as(document, kind, where.label, where.key)
+        typed: _T = decoder_of(kind).decode_entity(
+            document, where.label, where.key, source.version(where.urn), fill_keys
+        )
+        return typed
 
     def _read(self, urn: Urn) -> Flow[None]:
         self._buffer.check_room_to_read(1)
@@ -424,9 +445,10 @@ class Attempt:
             self._token = yield from transaction_requests.open_snapshot(self.core)
         return self._token
 
-    def _documents(self, wanted: Sequence[Address]) -> Flow[list[bytes | None]]:
+    def _load_all(self, wanted: Sequence[Address]) -> Flow[TransactionBuffer]:
+        """Read the entities that are not yet known, and return the buffer that has them all."""
         if not wanted:
-            return []
+            return self._buffer
         # A snapshot repeats its reads by itself, so they are neither kept nor limited.
         buffer, snapshot = (
             (TransactionBuffer(), (yield from self._snapshot())) if self._read_only else (self._buffer, None)
@@ -443,22 +465,29 @@ class Attempt:
             buffer.record_read(entity.urn, entity.version, msgspec.json.encode(entity.doc))
         for urn in result.missing:
             buffer.record_read(urn, 0, None)
-        return [buffer.document(where) for where in wanted]
+        return buffer
 
     def _document(self, where: Address) -> Flow[bytes | None]:
+        return (yield from self._load(where)).document(where)
+
+    def _load(self, where: Address) -> Flow[TransactionBuffer]:
         if self._read_only:
-            return (yield from self._documents([where]))[0]
+            return (yield from self._load_all([where]))
         if not self._buffer.knows(where.urn):
             yield from self._read(where.urn)
-        return self._buffer.document(where)
+        return self._buffer
 
     def _is_taken(self, where: Address) -> Flow[bool]:
         """Whether an entity exists. Only the server knows whether an earlier delete has cascaded to it."""
         buffer = self._buffer
         if (yield from self._document(where)) is not None and buffer.may_hide_cascades and buffer.mode != "collapsed":
             try:
-                for item in (yield from self._send(buffer.steps(), key_header(self.core, None), "preview")).items:
-                    buffer.record_cascade(Urn.parse(str(item.urn)), item.version)
+                preview = yield from self._send(buffer.steps(), key_header(self.core, None), "preview")
+                removed = {Urn.parse(str(item.urn)): item.version for item in preview.items}
+                if removed and where.urn not in removed and buffer.cascades is None:
+                    return True  # taken under either timing, so the choice stays open
+                for urn, version in removed.items():
+                    buffer.record_cascade(urn, version)
             except ApiError as error:
                 if not _refuses_modes(error):
                     self._commit_error = error  # the commit would fail in the same way
@@ -491,4 +520,4 @@ class Attempt:
 
 
 def _refuses_modes(error: ApiError) -> bool:
-    return error.code == "invalid_body" and "member 'mode'" in error.detail
+    return error.code == "invalid_body" and ("member 'mode'" in error.detail or error.problem.get("pointer") == "/mode")

@@ -10,6 +10,7 @@ from themis.arguments import keys_of
 from themis.document_queries import FieldPaths, Filter, UpdateOperators
 from themis.document_type import DocumentT
 from themis.entities import IfMatch
+from themis.field_aliases import stored_patch
 from themis.flow import Flow
 from themis.json_codec import Document
 from themis.keys import EntityKey
@@ -41,7 +42,9 @@ class TransactionCollectionMethods(Methods, Generic[DocumentT]):
 
     def get(self, key: EntityKey, *, type: type[_T] | None = None) -> Any:
         """Read a document, with this transaction's writes applied. Returns a new copy, or None if there is none."""
-        return self._run(self._attempt.get(self._collection, key, type or self._type))
+        return self._run(
+            self._attempt.get(self._collection, key, type or self._type, by_typed_handle=self._type is not None)
+        )
 
     def exists(self, key: EntityKey) -> bool:
         """Whether there is a document of this key. This counts as a read of it."""
@@ -68,7 +71,7 @@ class TransactionCollectionMethods(Methods, Generic[DocumentT]):
 
     def patch(self, key: EntityKey, changes: Document, *, if_match: IfMatch | None = None) -> None:
         """Change members of a document at the commit (JSON Merge Patch, RFC 7396). It must exist."""
-        self._run(self._attempt.patch(self._collection, key, changes, if_match))
+        self._run(self._attempt.patch(self._collection, key, stored_patch(self._type, changes), if_match))
 
     def delete(self, key: EntityKey, *, if_match: IfMatch | None = None) -> None:
         """Delete a document at the commit, if it exists."""

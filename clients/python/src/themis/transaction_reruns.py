@@ -13,6 +13,7 @@ from themis.flow import Flow, Sleep
 from themis.options import check_timeout
 from themis.retry import RetryPolicy
 from themis.transaction_attempt import Attempt
+from themis.transaction_buffer import CascadeTiming
 from themis.transaction_heartbeat import ReservationHeartbeat
 from themis.transaction_requests import reserve
 
@@ -28,12 +29,21 @@ _SLOW_S: Final = 1.0
 class RerunPolicy:
     """Creates the attempts of one `run_transaction`. Raises ConfigurationError."""
 
-    def __init__(self, core: Core, max_attempts: int | None, max_elapsed_s: float | None, *, read_only: bool) -> None:
+    def __init__(
+        self,
+        core: Core,
+        max_attempts: int | None,
+        max_elapsed_s: float | None,
+        *,
+        read_only: bool,
+        cascades: CascadeTiming | None,
+    ) -> None:
         if max_attempts is not None and not max_attempts >= 1:
             raise ConfigurationError(f"max_attempts must be at least 1, not {max_attempts!r}")
         allowed_s = core.options.timeout_s if max_elapsed_s is None else check_timeout(max_elapsed_s, "max_elapsed")
         self._core = core
         self._read_only = read_only
+        self._cascades: CascadeTiming | None = cascades
         self._attempts_max = max_attempts
         self._deadline = core.clock() + allowed_s
         self._attempts = 0
@@ -47,7 +57,13 @@ class RerunPolicy:
     def next_attempt(self) -> Attempt:
         """Return a new attempt, which its caller must release."""
         self._attempts += 1
-        return Attempt(self._core, read_only=self._read_only, is_managed=True, token=self._reservation.token)
+        return Attempt(
+            self._core,
+            read_only=self._read_only,
+            cascades=self._cascades,
+            is_managed=True,
+            token=self._reservation.token,
+        )
 
     def should_rerun(self, attempt: Attempt, error: Exception) -> Flow[bool]:
         """Wait for the next turn and return True, or return False if `error` stands. Raises the conflict at a limit."""

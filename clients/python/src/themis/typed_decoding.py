@@ -10,6 +10,8 @@ import msgspec
 from msgspec import inspect
 
 from themis.errors import ConfigurationError, EncodingError
+from themis.fetched_keys import mark_fetched
+from themis.field_aliases import declared_fields
 from themis.pydantic_models import ModelDecoder, is_model
 from themis.standard_types import bytes_of_buffer, from_json_value
 
@@ -38,20 +40,38 @@ class TypedDecoder:
                 self._keeps_extras = False
         except TypeError as error:
             raise ConfigurationError(f"documents cannot be decoded as {kind!r}: {error}") from error
+        fields = {field.stored_name: field for field in declared_fields(kind)}
+        self._requires_key = "_key" in fields and fields["_key"].is_required
+        self._revision_type = int if "_rev" in fields and fields["_rev"].type in (int, int | None) else str
 
-    def decode(self, body: bytes, what: str, key: str | None = None) -> Any:
-        """Decode JSON, filling a `_key` field with `key`. Raises EncodingError, naming `what`, on a mismatch."""
-        if key is not None and "_key" in self._names:
-            members = body.lstrip()[1:].lstrip()
-            body = b'{"_key":%b%b%b' % (msgspec.json.encode(key), b"" if members.startswith(b"}") else b",", members)
+    def decode_entity(self, body: bytes, what: str, key: str, version: int | None, fill_keys: bool | None) -> Any:
+        """Decode a document read by key, and fill its `_key` and `_rev`. `fill_keys` is the client's option."""
+        filled: dict[str, Any] = {}
+        if "_key" in self._names and (fill_keys is not False or self._requires_key):
+            filled["_key"] = key
+        if "_rev" in self._names and version:
+            filled["_rev"] = self._revision_type(version)
+        if not filled:
+            return self.decode(body, what)
+        members = body.lstrip()[1:].lstrip()
+        separator = b"" if members.startswith(b"}") else b","
+        document = self.decode(msgspec.json.encode(filled)[:-1] + separator + members, what)
+        if "_key" in filled and fill_keys is None and not self._requires_key:
+            mark_fetched(document)
+        return document
+
+    def decode(self, body: bytes, what: str) -> Any:
+        """Decode JSON. Raises EncodingError, naming `what`, on a mismatch."""
         try:
             return self._decode(body)
         except ValueError as error:
             # The errors of both msgspec and pydantic are ValueErrors.
             raise EncodingError(f"{what} is not a valid {self._name}: {error}") from error
 
-    def convert(self, row: dict[str, Any], collection: str) -> Any:
+    def convert(self, row: dict[str, Any], collection: str, version: int | None = None) -> Any:
         """Decode a row whose fractions were left encoded, exactly as `get` would."""
+        if "_rev" in self._names and (revision := version or row.get("_rev")):
+            row = {**row, "_rev": self._revision_type(revision)}
         return self.decode(msgspec.json.encode(self._declared(row)), f"{collection}/{row['_key']}")
 
     def accepted(self, row: Any) -> Any:
@@ -73,11 +93,13 @@ class TypedDecoder:
 decoder_of: Final[Callable[[Any], TypedDecoder]] = lru_cache(maxsize=1024)(TypedDecoder)
 
 
-def convert_document(document: dict[str, Any] | None, kind: type[Any] | None, collection: str, key: str) -> Any:
+def convert_document(
+    document: dict[str, Any] | None, kind: type[Any] | None, collection: str, key: str, version: int | None = None
+) -> Any:
     """Decode a document whose fractions were left encoded. Without a type or a document, return it unchanged."""
     if kind is None or document is None:
         return document
-    return decoder_of(kind).convert({"_key": key, **document}, collection)
+    return decoder_of(kind).convert({"_key": key, **document}, collection, version)
 
 
 def _contains_model(kind: Any, outer: tuple[Any, ...] = ()) -> bool:

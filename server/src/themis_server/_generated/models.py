@@ -316,13 +316,15 @@ DocumentReadOp: TypeAlias = Literal["find", "find_one", "count", "translate"]
 DocumentWriteOp: TypeAlias = Literal["update", "update_where", "delete_where"]
 """The kind of a write."""
 
-TransactionMode: TypeAlias = Literal["simultaneous", "sequential", "collapsed", "preview"]
+TransactionMode: TypeAlias = Literal["simultaneous", "sequential", "collapsed", "preview", "auto"]
 """With `simultaneous` the order is irrelevant, and deletes cascade after all operations. With `sequential` each
 operation takes effect in turn, with its defaults and cascades, and a URN may recur; `if_match` refers to the
 version before the transaction, and the results to that after it. `collapsed` is `simultaneous` for the net
 writes of steps that are too many to send, and fails with transaction_too_large where their order may matter.
 `preview` writes nothing: its items are the entities that `sequential` would leave removed by a cascade, with
-their current versions.
+their current versions. `auto` (release 0.6) is `sequential`, but cascades after all operations if a step
+would otherwise fail or a moved child would lose data. It fails with foreign_key_violation if a parent that is
+deleted and put again would lose children.
 """
 
 TransactionOp: TypeAlias = Literal["check", "put", "patch", "delete"]

@@ -106,6 +106,65 @@ async def test_a_step_sees_the_cascade_of_an_earlier_one(shop):
     assert await shop.rows("orders") == {"old": {"customer": "ann"}}
 
 
+@pytest.mark.parametrize("below", [CASCADE, SET_NULL, RESTRICT])
+@pytest.mark.parametrize("above", [CASCADE, SET_NULL])
+async def test_auto_keeps_the_descendants_of_a_child_that_moves_after_the_delete(shop, above, below):
+    await order_of_ann(shop, above)
+    await shop.define("lines", foreign_key("order", "orders", below))
+    await shop.transact({"lines/tea": {"order": "old"}, "orders/stays": {"customer": "ann"}, "customers/cy": {}})
+    for op, source, target in (PUT, "ann", "bob"), (PATCH, "bob", "cy"):
+        await commit(shop, (DELETE, f"customers/{source}"), (op, "orders/old", {"customer": target}), mode="auto")
+        assert await shop.rows("orders") == {"old": {"customer": target}} | ({"stays": {}} if above == SET_NULL else {})
+        assert await shop.rows("lines") == {"tea": {"order": "old"}}
+
+
+@pytest.mark.parametrize("on_delete", [CASCADE, SET_NULL])
+async def test_auto_refuses_to_rewrite_a_parent_only_if_it_would_lose_descendants(shop, on_delete):
+    await order_of_ann(shop, CASCADE)
+    await shop.define("lines", foreign_key("order", "orders", on_delete))
+    await shop.transact({"lines/tea": {"order": "old"}})
+    order, line = (PUT, "orders/old", {"customer": "ann"}), (PUT, "lines/tea", {"order": "old", "n": 2})
+    assert await violation(commit(shop, *RECREATE, mode="auto")) == ("customer", "orders/old", "customers/ann")
+    assert await violation(commit(shop, *RECREATE, order, mode="auto")) == ("order", "lines/tea", "customers/ann")
+    assert await shop.rows("lines") == {"tea": {"order": "old"}}
+    await commit(shop, *RECREATE, order, line, mode="auto")
+    assert await shop.rows("lines") == {"tea": line[2]}
+
+
+async def test_auto_rewrites_a_restricted_parent_and_leaves_no_orphan(shop):
+    await order_of_ann(shop, RESTRICT)
+    await commit(shop, *RECREATE, mode="auto")
+    await violation(commit(shop, RECREATE[0], (PUT, "customers/cy", {}), mode="auto"))
+    await violation(commit(shop, (DELETE, "customers/bob"), (PUT, "orders/new", {"customer": "bob"}), mode="auto"))
+    assert await shop.rows("orders") == {"old": {"customer": "ann"}}
+
+
+async def test_auto_has_the_effect_of_the_net_writes_wherever_both_succeed(shop):
+    for name in ("net", "auto"):
+        await shop.define(name, *[foreign_key(action.value, name, action) for action in (CASCADE, SET_NULL)])
+    chance, names, compared = random.Random(2), "abcde", 0
+
+    def row():
+        return {action.value: chance.choice(names) for action in (CASCADE, SET_NULL) if chance.random() < 0.6}
+
+    for _ in range(40):
+        rows = {key: row() for key in names}
+        await shop.transact({f"{name}/{key}": rows[key] for name in ("net", "auto") for key in names})
+        steps = [(DELETE, chance.choice(names), None), *[(PUT, key, row()) for key in chance.sample(names, 2)]]
+        try:
+            await commit(
+                shop, *{key: (op, f"net/{key}", body) for op, key, body in steps}.values(), mode="simultaneous"
+            )
+            await commit(shop, *[(op, f"auto/{key}", body) for op, key, body in steps], mode="auto")
+        except ThemisServerError as error:
+            if error.code != ErrorCode.FOREIGN_KEY_VIOLATION:
+                raise
+            continue
+        assert await shop.rows("auto") == await shop.rows("net"), (rows, steps)
+        compared += 1
+    assert compared > 10
+
+
 async def test_only_the_last_state_must_satisfy_the_constraints(shop):
     await order_of_ann(shop, SET_NULL, checks={"owned": "NEW.customer != null"})
     await violation(commit(shop, *RECREATE))

@@ -14,8 +14,9 @@ from themis.arguments import delete_entries, keys_of, put_entries, read_options
 from themis.batch import PutItems
 from themis.batch_result import BatchGetResult, BatchResult
 from themis.document_type import DocumentT
-from themis.documents import split_address, strip_system_attributes
+from themis.documents import strip_system_attributes
 from themis.entities import Entity, IfMatch, NotModified, VersionMatch, WriteResult
+from themis.field_aliases import stored_patch
 from themis.json_codec import Document
 from themis.keys import EntityKey
 from themis.methods import AsyncHandleMethods
@@ -93,11 +94,8 @@ class AsyncCollectionMethods(AsyncHandleMethods, Generic[DocumentT]):
 
         Raises DuplicateKey if the key exists.
         """
-        where, document = split_address(data, self._keys(), self._client.formats)
-        if where is None:
-            return await self._run(lambda keys: entities.insert(self._core, keys, document, idempotency_key, timeout))
         return await self._run(
-            lambda keys: entities.create(self._core, keys.address(where), document, idempotency_key, timeout)
+            lambda keys: entities.insert(self._core, keys, data, idempotency_key, timeout, by_handle=True)
         )
 
     async def patch(
@@ -115,7 +113,9 @@ class AsyncCollectionMethods(AsyncHandleMethods, Generic[DocumentT]):
         Raises EntityNotFound when there is no such document.
         """
         if not is_model(changes):
-            changes = strip_system_attributes(changes, key, self._keys(key), self._client.formats)
+            changes = strip_system_attributes(
+                stored_patch(self._type, changes), key, self._keys(key), self._client.formats
+            )
         return await self._run(
             lambda keys: patches.patch(self._core, keys.reference(key), changes, if_match, idempotency_key, timeout),
             key,

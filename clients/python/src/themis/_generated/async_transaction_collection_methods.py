@@ -13,6 +13,7 @@ from themis.arguments import keys_of
 from themis.document_queries import FieldPaths, Filter, UpdateOperators
 from themis.document_type import DocumentT
 from themis.entities import IfMatch
+from themis.field_aliases import stored_patch
 from themis.flow import Flow
 from themis.json_codec import Document
 from themis.keys import EntityKey
@@ -44,7 +45,9 @@ class AsyncTransactionCollectionMethods(AsyncMethods, Generic[DocumentT]):
 
     async def get(self, key: EntityKey, *, type: type[_T] | None = None) -> Any:
         """Read a document, with this transaction's writes applied. Returns a new copy, or None if there is none."""
-        return await self._run(self._attempt.get(self._collection, key, type or self._type))
+        return await self._run(
+            self._attempt.get(self._collection, key, type or self._type, by_typed_handle=self._type is not None)
+        )
 
     async def exists(self, key: EntityKey) -> bool:
         """Whether there is a document of this key. This counts as a read of it."""
@@ -71,7 +74,7 @@ class AsyncTransactionCollectionMethods(AsyncMethods, Generic[DocumentT]):
 
     async def patch(self, key: EntityKey, changes: Document, *, if_match: IfMatch | None = None) -> None:
         """Change members of a document at the commit (JSON Merge Patch, RFC 7396). It must exist."""
-        await self._run(self._attempt.patch(self._collection, key, changes, if_match))
+        await self._run(self._attempt.patch(self._collection, key, stored_patch(self._type, changes), if_match))
 
     async def delete(self, key: EntityKey, *, if_match: IfMatch | None = None) -> None:
         """Delete a document at the commit, if it exists."""

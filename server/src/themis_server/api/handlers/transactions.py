@@ -71,9 +71,10 @@ class TransactionHandlers:
         call.query()
         key = call.idempotency_key()
         request = decode_body(_decoder, await call.body(), strict=self._rules.strict, by_item=True)
-        if request.mode is not UNSET and not self._router.has(Feature.TRANSACTION_MODES):
-            # As release 0.4 refuses it. A client then commits without it, which is safe only if no node accepts it.
-            detail = "the member 'mode' can be used when all nodes have release 0.5; leave it out until then"
+        feature = Feature.AUTO_TRANSACTION_MODE if request.mode == "auto" else Feature.TRANSACTION_MODES
+        if request.mode is not UNSET and not self._router.has(feature):
+            # As older releases refuse it. A client then commits without it, which is safe only if no node accepts it.
+            detail = f"the member 'mode' can be {request.mode} when all nodes have release {feature.value[1]}; omit it"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/mode")
         if request.reads or request.token is not UNSET:
             self._router.require(Feature.TRANSACTION_QUERIES)

@@ -72,12 +72,16 @@ class Transactions:
                 with its `urn`. Nothing was written, unless it is outcome_unknown.
         """
         check_limits(operations, self._service.limits)
-        parsed = await parse_urns(operations, may_repeat=mode in ("sequential", "preview"))
+        parsed = await parse_urns(operations, may_repeat=mode in ("sequential", "auto", "preview"))
         provenance = Provenance(self._me)
         handles, missing = await self._resolve(context, parsed)
         if mode == "preview":
             return await self._preview(context, _items(parsed, handles), provenance), False, provenance
-        write_steps = {"sequential": self._foreign_keys.write_in_order, "collapsed": self._write_collapsed}.get(mode)
+        write_steps = {
+            "sequential": self._foreign_keys.write_in_order,
+            "auto": self._write_auto,
+            "collapsed": self._write_collapsed,
+        }.get(mode)
         read_set = await self._read_set(context, reads)
         options = Options(
             updates=_updates(parsed, handles), write_steps=write_steps, reads=read_set, reservation=reservation
@@ -165,6 +169,9 @@ class Transactions:
         if any([self._foreign_keys.has_children(handle.collection) for handle, _ in items]):
             await self._dry_run(context, items, Options(write_steps=replay), provenance)
         return removed
+
+    async def _write_auto(self, transaction: Transaction, items: Sequence[Item]) -> None:
+        await self._foreign_keys.write_in_order(transaction, items, may_defer=True)
 
     async def _write_collapsed(self, transaction: Transaction, items: Sequence[Item]) -> None:
         """Buffer the net writes of steps that were too many to send, unless the steps may have had another effect."""

@@ -67,11 +67,12 @@ class ForeignKeyConstraint:
         enforcement = _Enforcement(self._catalog, self._shards, transaction, self._document_bytes_max)
         await self._run(transaction, enforcement.run())
 
-    async def write_in_order(self, transaction: Transaction, items: Sequence[Item]) -> None:
+    async def write_in_order(self, transaction: Transaction, items: Sequence[Item], *, may_defer: bool = False) -> None:
         """Buffer the steps of a sequential transaction, with the referential actions of each."""
         keys = self._catalog.foreign_keys
         handle = partial(_child_handle, self._catalog, keys, transaction)
-        await self._run(transaction, SequentialWriter(keys, self._shards, transaction, handle).write(items))
+        writer = SequentialWriter(keys, self._shards, transaction, handle)
+        await self._run(transaction, writer.write(items, may_defer=may_defer))
 
     async def outcome_of(self, transaction: Transaction, items: Sequence[Item]) -> list[EntityState]:
         """Return the entities that the steps of a sequential transaction change, also by cascades."""

@@ -3,6 +3,8 @@
 As with deferred constraints in SQL, cascade and set null act at once, and violations count only if they remain at the
 commit. A child that restricts a delete must be deleted, moved or put again; putting the parent again is not enough.
 
+In the mode auto the caller has not chosen a timing, so no data may be lost that cascading at the commit would keep.
+
 The steps are replayed in memory, so that they need no round trip each. The committed children of the requested deletes
 are loaded beforehand. If a replay deletes a parent whose children are not loaded, they are, and it is repeated.
 """
@@ -67,8 +69,8 @@ class SequentialWriter:
         self._loaded: set[bytes] = set()
         """The parents that are locked, and whose children are loaded."""
 
-    async def write(self, items: Sequence[Item]) -> None:
-        """Buffer the effect of items, or reject the first that fails."""
+    async def write(self, items: Sequence[Item], *, may_defer: bool) -> None:
+        """Buffer the effect of items, or reject the first that fails. `may_defer` is the mode auto."""
         transaction, related = self._transaction, self._keys.by_child.keys() | self._keys.by_parent.keys()
         counts = Counter([item.entity_key for item in items])
         steps = {
@@ -80,7 +82,7 @@ class SequentialWriter:
         await transaction.write([items[at] for at in others], others)
         await self._read(steps)
         try:
-            await self._write_steps(steps)
+            await self._write_steps(steps, may_defer)
         except ThemisServerError as error:
             if error.code != ErrorCode.TRANSACTION_TOO_LARGE:
                 raise
@@ -97,18 +99,35 @@ class SequentialWriter:
         for item, stored in zip(steps.values(), found, strict=True):
             self._committed[item.entity_key] = CommittedEntity(item.handle, item.write.uuid, stored)
 
-    async def _write_steps(self, steps: Mapping[int, Item]) -> None:
+    async def _write_steps(self, steps: Mapping[int, Item], may_defer: bool) -> None:
         transaction, replay = self._transaction, await self._replay(steps)
-        if failure := replay.failure():
+        failure = replay.failure() or await self._restriction(replay)
+        if may_defer and replay.deleted and (failure or replay.patches_detached_child or replay.lost_children()):
+            failure = None if failure else _ambiguous_rewrite(replay, steps)
+            if failure is None:
+                replay = await self._replay_without_actions(steps)
+                failure = replay.failure()
+        if failure:
             transaction.reject(*failure)
-            return
-        async for key, child, parent in self._children(replay.deleted, (OnDelete.RESTRICT,), replay.states):
-            transaction.reject(parent.origin, violations.undeletable(key, EntityState(*child).id, _id(parent)))
             return
         transaction.cascaded.update(replay.deleted)
         states = replay.states.values()
         origins = [state.origin or 0 for state in states]
         await transaction.write([state.net_write() for state in states], origins, is_evaluated=True)
+
+    async def _restriction(self, replay: StepReplay) -> tuple[int, ItemFailure] | None:
+        """Return a delete that an unwritten child restricts."""
+        async for key, child, parent in self._children(replay.deleted, (OnDelete.RESTRICT,), replay.states):
+            return parent.origin, violations.undeletable(key, EntityState(*child).id, _id(parent))
+        return None
+
+    async def _replay_without_actions(self, steps: Mapping[int, Item]) -> StepReplay:
+        """Compute the net writes, whose deletes the constraint then cascades like those of any transaction."""
+        replay = StepReplay(ForeignKeys(), self._transaction.commands, ReplayBudget())
+        entities = {item.entity_key: self._committed[item.entity_key] for item in steps.values()}
+        await replay.add(entities, self._transaction.updates)
+        await replay.run(steps)
+        return replay
 
     async def _replay(self, steps: Mapping[int, Item]) -> StepReplay:
         written = {item.entity_key for item in steps.values() if item.write.op != WriteOp.CHECK}
@@ -194,6 +213,10 @@ class StepReplay:
         """The first delete of each parent."""
         self.changed: dict[bytes, None] = {}
         """The entities that steps and their cascades were applied to."""
+        self.patches_detached_child = False
+        """Whether a step patched a child after set null had removed its reference."""
+        self._actions: dict[bytes, dict[ForeignKey, RowChange]] = {}
+        """The deleted parents whose cascade or set null no later step has overwritten, by child."""
         self._keys = keys
         self._commands = commands
         self._budget = budget
@@ -218,11 +241,25 @@ class StepReplay:
         """Apply steps. `load` is given the entities that are about to be deleted, in order to `add` their children."""
         for origin, item in steps.items():
             level, depth = {item.entity_key: item.write}, 0
+            if item.write.op in (WriteOp.PUT, WriteOp.DELETE):
+                self._actions.pop(item.entity_key, None)
+            elif item.write.op == WriteOp.PATCH and item.entity_key in self._actions:
+                self.patches_detached_child = True
             while level and self._failure is None:
                 violations.check_depth(depth)
                 if load is not None:
                     await load([key for key, write in level.items() if write.op == WriteOp.DELETE])
                 level, depth = await self._apply_level(level, origin), depth + 1
+
+    def lost_children(self) -> list[tuple[ForeignKey, EntityState, RowChange]]:
+        """Return the children that were deleted or detached for a parent that exists again, each with that parent."""
+        return [
+            (key, self.states[child], parent)
+            for child, actions in self._actions.items()
+            for key, parent in actions.items()
+            if (key, child) not in self._references
+            and self.states[parent.collection.id.to_bytes(4) + parent.uuid].document is not None
+        ]
 
     def failure(self) -> tuple[int, ItemFailure] | None:
         """Return the step that failed, or one that has left a violation behind, with the reason."""
@@ -253,6 +290,8 @@ class StepReplay:
         for key, child, parent in affected:
             if (state := self.states[child]).document is None:
                 continue
+            if key.on_delete != OnDelete.RESTRICT:
+                self._actions.setdefault(child, {})[key] = parent
             if key.on_delete == OnDelete.CASCADE:
                 cascaded[child] = EntityWrite(WriteOp.DELETE, state.uuid)
             elif key.on_delete == OnDelete.SET_NULL:
@@ -293,6 +332,14 @@ class StepReplay:
 def deletion_of(state: EntityState, origin: int) -> RowChange:
     """Return the change that deletes an entity."""
     return RowChange(state.handle.collection, state.uuid, state.name, state.document, None, origin)
+
+
+def _ambiguous_rewrite(replay: StepReplay, steps: Mapping[int, Item]) -> tuple[int, ItemFailure] | None:
+    """Return a delete that loses descendants although its entity is put again. That may or may not be intended."""
+    for key, child, parent in replay.lost_children():
+        if (root := replay.states[steps[parent.origin].entity_key]).document is not None:
+            return parent.origin, violations.ambiguous_rewrite(key, child.id, root.id)
+    return None
 
 
 def _id(change: RowChange) -> str:

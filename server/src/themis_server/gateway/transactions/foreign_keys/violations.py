@@ -37,6 +37,15 @@ def undeletable(key: ForeignKey, child: str, parent: str, cause: ThemisServerErr
     return violation(key, f"{parent} cannot be deleted: {child} {problem}", child, parent=parent)
 
 
+def ambiguous_rewrite(key: ForeignKey, child: str, parent: str) -> ThemisServerError:
+    """Return the error for a parent that is deleted and put again, by a transaction without a cascade timing."""
+    detail = (
+        f"{parent} is deleted and written again while {child} depends on it; set the transaction's option cascades "
+        "to 'deferred' to keep its children, or to 'immediate' to apply on_delete to them"
+    )
+    return violation(key, detail, child, parent=parent)
+
+
 def check_depth(depth: int) -> None:
     """Raise transaction_too_large if a cascade may not delete rows so many levels below the requested one."""
     if depth > CASCADE_DEPTH_MAX:

@@ -230,7 +230,17 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    * @return the transaction; nothing is written unless it is committed
    */
   public AsyncTransaction transaction() {
-    return new AsyncTransaction(this, new TransactionAttempt(core, false), true);
+    return new AsyncTransaction(this, new TransactionAttempt(core, false, null), true);
+  }
+
+  /**
+   * Begins one attempt at a transaction with a cascade timing.
+   *
+   * @param cascades when its deletes cascade
+   * @return the transaction; nothing is written unless it is committed
+   */
+  public AsyncTransaction transaction(CascadeTiming cascades) {
+    return new AsyncTransaction(this, new TransactionAttempt(core, false, cascades), true);
   }
 
   /**
@@ -239,7 +249,7 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    * @return the transaction; closing it releases the snapshot
    */
   public AsyncTransaction readOnlyTransaction() {
-    return new AsyncTransaction(this, new TransactionAttempt(core, true), true);
+    return new AsyncTransaction(this, new TransactionAttempt(core, true, null), true);
   }
 
   /**

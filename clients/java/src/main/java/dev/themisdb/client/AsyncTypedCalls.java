@@ -3,6 +3,7 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import dev.themisdb.client.core.HandleType;
 import dev.themisdb.client.generated.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +40,7 @@ abstract class AsyncTypedCalls<T> extends AsyncDocumentKeyCalls<T> {
    * @return the document, or empty if it does not exist
    */
   public CompletableFuture<Optional<T>> get(String key, ReadOptions options) {
-    return untyped().get(key, type(), options);
+    return untyped().get(key, new HandleType<>(type()), options);
   }
 
   /**
@@ -152,7 +153,7 @@ abstract class AsyncTypedCalls<T> extends AsyncDocumentKeyCalls<T> {
    */
   public CompletableFuture<WriteResult> patch(
       String key, Map<String, ?> changes, WriteOptions options) {
-    return untyped().patch(key, changes, options);
+    return untyped().patch(key, documents().storedPatch(changes), options);
   }
 
   /**

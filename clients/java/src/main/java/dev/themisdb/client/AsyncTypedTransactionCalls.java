@@ -3,6 +3,7 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import dev.themisdb.client.core.HandleType;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,7 @@ abstract class AsyncTypedTransactionCalls<T> extends AsyncDocumentKeyCalls<T> {
    * @return the document, or empty if it does not exist
    */
   public CompletableFuture<Optional<T>> get(String key) {
-    return untyped().get(key, type());
+    return untyped().get(key, new HandleType<>(type()));
   }
 
   /**
@@ -103,7 +104,7 @@ abstract class AsyncTypedTransactionCalls<T> extends AsyncDocumentKeyCalls<T> {
    * @return a future that completes with the call
    */
   public CompletableFuture<Void> patch(String key, Map<String, ?> changes, WriteOptions options) {
-    return untyped().patch(key, changes, options);
+    return untyped().patch(key, documents().storedPatch(changes), options);
   }
 
   /**

@@ -70,6 +70,8 @@ public final class ClientBuilder<C> {
   private boolean discover = true;
   private @Nullable ObjectMapper objectMapper;
   private @Nullable DatetimeFormat datetimes;
+  private @Nullable Boolean fillKeys;
+  private @Nullable Boolean strictReads;
 
   ClientBuilder(Function<ClientBuilder<C>, C> factory) {
     this.factory = factory;
@@ -416,6 +418,31 @@ public final class ClientBuilder<C> {
   }
 
   /**
+   * Sets whether {@code get(key, type)} fills the fields {@code _key} and {@code _id}. If unset it
+   * does, but {@code insert} and {@code putMany} never replace a document because of such a key.
+   * Typed handles always fill them.
+   *
+   * @param fills true to write fetched objects back, false to store them as copies
+   * @return this builder
+   */
+  public ClientBuilder<C> fillKeys(boolean fills) {
+    this.fillKeys = fills;
+    return this;
+  }
+
+  /**
+   * Sets whether typed reads reject values that would change, such as 1.9 or null for an {@code
+   * int}. If unset they do, except that a null in a query row is read as zero or false.
+   *
+   * @param isStrict true to reject them all, false to convert them as Jackson does
+   * @return this builder
+   */
+  public ClientBuilder<C> strictReads(boolean isStrict) {
+    this.strictReads = isStrict;
+    return this;
+  }
+
+  /**
    * Builds the client without sending a request.
    *
    * @return the client
@@ -444,7 +471,7 @@ public final class ClientBuilder<C> {
         refreshInterval,
         userAgentHeader(),
         parallel,
-        new Json(Datetimes.mapper(objectMapper, datetimes)),
+        new Json(Datetimes.mapper(objectMapper, datetimes), fillKeys, strictReads),
         new Freshness(consistency, maxLag),
         new Locality(datacenter, rack),
         sessions,

@@ -223,7 +223,17 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    * @return the transaction; nothing is written unless it is committed
    */
   public Transaction transaction() {
-    return new Transaction(this, new TransactionAttempt(core, false), true);
+    return new Transaction(this, new TransactionAttempt(core, false, null), true);
+  }
+
+  /**
+   * Begins one attempt at a transaction with a cascade timing.
+   *
+   * @param cascades when its deletes cascade
+   * @return the transaction; nothing is written unless it is committed
+   */
+  public Transaction transaction(CascadeTiming cascades) {
+    return new Transaction(this, new TransactionAttempt(core, false, cascades), true);
   }
 
   /**
@@ -232,7 +242,7 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    * @return the transaction; closing it releases the snapshot
    */
   public Transaction readOnlyTransaction() {
-    return new Transaction(this, new TransactionAttempt(core, true), true);
+    return new Transaction(this, new TransactionAttempt(core, true, null), true);
   }
 
   /**

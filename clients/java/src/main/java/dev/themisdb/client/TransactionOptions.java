@@ -12,8 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param maxElapsed the time after which no new run begins; null for the client's timeout
  * @param readOnly whether it reads one snapshot, taken at the first read; then it cannot write, and
  *     never conflicts
+ * @param cascades when deletes cascade; null for no choice
  */
-public record TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed, boolean readOnly) {
+public record TransactionOptions(
+    int maxAttempts,
+    @Nullable Duration maxElapsed,
+    boolean readOnly,
+    @Nullable CascadeTiming cascades) {
 
   /** Only the client's timeout limits the runs. */
   public static final TransactionOptions DEFAULT = new TransactionOptions(Integer.MAX_VALUE, null);
@@ -28,6 +33,7 @@ public record TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed,
    * @param maxElapsed the time after which no new run begins; null for the client's timeout
    * @param readOnly whether it reads one snapshot, taken at the first read; then it cannot write,
    *     and never conflicts
+   * @param cascades when deletes cascade; null for no choice
    * @throws ConfigurationException if an argument is out of range
    */
   public TransactionOptions {
@@ -50,13 +56,34 @@ public record TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed,
   }
 
   /**
+   * Options without a cascade timing.
+   *
+   * @param maxAttempts the maximum number of runs
+   * @param maxElapsed the time after which no new run begins; null for the client's timeout
+   * @param readOnly whether it reads one snapshot
+   */
+  public TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed, boolean readOnly) {
+    this(maxAttempts, maxElapsed, readOnly, null);
+  }
+
+  /**
+   * Returns a copy with a different cascade timing.
+   *
+   * @param timing when deletes cascade
+   * @return new options
+   */
+  public TransactionOptions withCascades(CascadeTiming timing) {
+    return new TransactionOptions(maxAttempts, maxElapsed, readOnly, timing);
+  }
+
+  /**
    * Returns a copy with a different read-only flag.
    *
    * @param isReadOnly whether it reads one snapshot
    * @return new options
    */
   public TransactionOptions withReadOnly(boolean isReadOnly) {
-    return new TransactionOptions(maxAttempts, maxElapsed, isReadOnly);
+    return new TransactionOptions(maxAttempts, maxElapsed, isReadOnly, cascades);
   }
 
   /**
@@ -66,7 +93,7 @@ public record TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed,
    * @return new options
    */
   public TransactionOptions withMaxAttempts(int attempts) {
-    return new TransactionOptions(attempts, maxElapsed, readOnly);
+    return new TransactionOptions(attempts, maxElapsed, readOnly, cascades);
   }
 
   /**
@@ -76,6 +103,6 @@ public record TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed,
    * @return new options
    */
   public TransactionOptions withMaxElapsed(Duration elapsed) {
-    return new TransactionOptions(maxAttempts, elapsed, readOnly);
+    return new TransactionOptions(maxAttempts, elapsed, readOnly, cascades);
   }
 }

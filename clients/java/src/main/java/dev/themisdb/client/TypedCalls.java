@@ -1,6 +1,7 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import dev.themisdb.client.core.HandleType;
 import dev.themisdb.client.generated.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +37,7 @@ abstract class TypedCalls<T> extends DocumentKeyCalls<T> {
    * @return the document, or empty if it does not exist
    */
   public Optional<T> get(String key, ReadOptions options) {
-    return untyped().get(key, type(), options);
+    return untyped().get(key, new HandleType<>(type()), options);
   }
 
   /**
@@ -147,7 +148,7 @@ abstract class TypedCalls<T> extends DocumentKeyCalls<T> {
    * @return the write result
    */
   public WriteResult patch(String key, Map<String, ?> changes, WriteOptions options) {
-    return untyped().patch(key, changes, options);
+    return untyped().patch(key, documents().storedPatch(changes), options);
   }
 
   /**

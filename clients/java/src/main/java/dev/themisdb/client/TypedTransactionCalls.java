@@ -1,6 +1,7 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import dev.themisdb.client.core.HandleType;
 import java.util.Map;
 import java.util.Optional;
 
@@ -24,7 +25,7 @@ abstract class TypedTransactionCalls<T> extends DocumentKeyCalls<T> {
    * @return the document, or empty if it does not exist
    */
   public Optional<T> get(String key) {
-    return untyped().get(key, type());
+    return untyped().get(key, new HandleType<>(type()));
   }
 
   /**
@@ -96,7 +97,7 @@ abstract class TypedTransactionCalls<T> extends DocumentKeyCalls<T> {
    * @param options the call options
    */
   public void patch(String key, Map<String, ?> changes, WriteOptions options) {
-    untyped().patch(key, changes, options);
+    untyped().patch(key, documents().storedPatch(changes), options);
   }
 
   /**

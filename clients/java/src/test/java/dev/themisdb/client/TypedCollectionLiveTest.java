@@ -20,7 +20,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.themisdb.client.errors.BadRequestException;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.DuplicateKeyException;
+import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.InvalidNameException;
+import dev.themisdb.client.errors.PutManyException;
 import dev.themisdb.client.errors.SchemaViolationException;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -301,5 +303,112 @@ class TypedCollectionLiveTest {
       assertThrows(
           SchemaViolationException.class, () -> things.patch("a", wrong), wrong.toString());
     }
+  }
+
+  record Seat(String _key, String _id, int row) {
+    Seat inRow(int other) {
+      return new Seat(_key, _id, other);
+    }
+  }
+
+  private List<Integer> rows() {
+    return List.copyOf(db.query("FOR s IN seats SORT s.row RETURN s.row", Integer.class));
+  }
+
+  @Test
+  void copiesOfAFetchedObjectNeverReplaceIt() {
+    CollectionHandle seats = db.collection("seats");
+    seats.put("a", Map.of("row", 0));
+    Seat seat = seats.get("a", Seat.class).orElseThrow();
+    seats.putMany(List.of(seat.inRow(1), seat.inRow(2)));
+    WriteOptions once = WriteOptions.builder().idempotencyKey(namespace).build();
+    assertEquals(seats.insert(seat.inRow(3), once), seats.insert(seat.inRow(3), once));
+    db.insert("document", "seats", new Seat(null, seat._id(), 4));
+    assertEquals("b", seats.insert(new Seat("b", seat._id(), 5)));
+    db.runTransaction(tx -> tx.collection("seats").insert(seat.inRow(6)));
+    assertThrows(PutManyException.class, () -> seats.putMany(List.of(seat.inRow(7))));
+    assertEquals(List.of(0, 1, 2, 3, 4, 5, 6), rows());
+    assertEquals("a", db.collection("archive").insert(seat));
+    Seat typed = db.collection("seats", Seat.class).get("b").orElseThrow();
+    assertEquals(List.of("a", "b"), seats.putMany(List.of(new Seat("a", null, 8), typed)).keys());
+  }
+
+  @Test
+  void fillKeysDecidesBetweenAReplacementAndACopy() {
+    for (boolean fills : List.of(true, false)) {
+      try (ThemisClient client = configure(ThemisClient.builder()).fillKeys(fills).build()) {
+        CollectionHandle seats = client.collection("seats");
+        seats.put("a", Map.of("row", 0));
+        seats.putMany(List.of(seats.get("a", Seat.class).orElseThrow().inRow(1)));
+        assertEquals(fills ? List.of(1) : List.of(0, 1), rows());
+      }
+    }
+  }
+
+  @Test
+  void aMissingAttributeInAQueryRowIsZeroUnlessReadsAreStrict() {
+    String missing = "LET s = {} RETURN {row: s.row}";
+    assertEquals(0, db.query(missing, Seat.class).get(0).row());
+    assertThrows(EncodingException.class, () -> db.query("RETURN {row: 1.9}", Seat.class));
+    db.collection("seats").put("a", Map.of("row", 1.9));
+    try (ThemisClient strict = configure(ThemisClient.builder()).strictReads(true).build();
+        ThemisClient lax = configure(ThemisClient.builder()).strictReads(false).build()) {
+      assertThrows(EncodingException.class, () -> strict.query(missing, Seat.class));
+      assertEquals(0, lax.query(missing, Seat.class).get(0).row());
+      assertEquals(1, lax.collection("seats", Seat.class).get("a").orElseThrow().row());
+    }
+  }
+
+  record Leg(@JsonProperty("gate_number") int gate) {}
+
+  record Trip(
+      @JsonProperty("_key") String id,
+      @JsonProperty("paid_at") Integer paid,
+      @JsonProperty("all_legs") List<Leg> legs) {}
+
+  @Test
+  void javaNamesAddressTheStoredNames() {
+    TypedCollection<Trip> trips = db.collection("trips", Trip.class);
+    trips.putMany(
+        List.of(
+            new Trip("a", 1, List.of(new Leg(4))),
+            new Trip("b", 0, List.of()),
+            new Trip("c", 3, List.of())));
+    trips.patch("b", Map.of("paid", 2));
+    trips.update("c", new Update().unset("paid"));
+    assertEquals(
+        1,
+        trips.updateWhere(
+            Map.of("legs", Map.of("$elemMatch", Map.of("gate", 4))),
+            new Update().inc("legs.0.gate", 1)));
+    assertEquals(1, trips.deleteWhere(Filters.eq("paid", null)));
+    assertEquals(
+        List.of(new Trip("b", 2, List.of()), new Trip("a", 1, List.of(new Leg(5)))),
+        trips.find(
+            Filters.gt("paid_at", 0),
+            FindOptions.builder().sort("-paid").fields("paid", "legs").build()));
+    assertEquals(1, trips.count(Filters.eq("id", "a")));
+  }
+
+  record Event(tools.jackson.databind.JsonNode body) {}
+
+  @Test
+  void treesOfJackson3AreWrittenAndReadAsTheirJson() {
+    var tree = new tools.jackson.databind.ObjectMapper().createObjectNode();
+    tree.put("exact", new BigDecimal("1.000000000000000000010")).putNull("none");
+    tree.putArray("list").add(true).add("text").add(2).addNull().addObject();
+    CollectionHandle events = db.collection("events");
+    events.put("a", tree);
+    assertEquals(tree.toString(), events.get("a").orElseThrow().toString());
+    assertEquals(tree, events.get("a", tree.getClass()).orElseThrow());
+    ObjectMapper own = new ObjectMapper().setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL);
+    try (ThemisClient custom = configure(ThemisClient.builder()).objectMapper(own).build()) {
+      custom.collection("events").put("b", new Event(tree));
+    }
+    assertEquals(new Event(tree), events.get("b", Event.class).orElseThrow());
+    var list = tree.get("list");
+    assertEquals(list, db.query("RETURN @list", list.getClass(), Map.of("list", list)).get(0));
+    assertEquals(1, events.count(Filters.eq("list", list)));
+    assertThrows(EncodingException.class, () -> events.put("c", tree.put("n", Double.NaN)));
   }
 }

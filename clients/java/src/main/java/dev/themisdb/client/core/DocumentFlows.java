@@ -73,7 +73,17 @@ public final class DocumentFlows<T> {
   public T decode(ListedEntity entity) {
     ObjectNode copy = Json.object().setAll(Objects.requireNonNull(entity.doc()));
     return json.decoder.document(
-        copy, type, new Address(entity.urn(), entity.name()), entity::version);
+        copy, new HandleType<>(type), new Address(entity.urn(), entity.name()), entity::version);
+  }
+
+  /**
+   * Translates the field names in a merge patch.
+   *
+   * @param changes the patch
+   * @return the patch with the stored names
+   */
+  public Map<?, ?> storedPatch(Map<String, ?> changes) {
+    return json.aliases.patch(type.getType(), changes);
   }
 
   /**
@@ -122,7 +132,9 @@ public final class DocumentFlows<T> {
   public Step<T> update(String key, Map<String, ?> changes, boolean upsert, WriteOptions options) {
     EntityFlows.rejectIfAbsent(options);
     Urn template = collection.template(key);
-    ObjectNode body = body("update").set("changes", json.expression(changes));
+    ObjectNode body =
+        body("update")
+            .set("changes", json.expression(json.aliases.changes(type.getType(), changes)));
     if (upsert) {
       body.put("upsert", true).put("model", template.model());
     }
@@ -159,7 +171,7 @@ public final class DocumentFlows<T> {
       Map<String, ?> filter, @Nullable Map<String, ?> changes, CallOptions options) {
     ObjectNode body = filterBody(changes == null ? "delete_where" : "update_where", filter);
     if (changes != null) {
-      body.set("changes", json.expression(changes));
+      body.set("changes", json.expression(json.aliases.changes(type.getType(), changes)));
     }
     Call call =
         writeCall(
@@ -181,17 +193,18 @@ public final class DocumentFlows<T> {
     if (filter == null) {
       throw new ConfigurationException("filter must not be null");
     }
-    return body(op).set("filter", json.expression(filter));
+    return body(op).set("filter", json.expression(json.aliases.byPath(type.getType(), filter)));
   }
 
   private ObjectNode findBody(String op, Map<String, ?> filter, FindOptions options) {
     ObjectNode body = filterBody(op, filter);
     if (!options.sort().isEmpty()) {
-      body.set("sort", Json.tree(options.sort()));
+      body.set("sort", Json.tree(json.aliases.paths(type.getType(), options.sort())));
     }
     if (!options.fields().isEmpty()) {
-      checkProjection(options.fields());
-      body.set("fields", Json.tree(options.fields()));
+      List<String> fields = json.aliases.paths(type.getType(), options.fields());
+      checkProjection(fields);
+      body.set("fields", Json.tree(fields));
     }
     if (options.limit() != null) {
       body.put("limit", options.limit());

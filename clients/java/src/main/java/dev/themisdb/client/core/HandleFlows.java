@@ -7,11 +7,15 @@ import dev.themisdb.client.Urn;
 import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.WriteResult;
 import dev.themisdb.client.errors.CollectionNotFoundException;
+import dev.themisdb.client.errors.DuplicateKeyException;
 import dev.themisdb.client.errors.NamespaceNotFoundException;
+import dev.themisdb.client.errors.SchemaViolationException;
 import dev.themisdb.client.errors.ThemisException;
 import dev.themisdb.client.generated.CollectionCount;
 import dev.themisdb.client.generated.Operation;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Flows specific to collection handles. */
 public final class HandleFlows {
@@ -81,9 +85,35 @@ public final class HandleFlows {
       return EntityFlows.insert(core, model, collection, own.document(), options);
     }
     String key = SystemAttributes.keyOf(own.address());
-    return EntityFlows.create(
-            core, EntityLocator.of(model, collection, key), own.document(), options)
-        .map(written -> key);
+    boolean isFetched = core.options.json().fetchedKeys.find(document) != null;
+    EntityLocator locator = EntityLocator.of(model, collection, key);
+    return Step.recovering(
+        () -> EntityFlows.create(core, locator, own.document(), options).map(written -> key),
+        error -> {
+          // If a fetched key is taken, or is not the row's primary key, the document is a copy.
+          if (isFetched
+              && (error instanceof DuplicateKeyException
+                  || error instanceof SchemaViolationException)) {
+            return EntityFlows.insert(
+                core, model, collection, own.document(), withNextKey(options));
+          }
+          throw error;
+        });
+  }
+
+  /** Derives another idempotency key from the caller's, which a failed request has used up. */
+  private static WriteOptions withNextKey(WriteOptions options) {
+    String used = options.idempotencyKey();
+    if (used == null) {
+      return options;
+    }
+    WriteOptions.Builder next =
+        WriteOptions.builder()
+            .idempotencyKey(
+                UUID.nameUUIDFromBytes(used.getBytes(StandardCharsets.UTF_8)).toString());
+    Optional.ofNullable(options.namespace()).ifPresent(next::namespace);
+    Optional.ofNullable(options.timeout()).ifPresent(next::timeout);
+    return next.build();
   }
 
   /**

@@ -42,14 +42,15 @@ import org.jspecify.annotations.Nullable;
 public final class Json {
 
   // Reads trees and API responses independently of the application's mapper.
-  private static final JsonMapper EXACT =
-      JsonMapper.builder()
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-          .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-          .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
-          .nodeFactory(new JsonNodeFactory(/* bigDecimalExact= */ true))
-          .build();
+  private static final ObjectMapper EXACT =
+      Jackson3Trees.addTo(
+          JsonMapper.builder()
+              .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+              .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+              .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+              .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+              .nodeFactory(new JsonNodeFactory(/* bigDecimalExact= */ true))
+              .build());
   private static final ObjectReader READER = EXACT.reader();
 
   private static final JsonFactory GENERATORS = new JsonFactory();
@@ -60,6 +61,8 @@ public final class Json {
 
   private final ObjectMapper mapper;
   final TypedDecoder decoder;
+  final FetchedKeys fetchedKeys;
+  final FieldAliases aliases;
 
   /**
    * Creates a codec.
@@ -67,8 +70,26 @@ public final class Json {
    * @param mapper converts application objects to and from JSON
    */
   public Json(ObjectMapper mapper) {
-    this.mapper = mapper;
-    this.decoder = new TypedDecoder(mapper);
+    this(mapper, null, null);
+  }
+
+  /**
+   * Creates a codec with the client's options for typed reads.
+   *
+   * @param mapper converts application objects to and from JSON
+   * @param fillKeys the option of that name; null if unset
+   * @param strictReads the option of that name; null if unset
+   */
+  public Json(ObjectMapper mapper, @Nullable Boolean fillKeys, @Nullable Boolean strictReads) {
+    this.mapper = Jackson3Trees.addTo(mapper);
+    this.fetchedKeys = new FetchedKeys(this.mapper);
+    this.aliases = new FieldAliases(this.mapper);
+    this.decoder = new TypedDecoder(this.mapper, fetchedKeys, fillKeys, strictReads);
+  }
+
+  /** Whether a class is a tree of Jackson 2 or 3. */
+  static boolean isTree(Class<?> type) {
+    return JsonNode.class.isAssignableFrom(type) || Jackson3Trees.isTree(type);
   }
 
   /** Encodes a tree, a map or an application object as a JSON object. */

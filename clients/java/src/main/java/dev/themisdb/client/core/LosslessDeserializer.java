@@ -17,6 +17,12 @@ import java.util.regex.Pattern;
 /** Rejects scalar coercions that Jackson allows but that change the value, such as null to 0. */
 final class LosslessDeserializer extends DelegatingDeserializer {
 
+  /** The coercions that a read allows, as an attribute of its context. Without one, none. */
+  enum Tolerance {
+    NULL,
+    ALL
+  }
+
   private static final long serialVersionUID = 1L;
   private static final Set<Class<?>> CHECKED_TYPES =
       Set.of(Boolean.class, Byte.class, Float.class, Double.class, LocalDate.class);
@@ -43,7 +49,7 @@ final class LosslessDeserializer extends DelegatingDeserializer {
   @Override
   public Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
     Object value = super.deserialize(parser, context);
-    if (isLossy(parser, value)) {
+    if (isLossy(parser, value) && context.getAttribute(Tolerance.class) != Tolerance.ALL) {
       throw MismatchedInputException.from(parser, type, "the value would change");
     }
     return value;
@@ -66,7 +72,7 @@ final class LosslessDeserializer extends DelegatingDeserializer {
 
   @Override
   public Object getNullValue(DeserializationContext context) throws JsonMappingException {
-    if (type.isPrimitive()) {
+    if (type.isPrimitive() && context.getAttribute(Tolerance.class) == null) {
       throw MismatchedInputException.from(context.getParser(), type, "the value is null");
     }
     return super.getNullValue(context);

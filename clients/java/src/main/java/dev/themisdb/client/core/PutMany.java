@@ -9,10 +9,12 @@ import dev.themisdb.client.PutEntry;
 import dev.themisdb.client.PutManyResult;
 import dev.themisdb.client.Urn;
 import dev.themisdb.client.WriteResult;
+import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.CallInterruptedException;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.InvalidUrnException;
+import dev.themisdb.client.errors.PreconditionFailedException;
 import dev.themisdb.client.errors.PutManyException;
 import dev.themisdb.client.errors.SchemaViolationException;
 import dev.themisdb.client.errors.ThemisException;
@@ -23,6 +25,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +113,14 @@ public final class PutMany {
 
   /** The UUIDs of documents that were resent under their primary keys. */
   private final Set<String> repeated = new HashSet<>();
+
+  /** The fetched keys of unfinished documents, by position. Those documents are only created. */
+  private final Map<Long, Object> fetched = new HashMap<>();
+
+  /** By fetched key, whether several documents came from that read, which makes them copies. */
+  private final IdentityHashMap<Object, Boolean> isCopied = new IdentityHashMap<>();
+
+  private boolean hasNoSchema;
 
   private @Nullable CollectionSchema schema;
   private @Nullable Batch repeat;
@@ -205,6 +216,10 @@ public final class PutMany {
           if (error instanceof CallInterruptedException) {
             throw error;
           }
+          if (error instanceof ApiException api && api.code().equals("schema_not_found")) {
+            hasNoSchema = true;
+            return Step.done(true);
+          }
           // The documents keep the errors that they have.
           requestFailed = true;
           return Step.done(false);
@@ -286,7 +301,10 @@ public final class PutMany {
       if (entry == null) {
         SystemAttributes own = SystemAttributes.of(json, given, collection.template(null));
         document = own.document();
-        Address address = own.address() == null ? primaryKeyAddress(document) : own.address();
+        Address address =
+            own.address() == null || isFurtherCopy(given, position)
+                ? primaryKeyAddress(document)
+                : own.address();
         // Generate the UUID here, so that retries cannot create duplicates.
         key = address == null ? UUID.randomUUID().toString() : trackKey(address, batch);
         batch.generated.set(batch.entries.size(), address == null);
@@ -296,12 +314,29 @@ public final class PutMany {
         document = SystemAttributes.strip(json, key, entry.document(), template);
         key = trackKey(Address.of(template, key), batch);
       }
-      batch.entries.add(new PutEntry(key, document, entry == null ? null : entry.ifMatch()));
+      batch.entries.add(
+          fetched.containsKey(position)
+              ? PutEntry.of(key, document, 0)
+              : new PutEntry(key, document, entry == null ? null : entry.ifMatch()));
       batch.positions.add(position);
       batch.bytes += document.json().length;
     } catch (InvalidUrnException | EncodingException | ConfigurationException e) {
       fail(position, key, key, e);
     }
+  }
+
+  /** Records a fetched key, and returns whether an earlier document came from the same read. */
+  private boolean isFurtherCopy(Object document, long position) {
+    Object key = core.options.json().fetchedKeys.find(document);
+    if (key == null) {
+      return false;
+    }
+    boolean isFurther = isCopied.containsKey(key);
+    isCopied.put(key, isFurther);
+    if (!isFurther) {
+      fetched.put(position, key);
+    }
+    return isFurther;
   }
 
   /**
@@ -392,16 +427,17 @@ public final class PutMany {
   /** Whether a primary key rejected a generated UUID in the next batch to process. */
   private boolean needsSchema() {
     BatchOutcome sent = arrived.get(processed);
-    if (schema != null || requestFailed || sent == null || sent.result == null) {
+    if (schema != null || hasNoSchema || requestFailed || sent == null || sent.result == null) {
       return false;
     }
     return sent.result.failed().stream()
         .anyMatch(
             failure ->
-                sent.batch.generated.get(failure.index())
-                    && failure.error() instanceof SchemaViolationException rejected
-                    && rejected.violations().stream()
-                        .anyMatch(one -> one.rule().equals("primary_key")));
+                fetched.containsKey(sent.batch.positions.get(failure.index()))
+                    || (sent.batch.generated.get(failure.index())
+                        && failure.error() instanceof SchemaViolationException rejected
+                        && rejected.violations().stream()
+                            .anyMatch(one -> one.rule().equals("primary_key"))));
   }
 
   private void processOutcome(BatchOutcome sent) {
@@ -418,14 +454,30 @@ public final class PutMany {
       String key = entry.name().toString();
       long position = batch.positions.get(i);
       BatchFailure failure = rejected.get(i);
+      Object fetchedKey = fetched.remove(position);
       Address own =
-          failure != null && batch.generated.get(i) ? primaryKeyAddress(entry.document()) : null;
+          failure != null && (batch.generated.get(i) || fetchedKey != null)
+              ? primaryKeyAddress(entry.document())
+              : null;
       if (sent.error != null) {
         fail(position, key, key, sent.error);
       } else if (own != null) {
         repeated.add(own.urn().uuid());
         resend.entries.add(PutEntry.of(SystemAttributes.keyOf(own), entry.document()));
         resend.positions.add(position);
+      } else if (fetchedKey != null
+          && failure != null
+          && failure.error() instanceof PreconditionFailedException) {
+        if (isCopied.getOrDefault(fetchedKey, false)) {
+          resend.entries.add(PutEntry.of(UUID.randomUUID(), entry.document()));
+          resend.positions.add(position);
+        } else {
+          fail(
+              position,
+              key,
+              failure.urn(),
+              new ConfigurationException(FetchedKeys.AMBIGUOUS_WRITE));
+        }
       } else if (failure != null) {
         fail(position, failure.key(), failure.urn(), failure.error());
       } else if (batch.number >= 0

@@ -1,5 +1,6 @@
 package dev.themisdb.client.core;
 
+import dev.themisdb.client.CascadeTiming;
 import dev.themisdb.client.RetryPolicy;
 import dev.themisdb.client.TransactionOptions;
 import dev.themisdb.client.errors.ApiException;
@@ -30,6 +31,7 @@ public final class RerunPolicy {
   private final int attemptsMax;
   private final long deadline;
   private final boolean isReadOnly;
+  private final @Nullable CascadeTiming cascades;
   private int attempts;
   private int conflicts;
   private long durationNanos;
@@ -48,6 +50,7 @@ public final class RerunPolicy {
     this.attemptsMax = options.maxAttempts();
     this.deadline = core.clock.getAsLong() + core.timeoutNanos(options.maxElapsed());
     this.isReadOnly = options.readOnly();
+    this.cascades = options.cascades();
   }
 
   /**
@@ -57,7 +60,8 @@ public final class RerunPolicy {
    * @return the attempt
    */
   public TransactionAttempt nextAttempt(Consumer<Supplier<Step<Boolean>>> inBackground) {
-    TransactionAttempt attempt = new TransactionAttempt(core, isReadOnly, true, reservation);
+    TransactionAttempt attempt =
+        new TransactionAttempt(core, isReadOnly, cascades, true, reservation);
     Heartbeat current = heartbeat;
     if (current != null) {
       inBackground.accept(current::renewals);

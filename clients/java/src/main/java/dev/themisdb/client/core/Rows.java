@@ -235,7 +235,9 @@ public final class Rows<T> {
     synchronized (this) {
       row = buffer.remove();
     }
-    return core.options.json().decoder.row(row, rowType);
+    TypedDecoder decoder = core.options.json().decoder;
+    // A find has no query text.
+    return text.isEmpty() ? decoder.row(row, rowType) : decoder.queryRow(row, rowType);
   }
 
   /** Moves all buffered rows to a list. */

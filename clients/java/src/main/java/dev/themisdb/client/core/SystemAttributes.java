@@ -36,7 +36,7 @@ record SystemAttributes(@Nullable Address address, Json.Encoded document) {
    * @param template the URN of any entity of the collection
    */
   static SystemAttributes of(Json json, Object document, Urn template) {
-    Json.Encoded encoded = new Json.Encoded(json.encodeDocument(document));
+    Json.Encoded encoded = encodeWithKey(json, document);
     Map<String, JsonNode> attributes = new HashMap<>();
     Json.Encoded rest = extract(encoded, attributes);
     JsonNode key = attributes.get(KEY);
@@ -50,6 +50,14 @@ record SystemAttributes(@Nullable Address address, Json.Encoded document) {
       checkSame(address, address(template, id, ID));
     }
     return new SystemAttributes(address, rest);
+  }
+
+  /** Encodes a document that names its own key. That overrides an ID which a read has filled. */
+  static Json.Encoded encodeWithKey(Json json, Object document) {
+    Json.Encoded encoded = new Json.Encoded(json.encodeDocument(document));
+    return json.fetchedKeys.hasFetchedId(document)
+        ? Json.extract(encoded, Set.of(ID), new HashMap<>())
+        : encoded;
   }
 
   /** Encodes a document whose key is given separately: an application object loses its own. */
@@ -70,7 +78,7 @@ record SystemAttributes(@Nullable Address address, Json.Encoded document) {
   /** Whether a document is an application object, whose system attributes a typed read fills. */
   static boolean isTyped(Object document) {
     return !(document instanceof Map
-        || document instanceof JsonNode
+        || Json.isTree(document.getClass())
         || document instanceof Json.Encoded);
   }
 

@@ -2,8 +2,10 @@ package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import dev.themisdb.client.CallOptions;
+import dev.themisdb.client.CascadeTiming;
 import dev.themisdb.client.QueryOptions;
 import dev.themisdb.client.QueryResult;
+import dev.themisdb.client.Urn;
 import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.CallException;
 import dev.themisdb.client.errors.ConfigurationException;
@@ -72,20 +74,26 @@ public final class TransactionAttempt {
    *
    * @param core the client's state
    * @param isReadOnly whether it reads one snapshot
+   * @param cascades when its deletes cascade; null for no choice
    */
-  public TransactionAttempt(Core core, boolean isReadOnly) {
-    this(core, isReadOnly, false, null);
+  public TransactionAttempt(Core core, boolean isReadOnly, @Nullable CascadeTiming cascades) {
+    this(core, isReadOnly, cascades, false, null);
   }
 
   /** A managed attempt belongs to {@code runTransaction}. */
   TransactionAttempt(
-      Core core, boolean isReadOnly, boolean isManaged, @Nullable String reservation) {
+      Core core,
+      boolean isReadOnly,
+      @Nullable CascadeTiming cascades,
+      boolean isManaged,
+      @Nullable String reservation) {
     if (ENCLOSING.get().stream().anyMatch(outer -> outer.core.equals(core))) {
       throw new ConfigurationException(
           "transactions cannot be nested: pass the open transaction on instead");
     }
     this.core = core;
     this.buffer = new TransactionBuffer(core.options.json());
+    buffer.cascades = cascades;
     this.isReadOnly = isReadOnly;
     this.isManaged = isManaged;
     this.startedAt = core.clock.getAsLong();
@@ -318,25 +326,32 @@ public final class TransactionAttempt {
     List<TransactionBuffer.Entry> operations = buffer.operations();
     Map<String, String> key = newKey();
     String mode = buffer.mode();
-    boolean isSequential = TransactionBuffer.SEQUENTIAL.equals(mode);
+    boolean isSequential =
+        TransactionBuffer.SEQUENTIAL.equals(mode) || TransactionBuffer.AUTO.equals(mode);
     return Step.recovering(
-        () -> send(isSequential ? buffer.steps() : operations, key, mode),
+        () -> send(isSequential ? buffer.steps() : operations, key, mode).map(sent -> true),
         error -> {
-          if (refusesModes(error)) {
-            // A cluster with nodes of release 0.4 takes only the net writes.
-            return send(operations, key, null);
+          if (refusesModes(error) && buffer.cascades != CascadeTiming.IMMEDIATE) {
+            // Older nodes get the net writes, which cascade at the commit.
+            return send(operations, key, null).map(sent -> true);
           }
           throw error;
         });
   }
 
   /** Fetches the cascades of the buffered deletes, and records them in the buffer. */
-  Step<Boolean> previewCascades() {
+  Step<Boolean> previewCascades(Urn wanted) {
     return Step.recovering(
-        () -> send(buffer.steps(), newKey(), PREVIEW),
+        () ->
+            send(buffer.steps(), newKey(), PREVIEW)
+                .map(
+                    removed -> {
+                      buffer.recordCascades(removed, wanted);
+                      return true;
+                    }),
         error -> {
           if (refusesModes(error)) {
-            buffer.recordCascades(List.of());
+            buffer.recordCascades(List.of(), wanted);
             return Step.done(true);
           }
           // The commit would fail in the same way.
@@ -348,14 +363,15 @@ public final class TransactionAttempt {
   private static boolean refusesModes(Throwable error) {
     return error instanceof ApiException api
         && api.code().equals("invalid_body")
-        && api.detail().contains("member 'mode'");
+        && (api.detail().contains("member 'mode'")
+            || api.problem().path("pointer").asText().equals("/mode"));
   }
 
-  private Step<Boolean> send(
+  private Step<List<TransactionResult>> send(
       List<TransactionBuffer.Entry> entries, Map<String, String> key, @Nullable String mode) {
     List<String> reads = PREVIEW.equals(mode) ? List.of() : buffer.statementReads();
     if (entries.isEmpty() && reads.isEmpty()) {
-      return Step.done(true);
+      return Step.done(List.of());
     }
     Operation operation = Operation.COMMIT_TRANSACTION;
     Call call = new Call(operation, operation.path(), core.timeoutNanos(null));
@@ -390,12 +406,10 @@ public final class TransactionAttempt {
             reply -> {
               List<TransactionResult> items = reply.decoded(TransactionResponse.class).items();
               int count = items.size();
-              if (PREVIEW.equals(mode)) {
-                buffer.recordCascades(items);
-              } else if (count != entries.size()) {
+              if (!PREVIEW.equals(mode) && count != entries.size()) {
                 throw reply.malformed("it has " + count + " items instead of " + entries.size());
               }
-              return true;
+              return items;
             });
   }
 

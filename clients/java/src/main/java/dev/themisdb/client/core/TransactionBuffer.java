@@ -1,6 +1,7 @@
 package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.CascadeTiming;
 import dev.themisdb.client.Entity;
 import dev.themisdb.client.Urn;
 import dev.themisdb.client.errors.ApiException;
@@ -9,6 +10,7 @@ import dev.themisdb.client.generated.TransactionRetry;
 import dev.themisdb.client.generated.TransactionWrite;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class TransactionBuffer {
 
   static final String SEQUENTIAL = "sequential";
+  static final String AUTO = "auto";
   static final int CHECKS_MAX = 10_000;
   private static final int WRITES_MAX = 10_000;
   private static final int OPERATIONS_MAX = WRITES_MAX + CHECKS_MAX;
@@ -65,6 +68,11 @@ final class TransactionBuffer {
   private int cachedSteps;
   private long stepBytes;
   private boolean hasDelete;
+  private boolean writesAfterDelete;
+
+  /** If the caller chose none, it becomes immediate once a cascade can have been observed. */
+  volatile @Nullable CascadeTiming cascades;
+
   private boolean mayHideCascades;
 
   /** Whether cascades or defaults could give the steps another effect than the net writes. */
@@ -153,6 +161,9 @@ final class TransactionBuffer {
       statementReads.add(read);
     }
     readCount = count;
+    if (cascades == null) {
+      cascades = CascadeTiming.IMMEDIATE;
+    }
   }
 
   /** Adds all writes of a statement, or throws TooLargeException. */
@@ -194,13 +205,19 @@ final class TransactionBuffer {
 
   /** The writes that a statement must see, apart from those of {@link #writeSet()}. */
   synchronized List<Entry> writes() {
+    if (defersSteps()) {
+      return writes.entrySet().stream()
+          .sorted(Comparator.comparing(each -> each.getValue().op == Op.DELETE))
+          .map(each -> entry(each.getKey(), each.getValue()))
+          .toList();
+    }
     var made = hasAllSteps() ? steps.subList(cachedSteps, steps.size()) : writes.entrySet();
     return made.stream().map(step -> entry(step.getKey(), step.getValue())).toList();
   }
 
   /** The name of the writes that a node has cached. */
   synchronized @Nullable String writeSet() {
-    return hasAllSteps() ? writeSet : null;
+    return hasAllSteps() && !defersSteps() ? writeSet : null;
   }
 
   /** Records the name under which a node has cached all writes so far, or that none has. */
@@ -212,6 +229,10 @@ final class TransactionBuffer {
   /** Statements are routed by the first write, so that they reach the node with the cache. */
   synchronized @Nullable Urn firstWritten() {
     return steps.isEmpty() ? null : steps.get(0).getKey();
+  }
+
+  private boolean defersSteps() {
+    return cascades == CascadeTiming.DEFERRED && dependsOnOrder;
   }
 
   private boolean hasAllSteps() {
@@ -232,12 +253,17 @@ final class TransactionBuffer {
 
   /** Whether there was a delete since cascades were last recorded, and the steps can be sent. */
   synchronized boolean needsPreview() {
-    return mayHideCascades && !"collapsed".equals(mode());
+    return mayHideCascades && cascades != CascadeTiming.DEFERRED && !"collapsed".equals(mode());
   }
 
   /** Records that the steps so far remove entities, provided that they keep their versions. */
-  synchronized void recordCascades(List<TransactionResult> removed) {
+  synchronized void recordCascades(List<TransactionResult> removed, Urn wanted) {
+    boolean isFreed = removed.stream().anyMatch(item -> item.urn().equals(wanted.toString()));
+    if (!removed.isEmpty() && !isFreed && cascades == null) {
+      return; // the key is taken under either timing, so the choice stays open
+    }
     for (TransactionResult item : removed) {
+      cascades = CascadeTiming.IMMEDIATE;
       Urn urn = Urn.parse(item.urn());
       reads.put(urn, new Read(wasRead(urn) ? version(urn) : item.version(), null));
       Write write = writes.replace(urn, new Write(Op.DELETE, NO_BODY, null));
@@ -284,13 +310,14 @@ final class TransactionBuffer {
     return all;
   }
 
-  /** The mode of the commit: the steps are sent as sequential, the operations otherwise. */
+  /** The mode of the commit: the steps are sent as sequential or auto, the operations otherwise. */
   synchronized @Nullable String mode() {
-    if (!dependsOnOrder) {
+    if (!dependsOnOrder || defersSteps()) {
       return null;
     }
     boolean fits = steps.size() + unwritten().size() <= OPERATIONS_MAX && stepBytes <= BYTES_MAX;
-    return fits ? SEQUENTIAL : "collapsed";
+    String ordered = cascades == null && writesAfterDelete ? AUTO : SEQUENTIAL;
+    return fits ? ordered : "collapsed";
   }
 
   /** Every write in the order made, then a check for each entity that was only read. */
@@ -362,6 +389,7 @@ final class TransactionBuffer {
     }
     stepBytes += step.body.json().length;
     mayHideCascades |= step.op == Op.DELETE;
+    writesAfterDelete |= hasDelete && step.op != Op.DELETE;
     hasDelete |= step.op == Op.DELETE;
     dependsOnOrder |= merged != null || (hasDelete && stepBytes > 0);
   }

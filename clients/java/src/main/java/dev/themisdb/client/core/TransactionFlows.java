@@ -191,25 +191,39 @@ public final class TransactionFlows {
    */
   public Step<String> insert(Object document) {
     attempt.checkWritable();
-    Json.Encoded encoded = new Json.Encoded(json.encodeDocument(document));
+    Json.Encoded encoded = SystemAttributes.encodeWithKey(json, document);
+    boolean isFetched = json.fetchedKeys.find(document) != null;
     return call(
         template -> {
           SystemAttributes attributes = SystemAttributes.of(json, encoded, template);
           Json.Encoded plain = attributes.document();
-          if (attributes.address() != null) {
-            return create(attributes.address(), plain);
+          Address own = attributes.address();
+          if (own == null) {
+            return insertWithoutKey(template, plain);
           }
-          return primaryKey(plain)
-              .then(
-                  key -> {
-                    if (key.isPresent()) {
-                      return create(Address.of(template, key.get()), plain);
-                    }
-                    String uuid = UUID.randomUUID().toString();
-                    buffer.put(Address.of(template, uuid), plain);
-                    return Step.done(uuid);
-                  });
+          // If a fetched key is taken, the document is a copy.
+          return isFetched
+              ? afterCascades(own)
+                  .then(
+                      found ->
+                          found.isPresent()
+                              ? insertWithoutKey(template, plain)
+                              : create(own, plain))
+              : create(own, plain);
         });
+  }
+
+  private Step<String> insertWithoutKey(Urn template, Json.Encoded plain) {
+    return primaryKey(plain)
+        .then(
+            key -> {
+              if (key.isPresent()) {
+                return create(Address.of(template, key.get()), plain);
+              }
+              String uuid = UUID.randomUUID().toString();
+              buffer.put(Address.of(template, uuid), plain);
+              return Step.done(uuid);
+            });
   }
 
   /**
@@ -348,7 +362,7 @@ public final class TransactionFlows {
         .then(
             found ->
                 found.isPresent() && buffer.needsPreview()
-                    ? attempt.previewCascades().map(done -> known(address))
+                    ? attempt.previewCascades(address.urn()).map(done -> known(address))
                     : Step.done(found));
   }
 

@@ -21,6 +21,7 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.core.LosslessDeserializer.Tolerance;
 import dev.themisdb.client.errors.EncodingException;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -43,17 +44,41 @@ final class TypedDecoder {
   private final ObjectMapper mapper;
   private final ObjectReader lenient;
   private final ObjectReader strict;
+  private final ObjectReader strictForQueries;
+  private final FetchedKeys fetchedKeys;
+  private final @Nullable Boolean fillKeys;
   private final Map<Type, Set<String>> fieldsByType = new ConcurrentHashMap<>();
 
-  TypedDecoder(ObjectMapper mapper) {
+  TypedDecoder(
+      ObjectMapper mapper,
+      FetchedKeys fetchedKeys,
+      @Nullable Boolean fillKeys,
+      @Nullable Boolean strictReads) {
     this.mapper = mapper;
-    this.lenient = mapper.reader().withHandler(new SystemAttributeSkipper());
-    this.strict = lenient.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+    this.fetchedKeys = fetchedKeys;
+    this.fillKeys = fillKeys;
+    ObjectReader reader = mapper.reader().withHandler(new SystemAttributeSkipper());
+    this.lenient = reader.withAttribute(Tolerance.class, Tolerance.ALL);
+    this.strict =
+        strictReads == null || strictReads
+            ? reader.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            : lenient;
+    this.strictForQueries =
+        strictReads == null ? strict.withAttribute(Tolerance.class, Tolerance.NULL) : strict;
   }
 
-  /** Converts a query row, which may be null. */
-  @SuppressWarnings({"NullAway", "unchecked"}) // typed rows may be null; isInstance checks the cast
+  /** Converts a row of AQL, in which a missing attribute has become null. */
+  <T> T queryRow(JsonNode row, TypeReference<T> type) {
+    return convert(row, type, strictForQueries);
+  }
+
+  /** Converts a row that is a stored document or a count. */
   <T> T row(JsonNode row, TypeReference<T> type) {
+    return convert(row, type, strict);
+  }
+
+  @SuppressWarnings({"NullAway", "unchecked"}) // typed rows may be null; isInstance checks the cast
+  private <T> T convert(JsonNode row, TypeReference<T> type, ObjectReader reader) {
     if (type.getType() instanceof Class<?> raw
         && JsonNode.class.isAssignableFrom(raw)
         && raw.isInstance(row)) {
@@ -61,7 +86,7 @@ final class TypedDecoder {
     }
     return row.isNull() && !mapper.constructType(type.getType()).isReferenceType()
         ? null
-        : decode(row, type);
+        : decode(row, type, reader);
   }
 
   /**
@@ -71,16 +96,23 @@ final class TypedDecoder {
       ObjectNode document, TypeReference<T> type, Address address, LongSupplier version) {
     Set<String> fields = declaredFields(type);
     String key = SystemAttributes.keyOf(address);
-    if (fields.contains("_key")) {
-      document.put("_key", key);
+    boolean isOfHandle = type instanceof HandleType;
+    boolean fills = isOfHandle || fillKeys == null || fillKeys;
+    if (fills && fields.contains("_key")) {
+      // A new object, which FetchedKeys can tell from the caller's own string.
+      document.put("_key", String.valueOf(key.toCharArray()));
     }
-    if (fields.contains("_id")) {
+    if (fills && fields.contains("_id")) {
       document.put("_id", address.urn().collection() + "/" + key);
     }
     if (fields.contains("_rev") && version.getAsLong() > 0) {
       document.put("_rev", Long.toString(version.getAsLong()));
     }
-    return row(document, type);
+    T value = row(document, type);
+    if (fillKeys == null && !isOfHandle && (fields.contains("_key") || fields.contains("_id"))) {
+      fetchedKeys.mark(value);
+    }
+    return value;
   }
 
   /** Returns the JSON fields that a type or its subtypes read; empty for maps and trees. */
@@ -90,7 +122,7 @@ final class TypedDecoder {
 
   private Set<String> introspect(Type type) {
     JavaType target = mapper.constructType(type);
-    if (target.isContainerType() || target.isTypeOrSubTypeOf(JsonNode.class)) {
+    if (target.isContainerType() || Json.isTree(target.getRawClass())) {
       return Set.of();
     }
     DeserializationConfig config = mapper.getDeserializationConfig();
@@ -106,10 +138,10 @@ final class TypedDecoder {
     return fields;
   }
 
-  private <T> T decode(JsonNode tree, TypeReference<T> type) {
+  private <T> T decode(JsonNode tree, TypeReference<T> type, ObjectReader reader) {
     String reason = "the deserializer returned null";
     try {
-      T value = readExactly(tree, type);
+      T value = readExactly(tree, type, reader);
       if (value != null) {
         return value;
       }
@@ -120,13 +152,14 @@ final class TypedDecoder {
         "the document cannot be read as " + type.getType().getTypeName() + ": " + reason, null);
   }
 
-  private <T> @Nullable T readExactly(JsonNode tree, TypeReference<T> type) throws IOException {
+  private <T> @Nullable T readExactly(JsonNode tree, TypeReference<T> type, ObjectReader reader)
+      throws IOException {
     try {
-      return strict.forType(type).readValue(tree);
+      return reader.forType(type).readValue(tree);
     } catch (MismatchedInputException e) {
       // Jackson's switch rejects 2.0 for an int along with 1.9. If the tree is valid with whole
       // numbers as integers, a lenient read of the original loses nothing.
-      strict.forType(type).readValue(wholeNumbersAsIntegers(tree));
+      reader.forType(type).readValue(wholeNumbersAsIntegers(tree));
       return lenient.forType(type).readValue(tree);
     }
   }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.themisdb.client.AsyncThemisClient;
 import dev.themisdb.client.AsyncTransaction;
+import dev.themisdb.client.CascadeTiming;
 import dev.themisdb.client.DocumentPage;
 import dev.themisdb.client.ThemisClient;
 import dev.themisdb.client.Transaction;
@@ -13,6 +14,7 @@ import dev.themisdb.client.errors.ApiException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,7 +36,11 @@ final class TransactionScript {
     steps = args.node("steps");
     once = args.flag("once");
     int attemptsMax = args.has("max_attempts") ? args.number("max_attempts") : Integer.MAX_VALUE;
-    options = new TransactionOptions(attemptsMax, null, args.flag("read_only"));
+    CascadeTiming cascades =
+        args.has("cascades")
+            ? CascadeTiming.valueOf(args.text("cascades").toUpperCase(Locale.ROOT))
+            : null;
+    options = new TransactionOptions(attemptsMax, null, args.flag("read_only"), cascades);
     args.done();
   }
 
@@ -44,7 +50,11 @@ final class TransactionScript {
         return outcome(client.runTransaction(tx -> attempt(client, tx), options));
       }
       try (Transaction tx =
-          options.readOnly() ? client.readOnlyTransaction() : client.transaction()) {
+          options.readOnly()
+              ? client.readOnlyTransaction()
+              : options.cascades() == null
+                  ? client.transaction()
+                  : client.transaction(options.cascades())) {
         ArrayNode results = attempt(client, tx);
         tx.commit();
         return outcome(results);
@@ -58,7 +68,11 @@ final class TransactionScript {
     CompletableFuture<ArrayNode> done;
     if (once) {
       AsyncTransaction tx =
-          options.readOnly() ? client.readOnlyTransaction() : client.transaction();
+          options.readOnly()
+              ? client.readOnlyTransaction()
+              : options.cascades() == null
+                  ? client.transaction()
+                  : client.transaction(options.cascades());
       done = attempt(client, tx).thenCompose(results -> tx.commit().thenApply(none -> results));
     } else {
       done = client.runTransaction(tx -> attempt(client, tx), options);

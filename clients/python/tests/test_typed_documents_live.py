@@ -1,0 +1,232 @@
+"""Fetched keys, revisions, aliases and patches of typed documents, against a real node."""
+
+import copy
+from dataclasses import dataclass
+from typing import Annotated, Any, NotRequired, TypedDict
+from uuid import UUID, uuid4
+
+import msgspec
+import pytest
+from pydantic import BaseModel, Field, computed_field
+from pydantic.alias_generators import to_camel
+
+from clients.python.tests.conftest import Connect
+from themis import ConfigurationError, DuplicateKey, PreconditionFailed, PutManyError, ThemisClient, fetched_keys
+from themis.field_aliases import stored_request
+
+
+@dataclass(slots=True)
+class Seat:
+    row: int
+    _key: str | None = None
+    _rev: str | None = None
+
+
+class SeatStruct(msgspec.Struct):
+    row: int
+    _key: str | None = None
+    _rev: int | None = None
+
+
+class SeatModel(BaseModel):
+    row: int
+    key: str | None = Field(None, alias="_key")
+    _rev: str | None = None
+
+
+class SeatDict(TypedDict):
+    row: int
+    _key: NotRequired[str]
+    _rev: NotRequired[str]
+
+
+class Leg(BaseModel, alias_generator=to_camel):
+    gate_number: int
+
+
+class Trip(BaseModel, alias_generator=to_camel):
+    paid_at: int | None = None
+    first_leg: Annotated[Leg | None, "optional"] = None
+    all_legs: list[Leg] = []
+    by_name: dict[str, Leg] = {}
+
+
+class LegStruct(msgspec.Struct, rename="camel"):
+    gate_number: int
+
+
+class TripStruct(msgspec.Struct, rename="camel"):
+    paid_at: int | None = None
+    first_leg: LegStruct | None = None
+    all_legs: list[LegStruct] = []
+    by_name: dict[str, LegStruct] = {}
+
+
+each_seat_type = pytest.mark.parametrize("form", [Seat, SeatStruct, SeatModel, SeatDict])
+
+
+@pytest.fixture
+def db(endpoint: str, namespace: str) -> Any:
+    with ThemisClient(endpoint, namespace) as client:
+        yield client
+
+
+def in_row(seat: Any, row: int) -> Any:
+    if isinstance(seat, dict):
+        return {**seat, "row": row}
+    moved = copy.deepcopy(seat)
+    moved.row = row
+    return moved
+
+
+def rows(db: Any) -> list[int]:
+    return list(db.query("FOR s IN seats SORT s.row RETURN s.row"))
+
+
+@each_seat_type
+def test_copies_of_a_fetched_object_never_replace_it(db: Any, form: Any) -> None:
+    seats = db.collection("seats")
+    seats.put("a", {"row": 0})
+    seat = seats.get("a", type=form)
+    assert len(set(seats.put_many(in_row(seat, row) for row in (1, 2)).keys) - {"a"}) == 2
+    assert len({seats.insert(in_row(seat, 3), idempotency_key=db.namespace) for _ in range(2)}) == 1
+    db.insert("document", "seats", in_row(seat, 4))
+    db.put("document", "seats", "b", in_row(seat, 5))
+    with db.transaction() as tx:
+        tx.collection("seats").insert(in_row(tx.get("document", "seats", "a", type=form), 6))
+        tx.collection("seats").put("c", in_row(seat, 7))
+    with pytest.raises(PutManyError, match="fill_keys"):
+        seats.put_many([in_row(seat, 8)])
+    assert rows(db) == list(range(8))
+    assert db.collection("archive").put_many([seat]).keys == [db.collection("sold").insert(seat)] == ["a"]
+
+
+@each_seat_type
+def test_a_chosen_key_and_that_of_a_typed_handle_replace_the_document(db: Any, form: Any) -> None:
+    seats = db.collection("seats", type=form)
+    seats.put("a", {"row": 0})
+    fetched = db.get("document", "seats", "a", type=form)
+    seats.put_many([form(row=1, _key="a"), in_row(seats.get("a"), 2), ("a", in_row(fetched, 3))])
+    with pytest.raises(DuplicateKey):
+        seats.insert(seats.get("a"))
+    assert rows(db) == [3]
+
+
+@pytest.mark.parametrize(("fill_keys", "expected"), [(True, [1]), (False, [0, 1])])
+def test_fill_keys_decides_between_a_replacement_and_a_copy(
+    endpoint: str, connect: Connect, namespace: str, fill_keys: bool, expected: list[int]
+) -> None:
+    db = connect(endpoint, namespace=namespace, fill_keys=fill_keys)
+    seats = db.collection("seats")
+    seats.put("a", {"row": 0})
+    db.put("document", "seats", "a", seats.get("a", type=SeatDict))
+    seats.put_many([in_row(seats.get("a", type=Seat), 1)])
+    assert rows(db) == expected
+
+
+def test_a_primary_key_decides_where_a_fetched_row_goes(db: Any) -> None:
+    seats = db.collection("seats")
+    seats.create("relational")
+    seats.set_schema({}, primary_key=["row"])
+    seat = seats.get(seats.insert({"row": 1}), type=Seat)
+    assert [seats.put_many([in_row(seat, row)]).keys for row in (1, 2)] == [["1"], ["2"]]
+    assert seats.insert(in_row(seat, 3)) == "3"
+
+
+def test_a_fetched_key_is_remembered_only_while_it_is_in_use() -> None:
+    fetched_keys.mark_fetched(kept := Seat(0, "a"))
+    for row in range(5000):
+        fetched_keys.mark_fetched(Seat(row, "a"))
+    assert fetched_keys.fetched_key(kept) == "a"
+    assert len(fetched_keys._registry.entries) <= 1024
+
+
+@each_seat_type
+def test_every_read_fills_the_revision(db: Any, form: Any) -> None:
+    seats = db.collection("seats", type=form)
+    version = seats.put("a", {"row": 0}).version
+    found = [seats.get("a"), seats.get_entity("a").doc, seats.find_one(), *seats.batch_get(["a"]), *seats]
+    found += [next(seats.iterate()).doc, next(iter(seats.changes(since="start", follow=False))).document]
+    for read_only in (False, True):
+        with db.transaction(read_only=read_only) as tx:
+            found += [tx.get("document", "seats", "a", type=form), *tx.collection("seats", type=form).batch_get(["a"])]
+    (revision,) = {seat["_rev"] if form is SeatDict else seat._rev for seat in found}
+    assert int(revision) == version
+    seats.put("a", found[0], if_match=revision)
+    with pytest.raises(PreconditionFailed):
+        seats.put("a", found[0], if_match=revision)
+
+
+@pytest.mark.parametrize("form", [Trip, TripStruct])
+def test_field_names_address_their_aliases(db: Any, form: Any) -> None:
+    trips = db.collection("trips", type=form)
+    trips.put_many({"a": {"paidAt": 1}, "b": {"paidAt": 2}, "c": {}})
+    leg, stored = {"gate_number": 4}, {"gateNumber": 5}
+    trips.update("a", set={"first_leg": leg, "by_name.paid_at.gate_number": 5}, push={"all_legs": {"$each": [leg]}})
+    trips.patch("a", {"first_leg": {"gate_number": 5}})
+    with db.transaction() as tx:
+        condition = {"$or": [{"all_legs": {"$elemMatch": leg}}]}
+        assert tx.collection("trips", type=form).update_where(condition, inc={"all_legs.0.gate_number": 1}) == 1
+    assert db.collection("trips").get("a") == {
+        "paidAt": 1,
+        "firstLeg": stored,
+        "allLegs": [stored],
+        "byName": {"paid_at": stored},
+    }
+    assert trips.find_one({"paidAt": {"$gt": 0}}, sort="-paid_at", fields="paid_at") == {"_key": "b", "paidAt": 2}
+    assert [change.key for change in trips.changes(since="start", follow=False, filter={"paid_at": 2})] == ["b"]
+    assert trips.update("b", unset="paid_at").paid_at is None
+    assert (trips.delete_where({"paid_at": None}), trips.count()) == (2, 1)
+
+
+def test_ambiguous_field_names_are_refused() -> None:
+    class Odd(BaseModel):
+        gate_number: int = Field(alias="gate.number")
+
+    for kind, condition, reason in (
+        (Leg, {"gate_number": 1, "gateNumber": 2}, "both"),
+        (Leg | Odd, {"gate_number": 1}, "one of these names"),
+        (Odd, {"gate_number": 1}, "no path"),
+    ):
+        with pytest.raises(ConfigurationError, match=reason):
+            stored_request(kind, {"filter": condition})
+
+
+def test_a_patch_has_the_defaults_that_were_changed_in_place_and_no_others(db: Any) -> None:
+    class Audit(BaseModel):
+        id: UUID = Field(default_factory=uuid4)
+        notes: set[str] = set()
+        is_done: bool = False
+
+    class Job(BaseModel):
+        steps: list[str] = ["plan"]
+        labels: dict[str, int] = Field(default_factory=dict)
+        tokens: list[UUID] = Field(default_factory=lambda: [uuid4()])
+        audit: Audit = Field(default_factory=Audit)
+
+    jobs, job = db.collection("jobs"), Job()
+    jobs.put_many({key: {} for key in "abcd"})
+    jobs.patch("a", job)
+    job.steps.clear()
+    job.labels["size"] = 2
+    job.audit.notes.add("seen")
+    job.audit.is_done = False
+    jobs.patch("b", job)
+    jobs.update("c", set=job)
+    db.run_transaction(lambda tx: tx.collection("jobs").patch("d", job))
+    changed = {"steps": [], "labels": {"size": 2}, "audit": {"notes": ["seen"], "is_done": False}}
+    assert list(jobs.batch_get(list("abcd"))) == [{}, changed, changed, changed]
+
+
+def test_a_patch_of_all_fields_refreshes_the_computed_ones(db: Any) -> None:
+    class Square(BaseModel):
+        side: int
+
+        @computed_field
+        def area(self) -> int:
+            return self.side**2
+
+    squares = db.collection("squares")
+    squares.put("a", Square(side=2))
+    squares.patch("a", Square(side=3))
+    assert squares.get("a") == {"side": 3, "area": 9}
