@@ -536,7 +536,7 @@ def query_collection(found: catalog.Collection, *, finds_rows: bool = True) -> C
     row = schema.primary_key if finds_rows and schema is not None and schema.all_conform else ()
     model, has_schema = found.record.model, schema is not None and schema.is_enforced
     routes = found.routes if finds_rows else ()
-    referring = () if schema is None else schema.referring_fields
+    fields = () if schema is None else schema.key_fields(all_conform=finds_rows and schema.all_conform)
     return _collection(
-        found.id, found.name, found.namespace, model, found.indexes, _key(found), row, has_schema, routes, referring
+        found.id, found.name, found.namespace, model, found.indexes, _key(found), row, has_schema, routes, fields
     )

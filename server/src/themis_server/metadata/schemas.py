@@ -31,7 +31,7 @@ from themis_server.query.check_constraints import (
 from themis_server.schema.cost import SchemaCost, estimate, total
 from themis_server.schema.defaults import Defaults, TooLarge, without_default
 from themis_server.schema.generated import UUID, extend_patch, generate_attributes, with_additions
-from themis_server.schema.keys import InvalidPrimaryKey, row_key
+from themis_server.schema.keys import InvalidPrimaryKey, KeyField, row_key
 from themis_server.schema.nulls import NULL_REMOVES, null_paths, nulls_to_store
 from themis_server.schema.patterns import Deadline
 from themis_server.schema.subschemas import InvalidSchema, pointer_of
@@ -112,6 +112,22 @@ class PreparedPatch(NamedTuple):
     """Whether `changes` is the result itself, because that has nulls which no merge patch can store."""
 
 
+def _key_fields(record: SchemaRecord) -> tuple[KeyField, ...]:
+    found = [KeyField((name,), is_part=len(record.primary_key) > 1) for name in record.primary_key]
+    for key in record.foreign_keys:
+        found += [KeyField(tuple(path.split(".")), key.references, len(key.fields) > 1) for path in key.fields]
+    return tuple(found)
+
+
+def _is_integer(schema: Any, path: tuple[str, ...]) -> bool:
+    """Whether a JSON Schema admits only integers and null at a path. Older drafts ignore the siblings of `$ref`."""
+    if not isinstance(schema, dict) or "$ref" in schema:
+        return False
+    if path:
+        return isinstance(members := schema.get("properties"), dict) and _is_integer(members.get(path[0]), path[1:])
+    return schema.get("type") in ("integer", ["integer"], ["integer", "null"], ["null", "integer"])
+
+
 class Schema:
     """Validates documents and fills in defaults and generated values. The node does so through `schema_calls`."""
 
@@ -126,7 +142,14 @@ class Schema:
         self.conformance_checked_s = -math.inf
         """When the shards were last polled for conformance."""
         self.deadline = Deadline()
-        self.referring_fields = tuple([key.fields[0] for key in record.foreign_keys if len(key.fields) == 1])
+        self._key_fields = _key_fields(record)
+        self._typed_key_fields = tuple(
+            [one._replace(is_integer=_is_integer(record.schema, one.path)) for one in self._key_fields]
+        )
+
+    def key_fields(self, *, all_conform: bool) -> tuple[KeyField, ...]:
+        """Return the attributes of the primary key and the foreign keys. Their types hold if all documents conform."""
+        return self._typed_key_fields if all_conform else self._key_fields
 
     @property
     def is_enforced(self) -> bool:

@@ -84,7 +84,7 @@ def compile_check(text: str) -> Check:
             raise InvalidCheck("a check must be a single condition, such as NEW.price > 0")
         value = _validate(operation.value)
         builder = PlanBuilder(Parameters({_DOCUMENT: {}}), run, partial(constant_value, run, {}, is_inline=False))
-        program = compile_plan(builder.block(map_children(query, lambda node: map_children(node, lambda _: value))))
+        program = compile_plan(builder.plan(map_children(query, lambda node: map_children(node, lambda _: value))))
         next(iter(program(run, {_DOCUMENT: {}})))
     except QueryError as error:
         raise InvalidCheck(error.detail) from None

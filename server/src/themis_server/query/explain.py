@@ -17,6 +17,7 @@ from themis_server.query.execution.profiling import Profiler
 from themis_server.query.index_advisor import IndexSuggestion
 from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import conjuncts
+from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.steps import (
     AggregateCall,
     Block,
@@ -42,6 +43,7 @@ from themis_server.query.planner.steps import (
     ScanPosition,
     Sort,
     Speculative,
+    Spellings,
     Step,
     Subplan,
     Traversal,
@@ -446,6 +448,7 @@ def _is_served(condition: Node, scan: Scan) -> bool:
             for one in (within, *within.union)
             for value in (*one.equal, *[each.value for each in one.restrictions])
         ]
+    values = [one.value if isinstance(one, Spellings) else one for one in values]
     return not set(map(id, values)).isdisjoint(map(id, nodes(condition)))
 
 
@@ -464,6 +467,10 @@ def _as_tree(node: Node) -> Node:
             return Call(name=type(node).__name__.upper(), arguments=(_as_tree(value),))
         case OrderingCheck(value, inputs):
             return Call(name="CHECK_ORDERING", arguments=tuple(map(_as_tree, (value, *inputs))))
+        case Call("CANONICAL", (operand, FormLiteral())):
+            return _as_tree(operand)
+        case Call("CALL_CANONICAL", (Literal(str() as name), FormLiteral(), *arguments)):
+            return _as_tree(Call(name, tuple(arguments)))
         case RowNumber():
             return Call(name="ROW_NUMBER", arguments=())
         case Subplan(once=once):

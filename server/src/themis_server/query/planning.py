@@ -90,6 +90,8 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     validates_reads: bool = False
     """Whether a commit validates all its reads: its own, or that of its `transaction`."""
     transaction: OpenTransaction | None = None
+    is_from_plan: bool = False
+    """Whether the text was printed from a plan, so that its conversions of references are explicit."""
 
 
 class Plan(NamedTuple):
@@ -193,6 +195,7 @@ def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default:
         statement.is_snapshot,
         statement.is_inline,
         statement.scatters,
+        statement.is_from_plan,
         statement.transaction is None,
         store.fragment_count > 1,
         store.has_all_data,
@@ -254,7 +257,7 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
     builder = PlanBuilder(
         parameters, run, partial(constant_value, run, statement.params, is_inline=statement.is_inline)
     )
-    block = builder.block(parse(statement.text))
+    block = (builder.block if statement.is_from_plan else builder.plan)(parse(statement.text))
     parameters.check_all_used()
     if statement.full_count:
         block = with_full_count(block)

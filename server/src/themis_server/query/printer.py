@@ -16,6 +16,7 @@ from themis_server.query.parser.keywords import RESERVED_WORDS
 from themis_server.query.parser.names import HIDDEN
 from themis_server.query.parser.operands import CURRENTS
 from themis_server.query.parser.precedence import ACCESS, PRECEDENCE, PREFIX, QUANTIFIED
+from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.tree import (
     Array,
     Assign,
@@ -372,6 +373,7 @@ def _upsert(node: Upsert, _: bool) -> Sequence[_Piece]:
 
 _WRITERS: Final[dict[type[Node], Callable[[Any, bool], Sequence[_Piece]]]] = {
     Literal: _literal,
+    FormLiteral: _literal,
     Name: lambda node, _: (_name(node.name),),
     Bind: lambda node, _: (f"@{node.name}",),
     BindCollection: lambda node, _: (f"@@{node.name}",),

@@ -18,6 +18,7 @@ from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrde
 from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
 from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.values.relevance import RelevanceFormula
+from themis_server.schema.keys import KeyField
 from themis_server.timeseries.fills import Fill
 from themis_server.timeseries.times import Unit
 
@@ -40,8 +41,7 @@ class Collection(msgspec.Struct, frozen=True):
     has_schema: bool = False
     """Whether writes are validated, and may get defaults."""
     routes: tuple[IndexRoute, ...] = ()
-    referring_fields: tuple[str, ...] = ()
-    """The attribute paths that each hold the key of a parent, by a foreign key."""
+    key_fields: tuple[KeyField, ...] = ()
 
 
 class Graph(msgspec.Struct, frozen=True):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Mapping, Sequence
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 from uuid import UUID, uuid5
 
 from themis_server._generated.names import NAME_BYTES_MAX, InvalidName, Key, key_of, looks_like_uuid, normalized
@@ -14,6 +14,17 @@ from themis_server.storage.references import UUID_CHARACTERS
 _SEPARATOR: Final = ","
 _NAMESPACE: Final = UUID("e58623f6-ef55-5617-8b3c-41fc1b746e35")
 _INTEGER: Final = re.compile(r"0|-?[1-9][0-9]{0,19}")
+
+
+class KeyField(NamedTuple):
+    """An attribute of a primary key, or of a foreign key to the collection `parent`."""
+
+    path: tuple[str, ...]
+    parent: str = ""
+    is_part: bool = False
+    """Whether the key has further attributes."""
+    is_integer: bool = False
+    """Whether it holds only integers and nulls, so that each key has one spelling."""
 
 
 class InvalidPrimaryKey(ValueError):

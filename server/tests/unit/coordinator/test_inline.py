@@ -152,10 +152,13 @@ async def test_an_empty_document_has_only_system_attributes(node: _Node) -> None
     assert [list(row) for row in await node.run(BY_KEY, {"key": uuid(3)})] == [["_key", "_id", "_rev"]]
 
 
-@pytest.mark.parametrize("key", ["", "a/b", uuid_of_name("alice"), "0000000A-0000-4000-8000-000000000000", 1])
-async def test_another_spelling_of_a_key_matches_nothing(node: _Node, key: Any) -> None:
+@pytest.mark.parametrize(
+    ("key", "found"),
+    [("", []), ("a/b", []), (uuid_of_name("alice"), ["alice"]), (uuid(10).upper(), [uuid(10)]), (1, [])],
+)
+async def test_another_spelling_of_a_key_matches_its_document(node: _Node, key: Any, found: list[str]) -> None:
     await node.put(uuid(10), b"{}")
-    assert await node.run(BY_KEY, {"key": key}) == []
+    assert [row["_key"] for row in await node.run(BY_KEY, {"key": key})] == found
 
 
 @pytest.mark.parametrize("params", [{"key": "large"}, {"key": "alice", "more": "x"}, {}])

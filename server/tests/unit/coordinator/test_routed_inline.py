@@ -42,7 +42,7 @@ async def test_lookups_read_few_shards_and_joins_find_every_row(start):
             assert 0 < len(node.shards) <= shards, text
 
 
-async def test_a_unique_foreign_key_is_found_as_it_is_spelled():
+async def test_a_unique_foreign_key_is_found_in_any_spelling():
     async with InProcess() as server:
         node = _Node(server)
         await Shop(server).define("users", foreign_key("desk", "desks"))
@@ -50,7 +50,7 @@ async def test_a_unique_foreign_key_is_found_as_it_is_spelled():
         await build(server)
         await node.put("41", b"{}", "desks")
 
-        for spelling, found in [(b"41", [[41], []]), (b'"41"', [[], ["41"]])]:
+        for spelling, found in [(b"41", [[41], [41]]), (b'"41"', [["41"], ["41"]])]:
             await node.put("ada", b'{"desk":%b}' % spelling)
             text = "FOR u IN users FILTER u.desk == @v RETURN u.desk"
             assert [await node.run(text, {"v": value}) for value in (41, "41")] == found

@@ -22,7 +22,7 @@ from themis_server.metadata.local_cache import InMemoryCache
 from themis_server.shard import log_retention
 from themis_server.statemachine.command import Commit, WriteOp
 
-PAID = ChangeFilter(condition=lambda _, document: bool(orjson.loads(document).get("paid")))
+PAID = ChangeFilter(condition=lambda _, key, document: bool(orjson.loads(document).get("paid")))
 
 
 async def set_images(shop, *names, on=True):

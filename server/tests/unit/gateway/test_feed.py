@@ -222,7 +222,7 @@ async def test_filters_select_changes_and_report_documents_that_leave():
     async with InProcess() as node:
         for name, is_open in [("a1", True), ("a2", True), ("a3", False), ("b1", True)]:
             await put(node, name, {"open": is_open})
-        wanted = ChangeFilter(key_prefix="a", condition=lambda _, document: orjson.loads(document)["open"])
+        wanted = ChangeFilter(key_prefix="a", condition=lambda _, key, document: orjson.loads(document)["open"])
         listed, since = await drain(node, "start", wanted)
         assert sorted(listed) == [("put", "a1"), ("put", "a2")]
         await put(node, "a1", {"open": False})

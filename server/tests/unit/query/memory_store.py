@@ -48,6 +48,7 @@ from themis_server.query.store import (
     WriteStatus,
 )
 from themis_server.query.values.relevance import RelevanceFormula
+from themis_server.schema.keys import KeyField
 from themis_server.storage import values
 from themis_server.storage.keys import entity_prefix
 from themis_server.worker.columns import MergedColumns
@@ -85,6 +86,7 @@ class MemoryStore:
         """Whether nothing was written since the columns were made."""
         self.has_words = False
         self.row_keys: dict[str, tuple[str, ...]] = {}
+        self.key_fields: dict[str, tuple[KeyField, ...]] = {}
         self.series: list[SeriesPoints] = []
         self.few = 1000
         """An index scan of up to this many entities is always allowed."""
@@ -134,6 +136,7 @@ class MemoryStore:
             self.indexes.get(name, ()),
             row_key=self.row_keys.get(name, ()),
             routes=self.routes.get(name, ()),
+            key_fields=self.key_fields.get(name, ()),
         )
 
     def collections(self) -> Sequence[Collection]:

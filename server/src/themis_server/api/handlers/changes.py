@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections import Counter
 from collections.abc import Awaitable, Callable, Iterator, Mapping
-from functools import partial
+from functools import lru_cache, partial
 from typing import Any, Final
 
 import msgspec
@@ -23,16 +23,20 @@ from themis_server.api.routes import Handler
 from themis_server.coordinator import document_filters
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.access import AccessControl
-from themis_server.gateway.feed.batch import TYPES, Batch, Change, ChangeFilter
+from themis_server.gateway.feed.batch import TYPES, Batch, Change, ChangeFilter, ChangeTest
 from themis_server.gateway.feed.position import SUFFIX
 from themis_server.gateway.feed.reader import FeedReader
+from themis_server.gateway.read_session import query_collection
 from themis_server.gateway.resolve import QualifiedName
+from themis_server.metadata.catalog import Collection
 from themis_server.query.filters.elements import ArrayMatching
 from themis_server.query.filters.matcher import compares_containers
 
 STREAMS_MAX: Final = 256
 """Each stream holds one batch while its consumer is slow."""
 _STREAM_BATCH_CHANGES: Final = 500
+_PREDICATES_MAX: Final = 64
+"""A filter is compiled for each collection of a feed, and again when its definition changes."""
 _SEND_BYTES: Final = 1 << 20
 _RECONNECT: Final = b"retry: 1000\n\n"
 
@@ -195,14 +199,18 @@ def _change_filter(query: Mapping[str, QueryValue]) -> ChangeFilter:
     return ChangeFilter(types, normalized(str(query.get("key_prefix", ""))), condition, is_slow)
 
 
-def _condition(text: bytes, matching: ArrayMatching) -> tuple[Callable[[str, bytes], bool] | None, bool]:
+def _condition(text: bytes, matching: ArrayMatching) -> tuple[ChangeTest | None, bool]:
     try:
         where = decode_body(_filter_decoder, text, strict=True)
         check_integers(text)
         conditions = document_filters.with_matching(document_filters.parse(where), matching)
-        matches = document_filters.as_predicate(conditions)
+        document_filters.as_predicate(conditions)  # raises here, and not at the first change
     except ThemisServerError as error:
         detail = f"the filter is invalid: {error.detail}"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="filter") from None
-    is_slow = compares_containers(conditions)
-    return (lambda key, document: matches({**orjson.loads(document), "_key": key})) if conditions else None, is_slow
+    predicate = lru_cache(_PREDICATES_MAX)(partial(document_filters.as_predicate, conditions))
+
+    def matches(collection: Collection, key: str, document: bytes) -> bool:
+        return predicate(query_collection(collection))({**orjson.loads(document), "_key": key})
+
+    return matches if conditions else None, compares_containers(conditions)

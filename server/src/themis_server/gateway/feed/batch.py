@@ -41,24 +41,29 @@ class Change(NamedTuple):
     ends_transaction: bool | None = None
 
 
+ChangeTest = Callable[[Collection, str, bytes], bool]
+"""Tests a key of a collection, and its document."""
+
+
 class ChangeFilter(NamedTuple):
     """Which changes a consumer wants."""
 
     types: frozenset[str] = frozenset(TYPES)
     key_prefix: str = ""
-    condition: Callable[[str, bytes], bool] | None = None
-    """Tests a key and its document."""
+    condition: ChangeTest | None = None
     is_slow: bool = False
     """Whether the test may take too long for the event loop."""
 
-    async def matches(self, key: str, document: bytes, pacer: Pacer) -> bool:
+    async def matches(self, collection: Collection, key: str, document: bytes, pacer: Pacer) -> bool:
         """Whether a document meets the condition."""
         condition = self.condition
         if condition is None:
             return True
         if pacer.is_due(document):
             await asyncio.sleep(0)
-        return await asyncio.to_thread(condition, key, document) if self.is_slow else condition(key, document)
+        if self.is_slow:
+            return await asyncio.to_thread(condition, collection, key, document)
+        return condition(collection, key, document)
 
 
 class Batch(NamedTuple):
@@ -138,7 +143,7 @@ class BatchBuilder:
         document, version = None, item.version
         if item.stored is not None:
             kind, document, version = "put", values.document_of(item.stored), values.version_of(item.stored)
-            if not await wanted.matches(key, document, self._pacer):
+            if not await wanted.matches(self.collection, key, document, self._pacer):
                 if item.is_new:
                     return
                 kind, document = "leave", None  # the previous document is gone, and it may have matched

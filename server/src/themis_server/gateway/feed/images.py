@@ -61,7 +61,7 @@ class _ImageBatch:
         self.cursor = replace(self.cursor, listed_to=entity.uuid)
         uuid = uuid_from_bytes(entity.uuid)
         key, urn = entity.name or uuid, collection.prefix.text + uuid
-        if await self._type_of(key, None, entity.document) is not None:
+        if await self._type_of(collection, key, None, entity.document) is not None:
             self._add(Change("put", key, urn, entity.version, entity.document, self.position(), ends_transaction=True))
 
     async def add_page(self, page: LogPage) -> bool:
@@ -79,7 +79,9 @@ class _ImageBatch:
         offset, collection, entry = revision
         uuid, before, after = uuid_from_bytes(entry.uuid), from_image(entry.before), from_image(entry.after)
         key = entry.name or uuid
-        kind = await self._type_of(key, before, after, may_have_older=0 < entry.previous <= self.cursor.events_until)
+        kind = await self._type_of(
+            collection, key, before, after, may_have_older=0 < entry.previous <= self.cursor.events_until
+        )
         if kind is not None and self.is_full:
             return False
         self.cursor = replace(self.cursor, offset=offset)
@@ -91,16 +93,22 @@ class _ImageBatch:
         return True
 
     async def _type_of(
-        self, key: str, before: bytes | None, after: bytes | None, *, may_have_older: bool = False
+        self,
+        collection: Collection,
+        key: str,
+        before: bytes | None,
+        after: bytes | None,
+        *,
+        may_have_older: bool = False,
     ) -> ChangeType | None:
         """Return as what a change is delivered, if at all. `may_have_older`: the consumer may have skipped `before`."""
         wanted = self._wanted
         if not key.startswith(wanted.key_prefix):
             return None
         kind: ChangeType | None = None
-        if after is not None and await wanted.matches(key, after, self._pacer):
+        if after is not None and await wanted.matches(collection, key, after, self._pacer):
             kind = "put"
-        elif before is not None and (may_have_older or await wanted.matches(key, before, self._pacer)):
+        elif before is not None and (may_have_older or await wanted.matches(collection, key, before, self._pacer)):
             kind = "delete" if after is None else "leave"
         return kind if kind in wanted.types else None
 

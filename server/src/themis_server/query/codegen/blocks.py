@@ -586,9 +586,10 @@ class BlockWriter:
             function.line(f"yield {write.output(step.value) if is_output else write.value(step.value)}")
             return
         values, seen, value, check_at = [write.name(kind) for kind in "ggtn"]
-        function.prologue(f"{values} = DistinctValues(run); {seen} = {values}.seen; {check_at} = {FIRST_CHECK}")
+        make = f"DistinctValues(run, {write.constant(step.form)})"
+        function.prologue(f"{values} = {make}; {seen} = {values}.seen; {check_at} = {FIRST_CHECK}")
         function.line(f"{value} = {write.value(step.value)}")
-        function.line(f"if not {seen}.add({value}): continue")
+        function.line(f"if not {seen}.add({f'{values}.canonical({value})' if step.form else value}): continue")
         function.line(f"if len({seen}) >= {check_at} and not ({check_at} := {values}.admit({value})): continue")
         function.line(f"yield {value}")
         function.close_loops()

@@ -13,6 +13,7 @@ from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.index_scans import emit_lookups
 from themis_server.query.codegen.projection import selects_attributes
 from themis_server.query.functions.registry import FUNCTIONS
+from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.steps import (
@@ -23,9 +24,11 @@ from themis_server.query.planner.steps import (
     IndexRange,
     OrderingCheck,
     Parameter,
+    RowKeys,
     RowNumber,
     ScanPosition,
     Speculative,
+    Spellings,
     Subplan,
     Variable,
 )
@@ -219,9 +222,15 @@ class ExpressionWriter:
                 return self._object(node, self.value)
             case Call() if id(node) in self.computed:
                 return self.computed[id(node)]
-            case Call(name, arguments):
-                self.constants[f"f_{name}"] = FUNCTIONS[name].call
-                return f"f_{name}(run, {self._arguments(node, [self.value(argument) for argument in arguments])})"
+            case Call("CANONICAL", (operand, FormLiteral())) | Call("REFERENCE", (operand,)) if _is_given(operand):
+                return self._call_once(node)
+            case Call():
+                return self._call(node)
+            case Spellings(given, is_list, reference):
+                values = f"members({self.value(given)})" if is_list else f"[{self.value(given)}]"
+                return f"stored_spellings(run, {values}, {self.constant(reference)})"
+            case RowKeys(columns):
+                return f"row_keys([{', '.join(map(self.value, columns))}])"
             case Unary("!", operand):
                 return f"(not {self.truth(operand)})"
             case Unary("-", operand):
@@ -260,6 +269,16 @@ class ExpressionWriter:
             case IndexRange():
                 return emit_lookups(self, node)
         raise AssertionError(f"unknown expression {type(node).__name__}")
+
+    def _call(self, node: Call) -> str:
+        self.constants[f"f_{node.name}"] = FUNCTIONS[node.name].call
+        return f"f_{node.name}(run, {self._arguments(node, [self.value(argument) for argument in node.arguments])})"
+
+    def _call_once(self, node: Call) -> str:
+        depth, self._depth = self._depth, 0  # an operand that is moved into a function would not be in scope
+        name = self.once(self._call(node))
+        self._depth = depth
+        return name
 
     def _arguments(self, call: Node, expressions: list[str]) -> str:
         values = ", ".join(expressions)
@@ -305,6 +324,12 @@ class ExpressionWriter:
             name = self.name("t")
             return f"({name} if to_bool({name} := {self.value(condition)}) else {self.value(otherwise)})"
         return f"({self.value(then)} if {self.truth(condition)} else {self.value(otherwise)})"
+
+
+def _is_given(node: Node) -> bool:
+    """Whether a value is the same for all rows, and can be evaluated ahead of them."""
+    items = node.items if isinstance(node, Array) else (node,)
+    return all([isinstance(one, Parameter) or (isinstance(one, Literal) and one.value != inf) for one in items])
 
 
 def _operands(node: Node, operator: str) -> list[Node]:

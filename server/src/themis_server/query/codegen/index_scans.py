@@ -8,8 +8,19 @@ from msgspec.structs import replace
 
 from themis_server.query.optimizer.index_fields import field_of
 from themis_server.query.planner.analysis import is_infallible
-from themis_server.query.planner.steps import AggregateCall, Collect, GeoRange, IndexRange, Restriction, Scan, Step
-from themis_server.query.tree import Node
+from themis_server.query.planner.steps import (
+    AggregateCall,
+    Collect,
+    GeoRange,
+    IndexRange,
+    Restriction,
+    Scan,
+    Spellings,
+    Step,
+)
+from themis_server.query.tree import Array, Call, Node
+from themis_server.query.values.canonical import Conversion
+from themis_server.storage.references import EDGE_ENDPOINTS
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
@@ -116,8 +127,8 @@ def emit_lookups(write: ExpressionWriter, within: IndexRange) -> str:
 def _lookups(write: ExpressionWriter, within: IndexRange) -> str:
     index, restrictions = write.constant(within.index), within.restrictions
     equal = ", ".join(
-        f"members({write.value(value)})" if is_list else f"[{write.value(value)}]"
-        for value, is_list in zip(within.equal, within.is_list, strict=True)
+        _values(write, value, is_list=is_list, is_endpoint=field in EDGE_ENDPOINTS)
+        for value, is_list, field in zip(within.equal, within.is_list, within.index.fields, strict=False)
     )
     sides = {one.operator[0]: one for one in restrictions if one.operator[0] in "<>"}
     if len(sides) == len(restrictions):  # there is nothing to intersect
@@ -126,6 +137,15 @@ def _lookups(write: ExpressionWriter, within: IndexRange) -> str:
         values = ", ".join([f"({one.operator!r}, {write.value(one.value)}, {one.warns})" for one in restrictions])
         found = f"lookups({index}, [{equal}], [{values}])"
     return found if within.when is None else f"({found} if {write.truth(within.when)} else [empty_lookup({index})])"
+
+
+def _values(write: ExpressionWriter, value: Node, *, is_list: bool, is_endpoint: bool) -> str:
+    match value:
+        case Call("REFERENCE", (given,)) if is_endpoint:
+            return write.value(Spellings(given, is_list, Conversion((), "id")))
+        case Array(items) if is_endpoint and is_list and all([isinstance(one, Call) for one in items]):
+            return f"[{', '.join(['*' + _values(write, one, is_list=False, is_endpoint=True) for one in items])}]"
+    return f"members({write.value(value)})" if is_list else f"[{write.value(value)}]"
 
 
 def _bound(write: ExpressionWriter, one: Restriction | None) -> str:

@@ -11,6 +11,7 @@ from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.projection import projections_of, variable_uses
 from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import has_writing_subquery
+from themis_server.query.planner.conversions import split_conversion
 from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.steps import (
     Collect,
@@ -46,7 +47,7 @@ def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_equality: bool) -> st
         return f"KeyLookup({arguments})({key})"
     if not _is_key_join(blocks, step):
         return f"{write.once(f'KeyLookup({arguments})')}({key})"
-    options = f"{blocks.row_batches()}, is_equality={is_equality}"
+    options = f"{blocks.row_batches()}, is_equality={is_equality}, by_uuid={bool(split_conversion(step.key)[1])}"
     return blocks.pipe(key, write.once(f"KeyJoin({arguments}, {options})"))
 
 
@@ -66,10 +67,11 @@ def key_equalities(blocks: BlockWriter, step: Scan) -> list[Node]:
 
 def _is_key_equality(condition: Node, step: Scan) -> bool:
     match condition:
-        case Binary("==", Attribute(of, "_key"), value) | Binary("==", value, Attribute(of, "_key")) if (
-            of == step.variable
-        ):
-            return value is step.key and not may_fail(value)
+        case Binary("==", left, right) if step.key is left or step.key is right:
+            own = split_conversion(right if step.key is left else left)[0]
+            return (
+                isinstance(own, Attribute) and (own.of, own.name) == (step.variable, "_key") and not may_fail(step.key)
+            )
     return False
 
 

@@ -29,9 +29,10 @@ def emit_modify(block: BlockWriter, step: Modify) -> None:
     writer = f"Writer(run, {collection}, {options}, returns_rows={returns_rows})"
     if step.kind == "upsert":
         paths = write.constant([example.path for example in step.examples])
+        forms = write.constant([example.form for example in step.examples])
         columns, functions = _upsert_columns(block, step)
         rows, carried = block.buffer(columns, "()", is_write=True)
-        arguments = f"{paths}, replaces={step.replaces}, returns_rows={returns_rows}"
+        arguments = f"{paths}, {forms}, replaces={step.replaces}, returns_rows={returns_rows}"
         call = f"Upserter(run, {collection}, {options}, {arguments}).upsert({rows}, {functions})"
     elif step.kind == "insert":
         rows, carried = block.buffer(_values(block, step.document, step.source), "()", is_write=True)

@@ -193,7 +193,7 @@ def _last_stops_early(graph: JoinGraph, required: Requirement) -> bool:
 
 
 def _may_select_search(node: Node) -> bool:
-    return (isinstance(node, Call) and node.name not in ("REFERENCE", "TO_KEY")) or (
+    return (isinstance(node, Call) and node.name not in ("REFERENCE", "CANONICAL", "TO_KEY")) or (
         isinstance(node, Binary) and node.operator == "||"
     )
 

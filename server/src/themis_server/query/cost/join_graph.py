@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.cost.sampling import Evaluator, can_evaluate
-from themis_server.query.optimizer.constraints import ID, KEY, REFERENCE, PredicateAnalyzer
+from themis_server.query.optimizer.constraints import KEY_FIELDS, PredicateAnalyzer
 from themis_server.query.optimizer.index_ranges import route_of
 from themis_server.query.optimizer.index_selection import ranked_candidates, undominated
 from themis_server.query.optimizer.key_lookup import select_key_lookup
@@ -75,7 +75,7 @@ class AccessPath:
         self.is_constant = not used_variables(lookup) and can_evaluate(lookup)
         self.indexes: list[Index] = []
         self.route: IndexRoute | None = None
-        fields = {KEY, ID, REFERENCE, *[Field((name,)) for name in scan.collection.row_key]}
+        fields = {*KEY_FIELDS, *[Field((name,)) for name in scan.collection.row_key]}
         if isinstance(lookup, IndexRange):
             ranges = (lookup, *lookup.union)
             self.indexes, self.route = list(dict.fromkeys([one.index for one in ranges])), route_of(scan, lookup)
@@ -196,7 +196,7 @@ def _only_scan(node: Node, scans: Sequence[Scan]) -> int | None:
 
 
 def _operand(node: Node, scans: Sequence[Scan], *, is_array: bool) -> Operand:
-    inner = node.arguments[0] if isinstance(node, Call) and node.name == "REFERENCE" else node
+    inner = node.arguments[0] if isinstance(node, Call) and node.name in ("REFERENCE", "CANONICAL") else node
     is_key = isinstance(inner, Attribute) and inner.name in ("_key", "_id") and isinstance(inner.of, Variable)
     value = _without_positions(node)
     return Operand(value, _only_scan(node, scans), is_array, is_key, hash((value, is_array)))

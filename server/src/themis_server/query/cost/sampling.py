@@ -13,13 +13,13 @@ from themis_server.query.errors import QueryError
 from themis_server.query.optimizer import RULE_NAMES, Optimizer
 from themis_server.query.plan_templates import PlanTemplate
 from themis_server.query.planner.analysis import is_pure, needs_element
-from themis_server.query.planner.steps import Block, CollectionName, Filter, Result, Scan, Step
+from themis_server.query.planner.steps import Block, CollectionName, Filter, Result, Scan, Spellings, Step
 from themis_server.query.run import Run
 from themis_server.query.statistics import Distribution
 from themis_server.query.store import Collection, Store
 from themis_server.query.tree import Node
 from themis_server.query.values.arrays import key_of
-from themis_server.query.walk import nodes
+from themis_server.query.walk import map_children, nodes
 from themis_server.storage.pages import Pair
 
 Params = Mapping[str, Any]
@@ -42,11 +42,12 @@ class Evaluator:
         self._scan = Scan(variable=scan.variable, collection=scan.collection)
         self._is_inline = is_inline
         self._program = cache(self._compile)
+        self._constant = cache(self._compile_constant)
         self._lookup = cache(self._compile_lookup)
 
     def constant(self, value: Node, run: Run, params: Params) -> Any:
         """Return the value of an expression without variables; None if it fails."""
-        found = _rows(self._program(Result(value=value)), run, run.store, params)
+        found = _rows(self._constant(value), run, run.store, params)
         return found[0] if found else None
 
     def sampled(
@@ -66,9 +67,21 @@ class Evaluator:
     def _compile(self, *steps: Step) -> Program:
         return compile_plan(Block(steps=steps), is_inline=self._is_inline)
 
+    def _compile_constant(self, value: Node) -> Program:
+        return self._compile(Result(value=_without_reads(value)))
+
     def _compile_lookup(self, *steps: Step) -> PlanTemplate[Program]:
         block, collection = Optimizer(RULE_NAMES).optimize(Block(steps=(self._scan, *steps))), self._scan.collection
         return PlanTemplate(self._compile(*block.steps), {collection.name: collection})
+
+
+def _without_reads(node: Node) -> Node:
+    """Leave out the spellings that only a parent document reveals: a write must not read while it is planned."""
+    return (
+        Spellings(node.value, node.is_list, node.reference._replace(collection=""))
+        if isinstance(node, Spellings)
+        else map_children(node, _without_reads)
+    )
 
 
 def _rows(program: Program, run: Run, store: Store, params: Params, count: int | None = None) -> list[Any] | None:

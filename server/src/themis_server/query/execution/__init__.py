@@ -11,6 +11,7 @@ key_join          batched joins by key
 gather            rows from the fragments of a distributed query
 documents         decodes stored entities, entirely or in part
 references        resolves `_id` values and URNs
+spellings         the stored values that may equal a reference
 operators         arithmetic and comparison operators
 access            attribute and element access
 speculation       catches the errors of early evaluation

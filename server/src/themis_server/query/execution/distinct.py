@@ -15,19 +15,25 @@ from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.run import Run
 from themis_server.query.spill.space import FIRST_CHECK, MemoryWatch
 from themis_server.query.values.arrays import key_of
+from themis_server.query.values.canonical import Form, converter
 
 
 class DistinctValues:
     """The values seen so far. The caller adds each to `seen`, and passes on the new ones that `admit` accepts."""
 
-    __slots__ = ("_count", "_deferred", "_run", "_watch", "seen")
+    __slots__ = ("_convert", "_count", "_deferred", "_run", "_watch", "seen")
 
-    def __init__(self, run: Run) -> None:
+    def __init__(self, run: Run, form: Form = ()) -> None:
+        self._convert = converter(form) if form else None
         self._run = run
         self._watch = MemoryWatch(run.spill)
         self._deferred: RowBuffer | None = None
         self._count = 0
         self.seen = KeySet()
+
+    def canonical(self, value: Any) -> Any:
+        """Return what `seen` holds for a value that may have references."""
+        return value if self._convert is None else self._convert(value, self._run.store.namespace)
 
     def admit(self, value: Any) -> int:
         """Take an unseen value. Return 0 if it was deferred, or else the size of `seen` at which to ask again."""
@@ -38,7 +44,7 @@ class DistinctValues:
             self.seen.freeze()
             return len(self.seen)
         self._count += 1
-        self._deferred.append((hash(key_of(value)), self._count, value))
+        self._deferred.append((hash(key_of(self.canonical(value))), self._count, value))
         return 0
 
     def deferred(self) -> Iterator[Any]:
@@ -58,8 +64,8 @@ class DistinctValues:
             if code != previous:
                 previous, first, keys = code, value, None
             else:
-                keys = keys or {key_of(first)}
-                if (key := key_of(value)) in keys:
+                keys = keys or {key_of(self.canonical(first))}
+                if (key := key_of(self.canonical(value))) in keys:
                     continue
                 keys.add(key)
             yield position, value

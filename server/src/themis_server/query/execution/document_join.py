@@ -14,6 +14,7 @@ from themis_server.query.execution.scan import uuid_of
 from themis_server.query.functions.data import document, shared_lookup
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
+from themis_server.query.values.canonical import canonical_key
 
 _Name = tuple[str | None, str]
 """The namespace and the name of a collection, as a reference has them."""
@@ -65,7 +66,7 @@ class DocumentJoin:
             return None
         reference = parse_reference(key)
         if reference is None:
-            uuid = uuid_of(key)
+            uuid = uuid_of(canonical_key(key))
             return None if uuid is None else ((None, first), uuid)
         return reference if reference[0] in ((None, first), (self._run.store.namespace, first)) else None
 

@@ -10,11 +10,13 @@ from themis_server._generated.names import looks_like_uuid
 from themis_server.indexes.secondary.entries import Index, IndexCondition, Span, exact_spans, spans
 from themis_server.indexes.secondary.key_encoding import BYTES_MAX
 from themis_server.query.execution.arithmetic_bounds import MAGNITUDE_MAX, solve
+from themis_server.query.values.canonical import canonical_id, canonical_part
 from themis_server.query.values.casts import to_string
 from themis_server.query.values.order import sort_key
 from themis_server.query.values.patterns import InvalidPattern, compile_regex
 from themis_server.query.values.prefixes import case_variants, like_prefix, regex_prefix, successor
-from themis_server.storage.references import UUID_CHARACTERS, canonical_reference
+from themis_server.schema.keys import key_spellings
+from themis_server.storage.references import UUID_CHARACTERS
 
 INTERVALS_MAX: Final = 64
 """A restriction that needs more intervals is left to the filter."""
@@ -110,9 +112,11 @@ def _references(value: Any) -> Sequence[Interval] | None:
     if value.startswith("urn:") or looks_like_uuid(key):
         return None
     prefixes = ["urn:"]
-    if canonical := canonical_reference(value, ""):
+    names = [value]
+    if (canonical := canonical_id(value, "")) != value:
+        names += [f"{collection}/{one}" for one in key_spellings(canonical_part(key))]
         prefixes += [f"{collection}/{one}" for one in case_variants(canonical[-UUID_CHARACTERS:], _UUID_CASES_MAX)]
-    return _union([_point(value), *map(_strings_from, prefixes)])
+    return _union([*map(_point, names), *map(_strings_from, prefixes)])
 
 
 def _cast_between(low: float, high: float) -> Sequence[Interval]:

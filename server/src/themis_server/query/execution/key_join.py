@@ -6,11 +6,12 @@ If the cache is full and documents are read again and again, the remaining rows 
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from itertools import chain, starmap
 from typing import Any, Final
 
+from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.execution.documents import DocumentReader
 from themis_server.query.execution.hash_join import HashTable, Table
 from themis_server.query.execution.row_batches import Batch, RowBatches
@@ -28,8 +29,14 @@ _CACHE_WEIGHT: Final = 2
 class KeyJoin:
     """Joins outer rows with the documents of one collection."""
 
-    def __init__(self, run: Run, collection: Collection, read: Read, batches: RowBatches, *, is_equality: bool) -> None:
-        """`is_equality`: only a document whose `_key` equals the value matches. Otherwise the caller checks again."""
+    def __init__(
+        self, run: Run, collection: Collection, read: Read, batches: RowBatches, *, is_equality: bool, by_uuid: bool
+    ) -> None:
+        """`is_equality`: only a document whose `_key` equals the value matches. Otherwise the caller checks again.
+
+        `by_uuid`: the values are canonical keys, which are compared with the UUID in place of the `_key`.
+        """
+        self._key_of = _canonical_key if by_uuid else DocumentReader.key
         self._run = run
         self._collection = collection
         self._is_equality = is_equality
@@ -39,7 +46,7 @@ class KeyJoin:
         self._lookups = 0
         self._lookups_max = math.inf
         """Beyond this many lookups a hash join is cheaper."""
-        self._table = HashTable(run, collection, partial(_read_keyed, read), _fill_by_key)
+        self._table = HashTable(run, collection, partial(_read_keyed, read, self._key_of), _fill_by_key)
         self._cache: dict[str, tuple[Any, ...]] = {}
         self._cache_watch: MemoryWatch | None = MemoryWatch(run.spill)
         """None once the cache is full."""
@@ -71,7 +78,7 @@ class KeyJoin:
         new: dict[str, tuple[Any, ...]] = dict.fromkeys(missing, ())
         for key, uuid in zip(missing, uuids, strict=True):
             # A named document is also found by its uuid, which is not its `_key`.
-            if uuid and uuid in found and (not self._is_equality or DocumentReader.key(uuid, found[uuid]) == key):
+            if uuid and uuid in found and (not self._is_equality or self._key_of(uuid, found[uuid]) == key):
                 new[key] = (entities[uuid],)
         if self._cache_watch is not None:
             cache.update(new)
@@ -96,9 +103,13 @@ class KeyJoin:
         return found
 
 
-def _read_keyed(read: Read, pairs: Iterable[Pair]) -> Iterator[tuple[str, Any]]:
+def _canonical_key(uuid: bytes, stored: bytes) -> str:
+    return uuid_from_bytes(uuid)
+
+
+def _read_keyed(read: Read, key_of: Callable[[bytes, bytes], str], pairs: Iterable[Pair]) -> Iterator[tuple[str, Any]]:
     page = list(pairs)
-    return zip(starmap(DocumentReader.key, page), read(page), strict=True)
+    return zip(starmap(key_of, page), read(page), strict=True)
 
 
 def _fill_by_key(table: Table, keyed: Iterable[tuple[str, Any]]) -> None:

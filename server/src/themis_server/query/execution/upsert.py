@@ -26,6 +26,7 @@ from themis_server.query.execution.index_scan import IndexScanner
 from themis_server.query.execution.remainder import Row
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.scan import as_stored, scan_collection, uuid_of, uuids_of
+from themis_server.query.execution.spellings import stored_spellings
 from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.execution.write_log import BATCH_MAX
 from themis_server.query.execution.writer import Conflict, Document, PendingWrite, Writer
@@ -35,9 +36,10 @@ from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.planner.upsert_index import UpsertIndex, upsert_index
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Refusal
+from themis_server.query.values.canonical import Conversion, Form, converter, key_as_text, key_in
 from themis_server.query.values.casts import to_bool
 from themis_server.storage.pages import Pair
-from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
+from themis_server.storage.references import EDGE_ENDPOINTS
 
 Path = tuple[str, ...]
 _EXAMPLES_MAX: Final = 20_000
@@ -67,16 +69,19 @@ class Upserter(Writer):
         collection: Collection,
         options: ModifyOptions,
         paths: Sequence[Path],
+        forms: Sequence[Form],
         *,
         replaces: bool,
         returns_rows: bool,
     ) -> None:
         super().__init__(run, collection, options, returns_rows=returns_rows)
         self._paths = paths
+        self._forms = forms
+        self._converters = list(map(converter, forms)) if any(forms) else None
         self._replaces = replaces
         self._key_at = paths.index(("_key",)) if ("_key",) in paths else None
         chosen = upsert_index(self.collection, paths)
-        self._index = None if chosen is None else _IndexLookup(run, self.collection, paths, chosen)
+        self._index = None if chosen is None else _IndexLookup(run, self.collection, paths, self._forms, chosen)
         self._hash_index: ExampleIndex | None = None
         self._input = RowBuffer(run)
         self._batch: dict[str, tuple[PendingWrite, _Upsert]] = {}
@@ -129,9 +134,9 @@ class Upserter(Writer):
     def _search_all(self, examples: Sequence[list[Any]]) -> None:
         run = self.run.speculative()
         if self._key_at is not None:
-            run.store.fetch(self.collection, uuids_of([values[self._key_at] for values in examples]))
+            run.store.fetch(self.collection, uuids_of([self._canonical(values)[self._key_at] for values in examples]))
         elif self._index is not None and (chosen := upsert_index(self.collection, self._paths)) is not None:
-            index = _IndexLookup(run, self.collection, self._paths, chosen)
+            index = _IndexLookup(run, self.collection, self._paths, self._forms, chosen)
             for values in examples:
                 index.candidates(values)
 
@@ -141,19 +146,21 @@ class Upserter(Writer):
         elif self._index is None or not self._upsert_indexed(self._index, row):
             found = self._find_match(row.search)
             # The hash index anticipates buffered writes, which may yet be skipped.
-            if self.options.ignore_errors and (found in self._batch or example_key(row.search) in self._unwritten):
+            if self.options.ignore_errors and (
+                found in self._batch or self._example_key(row.search) in self._unwritten
+            ):
                 self._flush()
                 found = self._find_match(row.search)
             if found is None:
                 self._create(row)
             else:
                 self._update_match(found, row)
-                self._unwritten.add(example_key(row.search))
+                self._unwritten.add(self._example_key(row.search))
 
     def _upsert_indexed(self, index: _IndexLookup, row: _Upsert) -> bool:
         """Process a row through the index. Returns False, and stops using the index, if it cannot answer."""
         values = row.search
-        if example_key(values) in self._unwritten:
+        if self._example_key(values) in self._unwritten:
             self._flush()
         found = index.candidates(values)
         if found is not None and any(uuid_from_bytes(uuid) in self._batch for uuid, _ in found):
@@ -167,11 +174,11 @@ class Upserter(Writer):
         old = next((candidate for candidate in documents if self._matches(candidate, values)), None)
         if old is None:
             self._create(row)
-            self._unwritten.add(example_key(self._values_of(self.require_object(row.document))))
+            self._unwritten.add(self._example_key(self._values_of(self.require_object(row.document))))
         else:
             pending = self._update_match(old["_key"], row)
             with suppress(QueryError):  # raised again when the document is written
-                self._unwritten.add(example_key(self._values_of(pending.make(old))))
+                self._unwritten.add(self._example_key(self._values_of(pending.make(old))))
         return True
 
     def _upsert_filtered(self, row: _Upsert) -> None:
@@ -193,16 +200,16 @@ class Upserter(Writer):
             return self._with_key(values, self._key_at)
         if self._hash_index is None:
             is_small = len(self._input) <= _EXAMPLES_MAX and not self._input.is_spilled
-            wanted = {example_key(row[0]) for row in self._input.rows} if is_small else None
+            wanted = {self._example_key(row[0]) for row in self._input.rows} if is_small else None
             self._hash_index = ExampleIndex(self.run.spill, wanted)
             with self.store.untracked():
                 for uuid, stored in scan_collection(self.run, self.collection):
                     self._update_hash_index(uuid, self.documents.whole(uuid, stored))
-        found = self._hash_index.first(values)
+        found = self._hash_index.first(self._canonical(values))
         return None if found is None else uuid_from_bytes(found)
 
     def _with_key(self, values: list[Any], key_at: int) -> str | None:
-        uuid = uuid_of(values[key_at])
+        uuid = uuid_of(self._canonical(values)[key_at])
         if uuid is None:
             return None
         text = uuid_from_bytes(uuid)
@@ -216,7 +223,15 @@ class Upserter(Writer):
         return None if stored is None else self.documents.whole(uuid, stored)
 
     def _matches(self, document: Document | None, values: list[Any]) -> bool:
-        return document is not None and example_key(self._values_of(document)) == example_key(values)
+        return document is not None and self._example_key(self._values_of(document)) == self._example_key(values)
+
+    def _example_key(self, values: list[Any]) -> tuple[Any, ...]:
+        return example_key(self._canonical(values))
+
+    def _canonical(self, values: list[Any]) -> list[Any]:
+        if self._converters is None:
+            return values
+        return [convert(value, self.store.namespace) for convert, value in zip(self._converters, values, strict=True)]
 
     def _values_of(self, document: Document | None) -> list[Any]:
         found = []
@@ -230,21 +245,25 @@ class Upserter(Writer):
     def _update_hash_index(self, uuid: bytes, document: Document | None) -> None:
         """Update the hash index with a document's new state."""
         if self._hash_index is not None:
-            self._hash_index.put(uuid, None if document is None else self._values_of(document))
+            self._hash_index.put(uuid, None if document is None else self._canonical(self._values_of(document)))
+
+    def _with_identity(self, document: Document, key: str) -> Document:
+        return {**document, "_key": key, "_id": f"{self.collection.name}/{key}"}
 
     # Writing
 
     def _create(self, row: _Upsert) -> None:
         document = self.require_object(row.document)
-        is_by_key = list(self._paths) == [("_key",)] and uuid_of(row.search[0]) is not None
-        if is_by_key and document.get("_key") is None and not self.collection.primary_key:
-            document = {**document, "_key": row.search[0]}  # or the next row with this key would not match it
-        inherited = self._unused_keys.pop(example_key(row.search), 0) if self._unused_keys else 0
+        given = row.search[0] if list(self._paths) == [("_key",)] else None
+        key = key_as_text(key_in(self.collection.name, given, self.store.namespace))
+        if uuid_of(key) is not None and document.get("_key") is None and not self.collection.primary_key:
+            document = {**document, "_key": key}  # or the next row with this key would not match it
+        inherited = self._unused_keys.pop(self._example_key(row.search), 0) if self._unused_keys else 0
         row = row._replace(key_bits=inherited) if inherited else row
         pending = self._prepare_insert((document, *row.rest), row.key_bits)
         pending.precondition = lambda old: old is None or self._is_another(old, row)
         self._buffer(pending, row)
-        self._update_hash_index(pending.uuid, {**document, "_key": pending.key.name or pending.key.uuid})
+        self._update_hash_index(pending.uuid, self._with_identity(document, pending.key.name or pending.key.uuid))
 
     def _is_another(self, old: Document, row: _Upsert) -> bool:
         """Whether the document that occupies the key to insert is not a match for the row."""
@@ -264,7 +283,7 @@ class Upserter(Writer):
         if self._hash_index is not None and self._matches(old := self._fetch(pending.uuid), row.search):
             assert old is not None
             with suppress(QueryError):  # raised again when the document is written
-                self._update_hash_index(pending.uuid, {**(pending.make(old) or {}), "_key": old["_key"]})
+                self._update_hash_index(pending.uuid, self._with_identity(pending.make(old) or {}, old["_key"]))
         return pending
 
     def _updater(self, row: _Upsert) -> Callable[[Document | None], Document]:
@@ -316,7 +335,7 @@ class Upserter(Writer):
                 self._taken.pop(row.number, None)
                 self._refusals.pop(row.number, None)
                 if pending.failed and pending.has_fresh_key and self._paths:
-                    self._unused_keys[example_key(row.search)] = row.key_bits
+                    self._unused_keys[self._example_key(row.search)] = row.key_bits
                 elif self.returns_rows and not pending.failed:
                     self._done.append((row.number, pending.output_row()))
             if retries:
@@ -325,28 +344,41 @@ class Upserter(Writer):
                 self._upsert(row)
 
 
+def _lists_spellings(path: Path, reference: Conversion) -> bool:
+    """Whether `stored_spellings` has all values that an index on a path may hold for a reference."""
+    return not reference.path and (reference.kind != "id" or ".".join(path) in EDGE_ENDPOINTS)
+
+
 class _IndexLookup:
     """Finds the candidates for an example through a secondary index."""
 
-    def __init__(self, run: Run, collection: Collection, paths: Sequence[Path], chosen: UpsertIndex) -> None:
+    def __init__(
+        self, run: Run, collection: Collection, paths: Sequence[Path], forms: Sequence[Form], chosen: UpsertIndex
+    ) -> None:
         self._index, self._fields, route = chosen
         self._scanner = IndexScanner(
             run, collection, as_stored, self._index, route, is_joined=not run.store.has_all_data
         )
         self._paths = paths
         self._untracked = run.store.untracked if isinstance(run.store, TrackingStore) else nullcontext
-        self._store = run.store
+        self._run = run
+        self._forms = dict(zip(paths, forms, strict=True))
+        self._lists_spellings = all(
+            [_lists_spellings(field.names, one) for field in self._fields for one in self._forms.get(field.names, ())]
+        )
         self._is_computed = bool(self._index.where) or any([field.expression for field in self._fields])
         plain = upsert_index(collection, paths, may_be_computed=False) if self._is_computed else None
-        self._fallback = None if plain is None else _IndexLookup(run, collection, paths, plain)
+        self._fallback = None if plain is None else _IndexLookup(run, collection, paths, forms, plain)
 
     def candidates(self, values: Sequence[Any]) -> list[Pair] | None:
         """Return the candidates for an example; None if the index is unusable or not selective."""
+        if not self._lists_spellings:
+            return None
         example = self._inputs(values) if self._is_computed else {}
         if example is None:
             return None if self._fallback is None else self._fallback.candidates(values)
         equal = [
-            [field_value(one, example) if one.expression else self._value(one.names, values)] for one in self._fields
+            [field_value(one, example)] if one.expression else self._values(one.names, values) for one in self._fields
         ]
         with self._untracked():
             pairs = self._scanner.scan([[(self._index, equal, None, None)]])
@@ -361,13 +393,16 @@ class _IndexLookup:
                 for name in path[:-1]:
                     if (parent := parent.setdefault(name, {})).__class__ is not dict:
                         return None
+                if self._forms[path] and value is not None:
+                    return None
                 if not is_exact_scalar(value):  # [1] equals [1, null], but has another length
                     return None
                 parent[path[-1]] = value
         return document if not self._index.where or to_bool(evaluator_of(self._index.where)(document)) else None
 
-    def _value(self, path: Path, values: Sequence[Any]) -> Any:
-        """Return a value of the example, with `_from` or `_to` as indexes have it."""
-        value = values[self._paths.index(path)]
-        is_endpoint = value.__class__ is str and len(path) == 1 and path[0] in EDGE_ENDPOINTS
-        return (is_endpoint and canonical_reference(value, self._store.namespace)) or value
+    def _values(self, path: Path, values: Sequence[Any]) -> list[Any]:
+        """Return the index values that match a value of the example."""
+        given = [values[self._paths.index(path)]]
+        if not (form := self._forms[path]):
+            return given
+        return stored_spellings(self._run, given, form[0])

@@ -19,6 +19,17 @@ from themis_server.query.filters.conditions import (
     member_at,
     position_of,
 )
+from themis_server.query.planner.lineage import (
+    GIVEN,
+    STORED,
+    Lineage,
+    comparison_form,
+    of_document,
+    select,
+    select_path,
+)
+from themis_server.query.store import Collection
+from themis_server.query.values.canonical import Converter, converter
 from themis_server.query.values.letter_case import lower_case
 from themis_server.query.values.order import compare, sort_key
 from themis_server.query.values.patterns import InvalidPattern, compile_regex, is_found
@@ -26,14 +37,18 @@ from themis_server.query.values.patterns import InvalidPattern, compile_regex, i
 _REGEX_SECONDS_MAX: Final = 1.0
 """For all strings of one document, since no query time limit applies."""
 
+_EQUALITIES: Final = ("==", "!=", "IN", "NOT IN")
+
 _Test = Callable[[Any], bool]
 
 
 class Matcher:
     """Compiled conditions, for one thread at a time. Methods raise `QueryError` if a `$regex` takes too long."""
 
-    def __init__(self, conditions: Sequence[Condition]) -> None:
-        self._test = self._all(conditions)
+    def __init__(self, conditions: Sequence[Condition], collection: Collection | None = None) -> None:
+        """With the `collection` of the documents, its references match in every spelling."""
+        self._namespace = None if collection is None else collection.namespace
+        self._test = self._all(conditions, of_document(collection))
         self._regex_s = 0.0
 
     def matches(self, document: Any) -> bool:
@@ -46,22 +61,25 @@ class Matcher:
         self._regex_s = 0.0
         return list(map(self._test, elements))
 
-    def _all(self, conditions: Sequence[Condition]) -> _Test:
-        return self._compile(Junction("&&", conditions))
+    def _all(self, conditions: Sequence[Condition], subject: Lineage) -> _Test:
+        return self._compile(Junction("&&", conditions), subject)
 
-    def _compile(self, condition: Condition) -> _Test:
+    def _compile(self, condition: Condition, subject: Lineage) -> _Test:
         if isinstance(condition, Junction):
-            tests = [self._compile(operand) for operand in condition.operands]
+            tests = [self._compile(operand, subject) for operand in condition.operands]
             combine, negates = any if condition.operator == "||" else all, condition.operator == "!"
             return lambda document: combine(test(document) for test in tests) != negates
         names = condition.names
         if isinstance(condition, ElementMatch):
-            matches = self._all(condition.operands)
+            matches = self._all(condition.operands, select(select_path(subject, names)))
             return lambda document: isinstance(found := member_at(document, names), list) and any(map(matches, found))
         if isinstance(condition, PathMatch):
-            return _path_test(names, self._all(condition.operands), self._all(condition.at_position))
+            return _path_test(names, self._all(condition.operands, STORED), self._all(condition.at_position, STORED))
         if condition.operator == "$regex":
             return lambda document: self._search(condition.value, member_at(document, names))
+        form = comparison_form(select_path(subject, names), GIVEN) if condition.operator in _EQUALITIES else ()
+        if form and self._namespace is not None:
+            return _reference_test(condition, converter(form), self._namespace)
         return _comparison_test(condition)
 
     def _search(self, expression: str, text: Any) -> bool:
@@ -123,6 +141,12 @@ def _parents(parent: Any, names: Sequence[str]) -> Iterator[Any]:
             children.append(value)
     for child in children:
         yield from _parents(child, rest)
+
+
+def _reference_test(condition: Comparison, convert: Converter, namespace: str) -> _Test:
+    sign = "IN" if condition.operator in ("==", "IN") else "NOT IN"
+    test = _comparison_test(Comparison([], sign, [convert(one, namespace) for one in condition.values]))
+    return lambda document: test(convert(member_at(document, condition.names), namespace))
 
 
 def _comparison_test(condition: Comparison) -> _Test:

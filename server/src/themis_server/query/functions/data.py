@@ -14,8 +14,8 @@ from themis_server.query.execution.scan import KeyLookup, as_stored, uuid_of
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
-from themis_server.schema.keys import key_of_text, key_of_values, key_spellings, spelled_key
-from themis_server.storage.references import canonical_reference
+from themis_server.query.values.canonical import canonical_key
+from themis_server.schema.keys import key_of_text, key_of_values
 
 _Location = tuple[Collection, bytes]
 
@@ -44,8 +44,8 @@ def _locate_in(run: Run, name: Any, key: Any) -> _Location | None:
     location = resolve_reference(run, key)
     if location is not None and (location[0].namespace, location[0].name) == (run.store.namespace, name):
         return location
-    # The URN of another collection may be a name in this one; an `_id` cannot, as names have no slash.
-    uuid = uuid_of(key)
+    # The URN or `_id` of another collection may be a name or a primary key in this one.
+    uuid = uuid_of(canonical_key(key))
     collection = None if uuid is None else run.store.collection(name)
     return None if collection is None or uuid is None else (collection, uuid)
 
@@ -113,29 +113,3 @@ def _row_key(values: Sequence[Any]) -> str | None:
         return None
     key = key_of_text(text)
     return key.name or key.uuid
-
-
-@function("TO_KEY", examples={"TO_KEY(41)": '"41"'})
-def to_key(run: Run, value: Any) -> Any:
-    """Return the `_key` that an integer, an upper-case UUID or a decomposed name stands for; other values unchanged.
-
-    A comparison of a foreign key's attribute with a `_key` applies it implicitly.
-    """
-    return spelled_key(value)
-
-
-@function("KEY_SPELLINGS", examples={'KEY_SPELLINGS("41")': '["41", 41]'})
-def spellings(run: Run, key: Any) -> list[Any]:
-    """Return all values whose `TO_KEY` is this key."""
-    return [one for one in (key_spellings(key) if key.__class__ is str else [key]) if spelled_key(one) == key]
-
-
-@function("REFERENCE", examples={'REFERENCE("airports/JFK")': '"airports/5198d141-e581-5341-b238-60bd1b009fb1"'})
-def reference(run: Run, id: Any) -> Any:
-    """Return the canonical form of an `_id` or URN, which is the same for all references to one document.
-
-    Comparisons with `_from` and `_to` apply it implicitly, because an edge may use a name, a uuid or a URN.
-    """
-    if id.__class__ is str:
-        return canonical_reference(id, run.store.namespace) or id
-    return [reference(run, item) for item in id] if id.__class__ is list else id

@@ -13,7 +13,7 @@ from themis_server.query.optimizer.bound_hoisting import as_if_hoisted
 from themis_server.query.optimizer.index_fields import field_of
 from themis_server.query.optimizer.index_ranges import constrains_indexed_field, indexed_fields
 from themis_server.query.optimizer.scans import Steps
-from themis_server.query.optimizer.simplification import Simplifier, has_raw_endpoint, is_path, members_of
+from themis_server.query.optimizer.simplification import Simplifier, is_path, members_of
 from themis_server.query.planner.analysis import is_infallible, is_pure, used_variables
 from themis_server.query.planner.effects import has_effect
 from themis_server.query.planner.steps import Block, Collect, Compute, Filter, Modify, Scan, Sort, Step, Variable
@@ -127,4 +127,4 @@ def _is_inlinable(value: Node, *, is_moved: bool) -> bool:
     parts = list(islice(nodes(value), _NODES_MAX + 1))
     if len(parts) > _NODES_MAX or (not is_moved and any(isinstance(one, Block) for one in parts)):
         return False
-    return is_pure(as_if_hoisted(value)) and not has_raw_endpoint(value)
+    return is_pure(as_if_hoisted(value))

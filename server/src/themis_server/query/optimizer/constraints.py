@@ -30,7 +30,18 @@ from themis_server.query.optimizer.predicates import (
 )
 from themis_server.query.optimizer.scans import Steps, following_conditions
 from themis_server.query.planner.analysis import conjuncts, is_infallible, is_pure, used_variables
-from themis_server.query.planner.steps import Block, Filter, Parameter, Result, Speculative, Subplan, Unnest, Variable
+from themis_server.query.planner.conversions import split_conversion, unconverted
+from themis_server.query.planner.steps import (
+    Block,
+    Filter,
+    Parameter,
+    Result,
+    Speculative,
+    Spellings,
+    Subplan,
+    Unnest,
+    Variable,
+)
 from themis_server.query.tree import (
     Array,
     Attribute,
@@ -47,6 +58,7 @@ from themis_server.query.tree import (
     Ternary,
     Unary,
 )
+from themis_server.query.values.canonical import Conversion
 from themis_server.query.values.order import compare
 from themis_server.query.walk import nodes
 
@@ -57,7 +69,10 @@ _SIMILAR_TERMS_MAX: Final = 16
 KEY: Final = Field(("_key",))
 ID: Final = Field(("_id",))
 REFERENCE: Final = Field(("_id", "reference"))
-"""Stands for `_id` in canonical form, as it is compared with the endpoint of an edge."""
+"""Stands for `_id` in canonical form, as it is compared with other spellings."""
+UUID: Final = Field(("_key", "uuid"))
+"""Stands for `_key` in canonical form."""
+KEY_FIELDS: Final = frozenset({KEY, ID, REFERENCE, UUID})
 
 _STEPS_MAX: Final = 5000
 """Splitting nested cases takes exponential time. After this many steps, the rest is not analyzed."""
@@ -120,6 +135,9 @@ def _for_any(element: Variable, array: Node, terms: Conjunction) -> Iterator[Ter
     for term in terms:
         if element.id not in used_variables(term.value):
             yield term
+        elif isinstance(one := term.value, Spellings) and not one.is_list and is_infallible(one):
+            values = Expansion(array, returns=substituted(one.value, element, Current()))
+            yield term._replace(value=Spellings(values, True, one.reference))
         elif term.operator == "==" and is_infallible(term.value):
             yield term._replace(
                 operator="IN", value=Expansion(array, returns=substituted(term.value, element, Current()))
@@ -254,6 +272,8 @@ class PredicateAnalyzer:
                 return self._any([self._precondition(call("IS_ARRAY", value)), self._compare(text, "PREFIX", value)])
             case Call("TO_STRING", (text,)) if operator in _PATTERNS:
                 return self._compare(text, operator, value)
+            case Call("CANONICAL") if operator in ("==", "IN"):
+                return self._compare_reference(subject, value, is_list=operator == "IN")
             case Call("TO_KEY", (referring,)) if operator == "==":
                 return self._compare(referring, "IN", call("KEY_SPELLINGS", value))
             case Call("TO_KEY", (referring,)) if operator == "IN":
@@ -261,6 +281,15 @@ class PredicateAnalyzer:
                 return self._lossy(self._compare(referring, "IN", call("FLATTEN", spellings)))
             case Call() if operator == "==":
                 return self._lossy(self._call_equals(subject, value))
+        return self._unknown()
+
+    def _compare_reference(self, subject: Node, value: Node, *, is_list: bool) -> Disjunction:
+        """Analyze an equality of canonical keys, which holds if the stored value is one of a few spellings."""
+        match split_conversion(subject):
+            case stored, (Conversion((), kind, collection) as reference,) if kind == "part" or (
+                kind == "key" and collection
+            ):
+                return self._compare(stored, "IN", Spellings(unconverted(value), is_list, reference))
         return self._unknown()
 
     def _compare_arithmetic(self, subject: Node, operator: str, value: Node) -> Disjunction:
@@ -401,11 +430,22 @@ class PredicateAnalyzer:
             field = array_field_of(Expansion(of=self._arrays[root.id], each=each), self._document)
         elif isinstance(node, Call) and node.name == "REFERENCE" and self._is_id(node.arguments[0]):
             field = REFERENCE
+        elif isinstance(node, Call) and node.name == "CANONICAL":
+            field = self._canonical_field(node)
         elif not (self._has_expressions or isinstance(node, Attribute | Call)):
             return None  # naming an expression is costly
         else:
             field = ID if self._is_id(node) else field_of(node, self._document)
         return field if field is not None and field in self._fields else None
+
+    def _canonical_field(self, node: Node) -> Field | None:
+        operand, form = split_conversion(node)
+        match attribute_path(operand, self._document), form:
+            case ("_key",), (Conversion((), "key"),):
+                return UUID
+            case ("_id",), (Conversion((), "id"),):
+                return REFERENCE
+        return None
 
     def _is_id(self, node: Node) -> bool:
         return attribute_path(node, self._document) == ID.names

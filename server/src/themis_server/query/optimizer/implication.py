@@ -18,6 +18,7 @@ from themis_server.query.optimizer.predicates import MIRRORED, NEGATED, NULL, bi
 from themis_server.query.optimizer.satisfiability import TRUE, Atom, Formula, Junction, is_satisfiable
 from themis_server.query.optimizer.simplification import Constants
 from themis_server.query.planner.analysis import used_variables
+from themis_server.query.planner.conversions import FormLiteral, unconverted
 from themis_server.query.planner.steps import Parameter, Variable
 from themis_server.query.tree import Array, Attribute, Binary, Call, Literal, Node, Ternary, Unary
 from themis_server.query.values.casts import to_bool
@@ -90,6 +91,9 @@ class _Translator:
     def _comparison(self, node: Binary, holds: bool) -> Formula:
         subject, operator, value = node.left, node.operator, node.right
         match subject:
+            case Call("CANONICAL", (stored, FormLiteral())) if holds:  # only null has null as its canonical form
+                if_null = self.formula(binary(NULL, operator, unconverted(value)), True)
+                return _any(self.formula(binary(stored, "==", NULL), False), if_null)
             case Call("NOT_NULL", (Attribute() as first, default)):
                 cases = binary(first, operator, value), binary(default, operator, value)
                 return self._consequence(Ternary(binary(first, "!=", NULL), *cases), holds)

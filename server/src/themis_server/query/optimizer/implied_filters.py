@@ -9,8 +9,8 @@ from themis_server.query.optimizer.constraints import scan_conditions
 from themis_server.query.optimizer.index_ranges import constrains_indexed_field
 from themis_server.query.optimizer.predicates import MIRRORED, binary, joined, substituted
 from themis_server.query.optimizer.scans import Steps
-from themis_server.query.optimizer.simplification import has_raw_endpoint
 from themis_server.query.planner.analysis import conjuncts, defined_variables, is_infallible, is_pure, used_variables
+from themis_server.query.planner.conversions import converted, split_conversion
 from themis_server.query.planner.steps import Collect, Compute, Filter, Scan, Step, Unnest, Variable
 from themis_server.query.tree import Attribute, Binary, Call, Current, Expansion, Match, Node
 
@@ -40,14 +40,17 @@ def _on_group_keys(steps: Steps, at: int) -> Iterator[Filter]:
     keys: dict[Node, Node] = {group.variable: group.value for group in collect.groups if is_infallible(group.value)}
     for one in takewhile(is_pure, scan_conditions(steps, at)):
         if isinstance(one, Binary) and one.operator in (*MIRRORED, "IN") and is_infallible(one):
-            condition = binary(keys.get(one.left, one.left), one.operator, keys.get(one.right, one.right))
-            is_known = defined_variables(collect).isdisjoint(used_variables(condition)) and not has_raw_endpoint(
-                condition
-            )
+            condition = binary(_ungrouped(one.left, keys), one.operator, _ungrouped(one.right, keys))
+            is_known = defined_variables(collect).isdisjoint(used_variables(condition))
             if is_known and any(
                 isinstance(scan, Scan) and constrains_indexed_field(scan, condition) for scan in steps[:at]
             ):
                 yield Filter(condition=condition, at=one.at)
+
+
+def _ungrouped(node: Node, keys: dict[Node, Node]) -> Node:
+    operand, form = split_conversion(node)
+    return converted(keys.get(operand, operand), form)
 
 
 def _transitive(steps: Steps) -> Iterator[Node]:
@@ -67,11 +70,20 @@ def _transitive(steps: Steps) -> Iterator[Node]:
     pending = list(known.values())
     while pending:
         source = pending.pop()
-        for other in equals.get(source.left, ()):
+        for other in _equal_to(source.left, equals):
             if other not in known:
                 known[other] = binary(other, source.operator, source.right)
                 pending.append(known[other])
                 yield known[other]
+
+
+def _equal_to(path: Node, equals: dict[Node, list[Node]]) -> list[Node]:
+    """Equal values also have equal canonical forms."""
+    found = equals.get(path, [])
+    match path:
+        case Call("CANONICAL" as name, (operand, *form)):
+            return found + [Call(name, (one, *form)) for one in equals.get(operand, ()) if not isinstance(one, Call)]
+    return found
 
 
 def _equalities(steps: Sequence[Step]) -> Iterator[tuple[Node, str, Node]]:
@@ -87,8 +99,8 @@ def _path(node: Node) -> Node | None:
     match node:
         case Attribute(of, name) if (inner := _path(of)) is not None:
             return Attribute(inner, name)
-        case Call("REFERENCE" | "TO_KEY" as name, (of,)) if (inner := _path(of)) is not None:
-            return Call(name, (inner,))
+        case Call("REFERENCE" | "CANONICAL" | "TO_KEY" as name, (of, *form)) if (inner := _path(of)) is not None:
+            return Call(name, (inner, *form))
     return node if isinstance(node, Variable) else None
 
 

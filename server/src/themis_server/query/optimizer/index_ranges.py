@@ -16,7 +16,7 @@ from themis_server.query.optimizer.constraints import (
     FALSY,
     ID,
     KEY,
-    REFERENCE,
+    KEY_FIELDS,
     Conjunction,
     Disjunction,
     PredicateAnalyzer,
@@ -27,7 +27,7 @@ from themis_server.query.optimizer.index_fields import usable_indexes
 from themis_server.query.optimizer.key_lookup import key_term
 from themis_server.query.optimizer.predicates import binary, joined
 from themis_server.query.planner.analysis import is_infallible, used_variables
-from themis_server.query.planner.steps import GeoRange, IndexRange, PartialIndex, Restriction, Scan
+from themis_server.query.planner.steps import GeoRange, IndexRange, PartialIndex, Restriction, Scan, Spellings
 from themis_server.query.tree import Attribute, Call, Current, Expansion, Literal, Node
 from themis_server.query.walk import nodes
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -84,9 +84,9 @@ def indexed_fields(scan: Scan) -> set[Field]:
 
 def constrains_indexed_field(scan: Scan, condition: Node) -> bool:
     """Whether a condition may help to find a scan's documents by key or in an index."""
-    implied = PredicateAnalyzer(
-        scan.variable, {KEY, ID, REFERENCE, *indexed_fields(scan)}, has_subqueries=True
-    ).implied_by([condition])
+    implied = PredicateAnalyzer(scan.variable, {*KEY_FIELDS, *indexed_fields(scan)}, has_subqueries=True).implied_by(
+        [condition]
+    )
     return any(term.field for terms in implied for term in terms)
 
 
@@ -267,14 +267,19 @@ def is_exact(within: IndexRange, conditions: Sequence[Node], scan: Scan) -> bool
 
 def route_of(scan: Scan, within: IndexRange) -> IndexRoute | None:
     """Return the route by which a range can be read with one value, if any."""
-    # Most keys have one spelling; the scan gives up the route for any other.
-    lists = [
-        is_list and not (isinstance(value, Call) and value.name == "KEY_SPELLINGS")
-        for value, is_list in zip(within.equal, within.is_list, strict=True)
-    ]
+    # Where a key has several spellings, the scan reads the shards of them all, or gives up the route.
+    lists = [is_list and not _is_one_key(value) for value, is_list in zip(within.equal, within.is_list, strict=True)]
     single = within.equal[: (*lists, True).index(True)]
     shared = [len(list(takewhile(bool, map(eq, single, one.equal)))) for one in within.union]
     return _route(scan, within, min([len(single), *shared]))
+
+
+def _is_one_key(values: Node) -> bool:
+    return (
+        not values.is_list
+        if isinstance(values, Spellings)
+        else isinstance(values, Call) and values.name == "KEY_SPELLINGS"
+    )
 
 
 def union_route_of(scan: Scan, within: IndexRange) -> IndexRoute | None:

@@ -10,7 +10,9 @@ from themis_server.indexes.secondary.entries import Field
 from themis_server.query.optimizer.constraints import (
     ID,
     KEY,
+    KEY_FIELDS,
     REFERENCE,
+    UUID,
     Conjunction,
     PredicateAnalyzer,
     Term,
@@ -19,8 +21,10 @@ from themis_server.query.optimizer.constraints import (
 from themis_server.query.optimizer.predicates import NULL, binary, call, joined
 from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.planner.analysis import used_variables
-from themis_server.query.planner.steps import Scan
+from themis_server.query.planner.conversions import converted
+from themis_server.query.planner.steps import RowKeys, Scan, Spellings
 from themis_server.query.tree import Array, Current, Expansion, Literal, Node, Spread, Ternary
+from themis_server.query.values.canonical import Conversion
 
 
 def select_key_lookup(steps: Steps, is_nested: bool) -> Steps:
@@ -46,7 +50,7 @@ def select_key_lookup(steps: Steps, is_nested: bool) -> Steps:
 
     def rewrite(at: int, scan: Scan) -> Scan:
         row = [Field((name,)) for name in scan.collection.row_key]
-        analyzer = PredicateAnalyzer(scan.variable, {KEY, ID, REFERENCE, *row}, has_subqueries=True)
+        analyzer = PredicateAnalyzer(scan.variable, {*KEY_FIELDS, *row}, has_subqueries=True)
         implied = analyzer.implied_by(scan_conditions(steps, at))
         implied = [terms for terms in implied if not _needs_container(terms, row)] or implied
         found = [
@@ -80,11 +84,25 @@ def _guarded(term: Term, terms: Conjunction) -> Term:
 def _row_key(terms: Conjunction, row: Sequence[Field]) -> Term | None:
     operators = ("==", "IN") if len(row) == 1 else ("==",)
     known = {
-        term.field: term for term in reversed(terms) if term.operator in operators and not used_variables(term.value)
+        term.field: term
+        for term in reversed(terms)
+        if (term.operator in operators or _spells_one_key(term.value)) and not used_variables(term.value)
     }
     if not row or not known.keys() >= set(row):
         return None
-    return Term(KEY, known[row[0]].operator, call("ROW_KEY", *[known[field].value for field in row]))
+    columns = [known[field].value for field in row]
+    match columns:
+        case [Spellings(value, False, Conversion(_, "key") as reference)]:
+            return Term(KEY, "==", converted(value, (reference,)))
+    if any([isinstance(one, Spellings) for one in columns]):
+        return Term(
+            KEY, "IN", RowKeys(tuple([one if isinstance(one, Spellings) else Array((one,)) for one in columns]))
+        )
+    return Term(KEY, known[row[0]].operator, call("ROW_KEY", *columns))
+
+
+def _spells_one_key(node: Node) -> bool:
+    return isinstance(node, Spellings) and not node.is_list
 
 
 def keys_of(terms: Sequence[Term]) -> Node:
@@ -96,6 +114,8 @@ def keys_of(terms: Sequence[Term]) -> Node:
 
 def key_term(term: Term, collection: str) -> Term | None:
     """Translate a term on `_id` to one on `_key` that it implies, if there is one. Other terms stay as they are."""
+    if term.field == UUID:  # a key lookup accepts it
+        return term._replace(field=KEY) if term.operator in ("==", "IN") else None
     if term.field not in (ID, REFERENCE):
         return term
     prefix, length = Literal(f"{collection}/"), Literal(len(collection) + 1)

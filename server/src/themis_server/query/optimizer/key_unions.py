@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from themis_server.query.optimizer.constraints import ID, KEY, REFERENCE, PredicateAnalyzer, scan_conditions
+from themis_server.query.optimizer.constraints import KEY_FIELDS, PredicateAnalyzer, scan_conditions
 from themis_server.query.optimizer.index_fields import usable_indexes
 from themis_server.query.optimizer.index_ranges import best_union, indexed_fields, is_unselective
 from themis_server.query.optimizer.key_lookup import key_equality, keys_of
@@ -36,7 +36,7 @@ def select_key_union(steps: Steps, is_nested: bool) -> Steps:
             return scan
         if not is_unselective(scan.index_range):
             return scan
-        analyzer = PredicateAnalyzer(scan.variable, {KEY, ID, REFERENCE, *indexed_fields(scan)})
+        analyzer = PredicateAnalyzer(scan.variable, {*KEY_FIELDS, *indexed_fields(scan)})
         implied = {
             terms: key_equality(terms, scan.collection.name)
             for terms in analyzer.implied_by(scan_conditions(steps, at))

@@ -101,6 +101,8 @@ class _Rewriter:
         first, inner = steps[0], subquery.block.steps
         result = inner[-1]
         assert isinstance(result, Result)
+        if result.form:  # distinct stored values may be one row
+            return steps
         name = first.variable if isinstance(first, Compute) and first.value is subquery else None
         finder = UseFinder(lambda node: node is subquery or node == name, self._naturals)
         uses = list(finder.uses(Block(steps=steps if name is None else steps[1:])))

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from themis_server.query.optimizer.predicates import NEGATED, NULL, binary, items_of, joined, negated, operands
 from themis_server.query.planner.analysis import is_constant, is_infallible
+from themis_server.query.planner.conversions import converted, split_conversion
 from themis_server.query.planner.steps import Block, Parameter, Variable
 from themis_server.query.store import Collection
 from themis_server.query.tree import (
@@ -32,9 +33,9 @@ from themis_server.query.tree import (
     Ternary,
     Unary,
 )
+from themis_server.query.values.canonical import Form, inner_form
 from themis_server.query.values.casts import to_bool
-from themis_server.query.walk import map_children, nodes
-from themis_server.storage.references import EDGE_ENDPOINTS
+from themis_server.query.walk import map_children
 
 T = TypeVar("T", bound=Hashable)
 
@@ -119,15 +120,15 @@ class Simplifier:
             case Ternary(first, None, other) | Binary("||", first, other) if not is_constant(other):
                 return node if (holds := self._truth(first)) is None else first if holds else other
             case Binary("==", Array(ones), Array(others)) if len(ones) == len(others) <= _EXPANDED_MAX:
-                if is_infallible(node) and not has_raw_endpoint(node):
+                if is_infallible(node):
                     return joined("&&", [binary(one, "==", other) for one, other in zip(ones, others, strict=True)])
             case Binary("==" | "!=" as operator, left, right):
                 for test, other in ((left, right), (right, left)):
                     if _is_boolean(test) and (wanted := self._decide(other, _boolean)) is not None:
                         return test if wanted is (operator == "==") else _boolean_negation(test)
             case Binary("IN", left, right) if (items := items_of(right)) and len(items) == 1:
-                return node if has_raw_endpoint(items[0]) else replace(node, operator="==", right=items[0])
-            case Quantified() if not has_raw_endpoint(node):
+                return replace(node, operator="==", right=items[0])
+            case Quantified():
                 return self._quantified(node)
             case Match(of, "ALL", None, None, Binary("IN", Current(), other)) if _is_array(of) and is_path(other):
                 return self._reduced(Quantified("ALL", None, "IN", of, other, at=node.at))
@@ -139,20 +140,28 @@ class Simplifier:
                 return binary(value, "==", NULL)
             case "LIKE" | "REGEX_TEST", (text, pattern, *flag) if not flag or self._truth(flag[0]) is False:
                 return binary(text, "LIKE" if node.name == "LIKE" else "=~", pattern)
-            case "POSITION", (array, value) if _is_array(array) and not has_raw_endpoint(value):
+            case "POSITION", (array, value) if _is_array(array):
                 return binary(value, "IN", array)
             case "NOT_NULL", (first, other) if not is_constant(other) and is_infallible(other):
                 return (
                     node if (is_null := self._truth(binary(first, "==", NULL))) is None else other if is_null else first
                 )
-            case "MATCHES", (Variable(number) as document, example) if number in self._documents:
-                if members := self._members(example):
-                    return joined("&&", [binary(Attribute(document, name), "==", one) for name, one in members.items()])
+            case "MATCHES", (document, example):
+                return self._matches(*split_conversion(document), split_conversion(example)[0]) or node
         return node
+
+    def _matches(self, document: Node, form: Form, example: Node) -> Node | None:
+        if not isinstance(document, Variable) or document.id not in self._documents:
+            return None
+        conditions = []
+        for name, value in (self._members(example) or {}).items():
+            inner = inner_form(form, name)
+            conditions.append(binary(converted(Attribute(document, name), inner), "==", converted(value, inner)))
+        return joined("&&", conditions) if conditions else None
 
     def _members(self, example: Node) -> Mapping[str, Node] | None:
         if (members := members_of(example)) is not None:
-            return members if is_infallible(example) and _names(members) and not has_raw_endpoint(example) else None
+            return members if is_infallible(example) and _names(members) else None
         return {name: Attribute(example, name) for name in self._decide(example, _names) or ()}
 
     def _quantified(self, node: Quantified) -> Node:
@@ -212,11 +221,6 @@ def members_of(node: Node) -> dict[str, Node] | None:
     return found
 
 
-def has_raw_endpoint(node: Node) -> bool:
-    """Whether `_from` or `_to` occurs. In a new comparison it would be normalized by a node that is sent the text."""
-    return any(isinstance(one, Attribute) and one.name in EDGE_ENDPOINTS for one in nodes(node))
-
-
 def _is_boolean(node: Node) -> bool:
     match node:
         case Binary("&&" | "||", left, right):
@@ -233,6 +237,8 @@ def _boolean_negation(node: Node) -> Node:
 
 
 def _is_array(node: Node) -> bool:
+    if isinstance(node, Call) and node.name in ("CANONICAL", "REFERENCE") and is_infallible(node):
+        return _is_array(node.arguments[0])
     return isinstance(node, Array | Expansion) or (isinstance(node, Parameter) and node.kind == "list")
 
 
@@ -248,7 +254,7 @@ def _is_stored_array(node: Node) -> bool:
 
 def _name(value: Any) -> str | None:
     """Return a subscript that is equivalent to an attribute access. A number would also index an array."""
-    return value if isinstance(value, str) and _NAME.fullmatch(value) and value not in EDGE_ENDPOINTS else None
+    return value if isinstance(value, str) and _NAME.fullmatch(value) else None
 
 
 def _names(value: Any) -> tuple[str, ...] | None:

@@ -9,6 +9,10 @@ options           OPTIONS clauses
 modifications     INSERT, UPDATE, REPLACE, REMOVE and UPSERT
 graphs            traversals and path searches
 search_clause     SEARCH -> FILTER
+reference_equality  compares keys, IDs, edge endpoints and foreign keys in canonical form, with the next three
+lineage           where values come from, and which comparisons convert them
+function_lineage  the lineage of function results
+conversions       the calls that convert references
 null_distances    sorts null vector distances last
 analysis          properties of steps and expressions: variables, purity
 effects           what has effects or can fail, which restricts the optimizer

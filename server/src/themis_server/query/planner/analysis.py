@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from themis_server.query.functions.registry import FUNCTIONS
+from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.steps import (
     Block,
     Collect,
@@ -15,8 +16,10 @@ from themis_server.query.planner.steps import (
     Modify,
     OrderingCheck,
     Parameter,
+    RowKeys,
     Scan,
     SourceTracking,
+    Spellings,
     Step,
     Traversal,
     Unnest,
@@ -136,6 +139,8 @@ def is_infallible(node: Node) -> bool:
             case Binary() | Attribute() | Variable() | Literal() | Parameter() | Array() | Unary("!"):
                 pass
             case Index() | Ternary() | Object() | Member():
+                pass
+            case Call("CANONICAL", (_, FormLiteral())) | Spellings() | RowKeys():
                 pass
             case Call(name) if name in _INFALLIBLE_FUNCTIONS:
                 pass

@@ -14,6 +14,7 @@ from themis_server.query.planner.modifications import ModifyBuilder
 from themis_server.query.planner.null_distances import NullDistanceRewriter
 from themis_server.query.planner.options import OptionsParser
 from themis_server.query.planner.parameters import Parameters
+from themis_server.query.planner.reference_equality import ReferenceEquality
 from themis_server.query.planner.resolver import CollectionResolver, Resolver
 from themis_server.query.planner.scopes import Scopes
 from themis_server.query.planner.search_clause import SearchTranslator
@@ -85,8 +86,12 @@ class PlanBuilder:
         self._modifications = ModifyBuilder(self._scopes, self._resolve, self.collections, self._options)
         self._graphs = GraphSearchBuilder(self._scopes, self._resolve, self.collections, self._options, parameters)
 
+    def plan(self, query: Query) -> Block:
+        """Return the logical plan of a query."""
+        return ReferenceEquality(self._parameters, self.collections, self._scopes.new).rewrite(self.block(query))
+
     def block(self, query: Query) -> Block:
-        """Return the plan of a query or subquery."""
+        """Return the steps of a query or subquery, in which references are compared like any other values."""
         for collection in query.collections:
             self.collections.require(collection)
         self._scopes.open()
@@ -141,7 +146,6 @@ class PlanBuilder:
             self._options.check_for(operation.options)
             self._scopes.begin_loop()
             variable = self._scopes.declare(operation.variable, operation.at)
-            self._resolve.scanned[variable.id] = collection
             scan = Scan(variable=variable, collection=collection, at=operation.at)
             if search is None:
                 return [scan]

@@ -12,6 +12,7 @@ from contextvars import ContextVar, copy_context
 from typing import Final, TypeVar
 
 from themis_server.query.planner.analysis import is_infallible
+from themis_server.query.planner.conversions import split_conversion
 from themis_server.query.planner.steps import (
     AggregateCall,
     Deferred,
@@ -97,7 +98,7 @@ def _raises(node: Node) -> bool:
 
 def _warns(node: Node) -> bool:
     if isinstance(node, Call):
-        return not is_infallible(Call(node.name, ()))
+        return not (split_conversion(node)[1] or is_infallible(Call(node.name, ())))
     if isinstance(node, Binary | Quantified):
         return node.operator in _WARNING_OPERATORS
     return isinstance(node, Spread | GraphSearch)

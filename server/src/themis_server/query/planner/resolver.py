@@ -10,16 +10,14 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.registry import FUNCTIONS, Function
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.scopes import Scopes
-from themis_server.query.planner.steps import Block, CollectionName, Subplan, Variable
+from themis_server.query.planner.steps import Block, CollectionName, Subplan
 from themis_server.query.store import Collection, Graph, Store
 from themis_server.query.tree import (
     Attribute,
-    Binary,
     Bind,
     BindCollection,
     Call,
     Index,
-    Literal,
     Member,
     Name,
     Node,
@@ -30,13 +28,8 @@ from themis_server.query.walk import map_children
 
 _COUNTERS: Final = ("LENGTH", "COUNT")
 _COLLECTION_COUNT: Final = "COLLECTION_COUNT"
-_COMPARISONS: Final = ("==", "!=", "IN", "NOT IN")
 _MODEL: Final = "document"
 """The model of a collection that a write creates implicitly."""
-
-
-def _is_endpoint(node: Node) -> bool:
-    return isinstance(node, Attribute) and node.name in ("_from", "_to")
 
 
 class CollectionResolver:
@@ -125,8 +118,6 @@ class Resolver:
         self._build = build
         self.score: Callable[[Call], Node | None] = lambda _: None
         """Resolves a call to a relevance scorer; returns None for any other call."""
-        self.scanned: dict[int, Collection] = {}
-        """The collection of each loop variable, by its id."""
 
     def __call__(self, node: Node) -> Node:
         """Return an expression with all names resolved."""
@@ -153,32 +144,7 @@ class Resolver:
                 if not isinstance(literal.value, str):
                     raise QueryError(Number.BIND_PARAMETER_TYPE, f"@{key.name} must be a string", key.at)
                 return Member(key=literal, value=self(value), at=node.at)
-            case Binary(operator, left, right) if operator in _COMPARISONS and (
-                _is_endpoint(left) or _is_endpoint(right)
-            ):
-                return Binary(operator=operator, left=self._endpoint(left), right=self._endpoint(right), at=node.at)
-            case Binary("==" | "!=", Attribute(name="_key"), _) | Binary("==" | "!=", _, Attribute(name="_key")):
-                return map_children(node, self._key_operand)
         return map_children(node, self)
-
-    def _key_operand(self, node: Node) -> Node:
-        """Normalize a foreign key that is compared with a `_key`, since it accepts several spellings."""
-        root = resolved = self(node)
-        names: list[str] = []
-        while isinstance(root, Attribute):
-            names.insert(0, root.name)
-            root = root.of
-        collection = self.scanned.get(root.id) if isinstance(root, Variable) else None
-        if collection is None or ".".join(names) not in collection.referring_fields:
-            return resolved
-        return Call(name="TO_KEY", arguments=(resolved,), at=node.at)
-
-    def _endpoint(self, node: Node) -> Node:
-        """Normalize one side of a comparison with `_from` or `_to`, since references have several spellings."""
-        resolved = self(node)
-        if isinstance(resolved, Literal) and not isinstance(resolved.value, str):
-            return resolved
-        return Call(name="REFERENCE", arguments=(resolved,), at=node.at)
 
     def _name(self, node: Name) -> Node:
         variable = self._scopes.find(node.name)

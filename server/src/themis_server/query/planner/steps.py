@@ -15,6 +15,7 @@ from themis_server.indexes.secondary.entries import Index, Ties
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.store import Collection
 from themis_server.query.tree import Node
+from themis_server.query.values.canonical import Conversion, Form
 
 if TYPE_CHECKING:
     from themis_server.query.run import Run
@@ -97,6 +98,20 @@ class OrderingCheck(Node, frozen=True):
     value: Node
     inputs: tuple[Node, ...]
     checker: RowChecker
+
+
+class Spellings(Node, frozen=True):
+    """The array of the values by which an attribute may hold a key, or any key of an array (`is_list`)."""
+
+    value: Node
+    is_list: bool
+    reference: Conversion
+
+
+class RowKeys(Node, frozen=True):
+    """The array of the keys that a composite primary key derives from an array of values for each attribute."""
+
+    columns: tuple[Node, ...]
 
 
 # Steps
@@ -439,6 +454,8 @@ class Result(Step, frozen=True):
 
     value: Node
     distinct: bool = False
+    form: Form = ()
+    """The references in the value, whose spellings `distinct` does not tell apart."""
 
 
 class ModifyOptions(Node, frozen=True):
@@ -466,6 +483,7 @@ class ExampleField(Node, frozen=True):
 
     path: tuple[str, ...]
     value: Node
+    form: Form = ()
 
 
 class Modify(Step, frozen=True):

@@ -51,7 +51,7 @@ def select(selection: Selection, pairs: Sequence[Pair], on_planned: Callable[[],
     params["@c"] = selection.collection
     store = cast(Store, _Candidates(selection.namespace, pairs))
     run = Run(store, now_ms=0, random=_UNUSED_RANDOM, fails_on_warning=True)
-    plan = plan_query(Statement(selection.text, params, rules=_RULES, is_inline=True), run)
+    plan = plan_query(Statement(selection.text, params, rules=_RULES, is_inline=True, is_from_plan=True), run)
     if not plan.can_inline:
         raise NeedsWorker
     on_planned()

@@ -111,7 +111,7 @@ def test_a_value_from_before_the_loops_is_not_spilled_with_each_row(passes: list
 @pytest.mark.parametrize("tail", ["", "LIMIT 3000"])
 def test_a_join_by_key_that_outgrows_its_cache_becomes_a_hash_join(tail: str, tmp_path: Path) -> None:
     keys = [*[d["to"] for d in documents()], key_of("k1").uuid, ["k2"], "K3"] * 10
-    numbers = {d["_key"]: d["n"] for d in THINGS}
+    numbers = {d["_key"]: d["n"] for d in THINGS} | {key_of("k1").uuid: 1}
     text = f"FOR key IN @keys FOR e IN things FILTER e._key == key {tail} RETURN [key, e.n]"
 
     found = spilled(text, filled(), tmp_path, params={"keys": keys})
@@ -151,11 +151,11 @@ def test_the_key_of_a_join_may_be_the_last_use_of_a_variable(key: str) -> None:
 
 def test_a_join_by_key_does_not_spill_unused_attributes(tmp_path: Path) -> None:
     store, space = MemoryStore(), tight_space(tmp_path)
-    store.create("wide", [{"_key": f"k{n}", "n": n, "text": "x" * 5000} for n in range(200)])
+    store.create("wide", [{"_key": f"k{n}", "n": n, "text": "x" * 10_000} for n in range(200)])
     text = "FOR i IN 0..1999 FOR e IN wide FILTER e._key == CONCAT('k', i % 200) RETURN e.n"
 
     assert run_query(text, store, spill=space).rows == list(range(200)) * 10
-    assert 0 < space.written_bytes < 200 * 5000 // 10
+    assert 0 < space.written_bytes < 200 * 10_000 // 10
 
 
 def test_a_join_by_key_reports_an_error_wherever_it_changes_its_method(tmp_path: Path) -> None:

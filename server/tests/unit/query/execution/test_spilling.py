@@ -346,10 +346,10 @@ def test_a_join_by_key_is_batched_and_gives_the_rows_of_a_nested_loop(key: str, 
     assert run_query(text, store, spill=tight_space(tmp_path)).rows == expected
 
 
-def test_a_named_document_is_not_joined_by_its_uuid() -> None:
+def test_a_named_document_is_joined_by_its_uuid() -> None:
     text = "FOR key IN @keys FOR d IN things FILTER key == d._key RETURN d.n"
 
-    assert run_query(text, filled(), {"keys": [key_of("k1").uuid, ["k2"], "k3"]}).rows == [3]
+    assert run_query(text, filled(), {"keys": [key_of("k1").uuid, ["k2"], "k3"]}).rows == [1, 3]
 
 
 def test_into_gives_whole_documents() -> None:
