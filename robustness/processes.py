@@ -64,10 +64,10 @@ def resume(pid: int) -> None:
         os.kill(pid, signal.SIGCONT)
 
 
-def wait_for(probe: Callable[[], object], what: str, timeout_s: float) -> None:
+def wait_for(probe: Callable[[], object], what: str, timeout_s: float, poll_s: float = _POLL_S) -> None:
     """Wait until `probe` is true; raises `TimeoutError`."""
     deadline_s = time.monotonic() + timeout_s
     while not probe():
         if time.monotonic() > deadline_s:
             raise TimeoutError(f"waited {timeout_s:g} s for {what}")
-        time.sleep(_POLL_S)
+        time.sleep(poll_s)

@@ -31,7 +31,7 @@ _INDEX_POLL_S: Final = 0.25
 """A listing asks every shard about every index, and builds yield to such requests."""
 PATIENCE_S: Final = 90.0
 _RETRY_S: Final = 0.1
-_NO_SUCH_COLLECTION: Final = 1203
+NO_SUCH_COLLECTION: Final = 1203
 _REPLAYABLE_MAX: Final = 40
 
 
@@ -106,8 +106,8 @@ class Session:
         """Run a query on a collection that was dropped."""
         request = Request("POST", query.path, query.body)
         problem = self.demand(request, HTTPStatus.BAD_REQUEST).body
-        if problem.get("error_num") != _NO_SUCH_COLLECTION:
-            raise Mismatch("the collection was dropped", request, problem, {"error_num": _NO_SUCH_COLLECTION})
+        if problem.get("error_num") != NO_SUCH_COLLECTION:
+            raise Mismatch("the collection was dropped", request, problem, {"error_num": NO_SUCH_COLLECTION})
 
     def check_contents(self, collection: Collection) -> None:
         """Compare all documents of a collection, as they are listed without a query."""
@@ -313,16 +313,14 @@ class Session:
         self.demand(Request("DELETE", f"{_indexes(collection)}/{index.name}"), HTTPStatus.OK, HTTPStatus.NOT_FOUND)
 
     def wait_for_indexes(self, collection: Collection) -> None:
-        """Wait until no index of a collection is being built; raises `TimeoutError` if the builds stall."""
-        listing, seen, deadline_s = Request("GET", _indexes(collection)), set[tuple[str, float]](), 0.0
-        while builds := {
-            (one["name"], one["progress"]) for one in self.demand(listing).body["items"] if one["state"] == "building"
-        }:
-            if not builds <= seen:
-                seen, deadline_s = seen | builds, time.monotonic() + PATIENCE_S
-            elif time.monotonic() > deadline_s:
-                raise TimeoutError(f"the indexes of {collection.name} made no progress for {PATIENCE_S:g} s: {builds}")
-            time.sleep(_INDEX_POLL_S)
+        """Wait until no index of a collection is being built."""
+        listing = Request("GET", _indexes(collection))
+        wait_for(
+            lambda: all(index["state"] != "building" for index in self.demand(listing).body["items"]),
+            f"the indexes of {collection.name}",
+            PATIENCE_S,
+            _INDEX_POLL_S,
+        )
 
     def demand(
         self, request: Request, *statuses: int, node: int | None = None, origin: Request | None = None

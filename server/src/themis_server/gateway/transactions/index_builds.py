@@ -44,14 +44,20 @@ async def run(
             idle_revision = revision
 
 
-async def step_each(builds: Sequence[tuple[int, int]], step: Callable[[int, int], Awaitable[None]]) -> bool:
+async def step_each(
+    builds: Sequence[tuple[int, int]], step: Callable[[int, int], Awaitable[None]], parallel_max: int = 1
+) -> bool:
     """Advance each (collection id, index number); return whether there was any. A failed step is left for later."""
-    for collection_id, number in builds:
+
+    async def advance(collection_id: int, number: int) -> None:
         try:
             await step(collection_id, number)
         except ThemisServerError as error:
             _log.warning("index.build.delayed", collection=collection_id, index=number, why=describe_error(error))
             await asyncio.sleep(_RETRY_S)
+
+    for start in range(0, len(builds), parallel_max):
+        await asyncio.gather(*[advance(*build) for build in builds[start : start + parallel_max]])
     return bool(builds)
 
 

@@ -28,6 +28,8 @@ from themis_server.storage.placement import placement_key
 
 STEP_DOCUMENTS: Final = 500
 _STEP_BYTES: Final = 4 << 20
+_PARALLEL_MAX: Final = 4
+"""A step mostly waits for round trips and commits, which concurrent steps share."""
 
 
 class _Cursor(msgspec.Struct, rename={"after": "_key", "documents": "_id", "is_finished": "_rev"}):
@@ -48,6 +50,8 @@ class GlobalIndexBuilder:
         self._catalog = catalog
         self._service = service
         self._scanner = scanner
+        self._catalog_lock = asyncio.Lock()
+        """The indexes of a collection share one record."""
         self._fenced: set[int] = set()
         """The hidden ids of the builds whose state `BACKFILL` this node has fenced."""
 
@@ -59,7 +63,7 @@ class GlobalIndexBuilder:
             for index in collection.global_indexes
             if index.copy_state != CopyState.READY
         ]
-        return await index_builds.step_each(builds, self._step)
+        return await index_builds.step_each(builds, self._step, _PARALLEL_MAX)
 
     async def progress(self, handle: CollectionHandle, index: IndexRecord) -> float:
         """Return the fraction of a collection that is copied: 1 only if the index is ready."""
@@ -80,7 +84,8 @@ class GlobalIndexBuilder:
                 await asyncio.sleep(index_builds.POLL_S)
                 return
             await self._service.fence(collection, revision)
-            await indexes.advance_copies(self._catalog, collection, index, CopyState.BACKFILL)
+            async with self._catalog_lock:
+                await indexes.advance_copies(self._catalog, collection, index, CopyState.BACKFILL)
             return
         if index.copies not in self._fenced:
             await self._service.fence(collection, revision)
@@ -88,7 +93,8 @@ class GlobalIndexBuilder:
         anchor = placement_key(index.copies, CURSOR_UUID)
         if await self._service.run_background(anchor, partial(self._copy_page, collection, index)):
             self._fenced.discard(index.copies)
-            await indexes.advance_copies(self._catalog, collection, index, CopyState.READY)
+            async with self._catalog_lock:
+                await indexes.advance_copies(self._catalog, collection, index, CopyState.READY)
 
     async def _copy_page(self, collection: Collection, index: IndexRecord, transaction: Transaction) -> bool:
         """Stage the copies of the next documents and the new cursor; return whether they are the last."""
