@@ -25,6 +25,7 @@ from themis_server.backup.errors import BackupError
 from themis_server.backup.plan import Plan, check_definitions, check_release
 from themis_server.backup.publication import conflict
 from themis_server.clock import Clock
+from themis_server.errors import not_ready
 from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
@@ -83,6 +84,8 @@ class Restorer:
             BackupError: the plan is invalid.
         """
         self._gateway.require(Feature.SNAPSHOTS)
+        if self._gateway.unique.is_recovering:
+            raise not_ready("the recovery from quorum loss has not yet discarded what earlier restores had loaded")
         if any([one.record.options.change_images for one in plan.definitions.collections]):
             self._gateway.require(Feature.CHANGE_IMAGES)
         check_release(plan.release, self._gateway.routing.topology.current.release)

@@ -2,23 +2,27 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Final
 
 import msgspec
 from msgspec.structs import replace
 
 from themis_server.clock import Clock
-from themis_server.conversion.copier import Copier, handle_of
+from themis_server.conversion.copier import Copier, count_entities, handle_of
 from themis_server.conversion.drain import Drain
-from themis_server.conversion.records import ConversionRecords
+from themis_server.conversion.records import ConversionRecords, conflict
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.index_progress import SearchStatus
+from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.maintenance.min_version import MinVersion
 from themis_server.metadata import change_logs, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Collection, collection_key, indexes_key, schema_key, stored_ids
 from themis_server.metadata.catalog_records import ChangeLog, Conversion, ConversionHistory, Namespace
 from themis_server.metadata.store import Delete, Put
+from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.change_log import ORIGIN
 
 _QUERIES_S: Final = 10.0
@@ -52,6 +56,8 @@ class Converter:
         self._drain = drain
         self._search_status = search_status
         self._clock = clock
+        self._completed: dict[str, set[int]] = {}
+        """By namespace, the copies that this process has finished. A recovery from quorum loss restarts every node."""
 
     async def step(self, name: str) -> None:
         """Take a namespace's conversion to its next state, unless indexes are still being built.
@@ -87,7 +93,9 @@ class Converter:
             for collection in pair:
                 await self._fence(collection, namespace.revision)
         await self._versions.advance()  # so that no copy has a version that its original ever had
-        entities = await Copier(self._gateway, self._records, namespace).run(pairs)
+        copier = Copier(self._gateway, self._records, namespace)
+        entities = await copier.run(pairs)
+        self._completed[namespace.name] = copier.completed
         await self._records.store(namespace, replace(conversion, state="indexing", entities=entities))
 
     async def _stage(self, namespace: Namespace, conversion: Conversion, original: Collection) -> None:
@@ -115,6 +123,11 @@ class Converter:
         version = await self._versions.advance()
         await self._versions.require(version)
         await self._drain.wait(namespace.name, _RESOLUTION_S)
+        if (found := await self._count([copy for _, copy in pairs])) != conversion.entities:
+            raise conflict(
+                f"{conversion.entities} entities were copied, but the copy has {found} now, as after the loss of a "
+                "shard; nothing was changed, so convert the namespace again"
+            )
         obsolete = tuple(stored_ids([original for original, _ in pairs]))
         await self._records.store(
             namespace, replace(conversion, state="publishing", min_version=version, obsolete=obsolete)
@@ -146,11 +159,55 @@ class Converter:
             await self._records.store(moved, conversion)
             return
         await self._drain.wait(namespace.name, _QUERIES_S)
+        if suspects := await self._suspects(namespace, conversion):
+            namespace = await self._refill(namespace, conversion, suspects)
         # Before any write: only the drop tells a node with a stale catalog that it reads an original.
         await self._changes.remove_data(conversion.obsolete)
         await self._versions.require(await self._versions.advance())
         await self._drain.wait(namespace.name)
         await self._records.store(namespace, replace(conversion, state="done"))
+        self._completed.pop(namespace.name, None)
+
+    async def _count(self, collections: Iterable[Collection]) -> int:
+        return sum([await count_entities(self._gateway, collection) for collection in collections])
+
+    async def _suspects(self, namespace: Namespace, conversion: Conversion) -> list[tuple[Collection, Collection]]:
+        """Return each published copy that may have lost rows, after its original, unless that is being dropped.
+
+        Nothing else writes a copy, so its count proves its entities. Points have no count.
+        """
+        copies = list(self._catalog.collections.get(namespace.name, {}).values())
+        if await self._count(copies) == conversion.entities:
+            completed = self._completed.get(namespace.name, ())
+            copies = [one for one in copies if one.record.model == SERIES_MODEL and one.id not in completed]
+        pairs = []
+        for copy in copies:
+            former = () if copy.record.converted is None else copy.record.converted.former
+            for number in dict(former).keys() & conversion.obsolete:
+                shard_ids = self._gateway.routing.topology.shard_map.shards_of([number])
+                if not await self._gateway.scanner.is_dropped(number, STRONG, shard_ids):
+                    pairs.append((copy._replace(id=number), copy))
+        return pairs
+
+    async def _refill(
+        self, namespace: Namespace, conversion: Conversion, pairs: list[tuple[Collection, Collection]]
+    ) -> Namespace:
+        """Copy originals again, between two fences. The recovery rebuilds the indexes once the conversion has ended."""
+
+        async def fence(namespace: Namespace) -> Namespace:
+            await self._records.store(namespace, conversion)
+            namespace = self._catalog.namespace(namespace.name)
+            if namespace.record.conversion != conversion:
+                raise ThemisServerError(ErrorCode.METADATA_CONFLICT, "the conversion was taken over")
+            for _, copy in pairs:
+                await self._fence(copy, namespace.revision)
+            return namespace
+
+        namespace = await fence(namespace)
+        copier = Copier(self._gateway, self._records, namespace)
+        for pair in pairs:
+            await copier.refill(*pair)
+        return await fence(namespace)
 
     def _converted(self, original: Collection, conversion: Conversion) -> ConversionHistory:
         now_ms, earlier = self._clock.unix_ms(), original.record.converted or ConversionHistory(original.id, 0, ())
@@ -161,6 +218,7 @@ class Converter:
     async def _discard(self, namespace: Namespace, conversion: Conversion) -> None:
         """It needs no shard, so writes can go on although one is unavailable."""
         dropped: list[int] = []
+        self._completed.pop(namespace.name, None)
         while copies := self._copies(namespace)[:1]:
             await self._records.commit(namespace, *self._catalog.drop_operations(copies))
             dropped += stored_ids(copies)

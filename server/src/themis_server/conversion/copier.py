@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import AsyncIterator, Sequence
 from itertools import count
 from typing import Final
 
@@ -28,6 +28,11 @@ def handle_of(collection: Collection, revision: int = 0) -> CollectionHandle:
     return CollectionHandle(BACKGROUND, collection.prefix.text, Action.READ, collection, revision)
 
 
+async def count_entities(gateway: Gateway, collection: Collection) -> int:
+    """Count the entities of an original or a copy."""
+    return sum((await gateway.scanner.count(handle_of(collection)))[0].values())
+
+
 class Copier:
     """One attempt at the copy. It writes under the revision of the namespace's record, which the next one fences."""
 
@@ -37,32 +42,46 @@ class Copier:
         self._namespace = namespace
         self._loader = BulkLoader(gateway)
         self._loads = count()
+        self.completed: set[int] = set()
+        """The ids of the copies that it has finished."""
 
     async def run(self, pairs: Sequence[tuple[Collection, Collection]]) -> int:
         """Copy each original into its copy, from the last checkpoint on; return how many entities they have."""
         namespace, records = self._namespace, self._records
-        counts = [await self._count(original) for original, _ in pairs]
+        counts = [await count_entities(self._gateway, original) for original, _ in pairs]
         progress = replace(await records.progress(namespace.name), total=sum(counts), delay="")
         for original, copy in pairs[progress.collections :]:
-            has_more = True
-            while has_more:
-                page = await self._gateway.scanner.page(handle_of(original), progress.after, PAGE_ENTITIES)
-                has_more = page.next_after is not None
-                if entities := page.entities:
-                    await self._load(copy, values.unpack_all(entities), ())
-                    progress = replace(progress, copied=progress.copied + len(entities), after=entities[-1][0])
-                    await records.checkpoint(namespace, progress)
-            if original.record.model == SERIES_MODEL:
-                # Compaction rewrites rows, so they need a snapshot, and have no cursor that would outlast it.
-                async with self._gateway.snapshots.open() as snapshot:
-                    async for chunk in point_chunks(snapshot, original.id):
-                        await self._load(copy, (), chunk.points)
-                        await records.checkpoint(namespace, progress)  # notices a cancellation
+            async for uuids in self._copy(original, copy, progress.after):
+                if uuids:
+                    progress = replace(progress, copied=progress.copied + len(uuids), after=uuids[-1])
+                await records.checkpoint(namespace, progress)  # also notices a cancellation
             progress = replace(progress, collections=progress.collections + 1, after=None)
         for (original, copy), expected in zip(pairs, counts, strict=True):
-            if (found := await self._count(copy)) != expected:
+            if (found := await count_entities(self._gateway, copy)) != expected:
                 raise conflict(f"{original.name} has {expected} entities, but its copy {found}; run verify-shards")
         return progress.total
+
+    async def refill(self, original: Collection, copy: Collection) -> None:
+        """Copy all of an original again."""
+        async for _ in self._copy(original, copy, None):
+            pass
+
+    async def _copy(self, original: Collection, copy: Collection, after: bytes | None) -> AsyncIterator[list[bytes]]:
+        """Copy the entities after a uuid, and then all points; after each load, yield the uuids of its entities."""
+        while True:
+            page = await self._gateway.scanner.page(handle_of(original), after, PAGE_ENTITIES)
+            if page.entities:
+                await self._load(copy, values.unpack_all(page.entities), ())
+                yield [uuid for uuid, _ in page.entities]
+            if (after := page.next_after) is None:
+                break
+        if original.record.model == SERIES_MODEL:
+            # Compaction rewrites rows, so they need a snapshot, and have no cursor that would outlast it.
+            async with self._gateway.snapshots.open() as snapshot:
+                async for chunk in point_chunks(snapshot, original.id):
+                    await self._load(copy, (), chunk.points)
+                    yield []
+        self.completed.add(copy.id)
 
     async def _load(
         self, copy: Collection, entities: Sequence[tuple[bytes, str, bytes]], points: Sequence[tuple[int, bytes, bytes]]
@@ -78,6 +97,3 @@ class Copier:
             if error.code == ErrorCode.BODY_TOO_LARGE:
                 raise conflict(f"a row of {copy.name} exceeds limits.batch_bytes_max; raise that limit") from None
             raise
-
-    async def _count(self, collection: Collection) -> int:
-        return sum((await self._gateway.scanner.count(handle_of(collection)))[0].values())

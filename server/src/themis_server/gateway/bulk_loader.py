@@ -1,4 +1,4 @@
-"""Writes rows from a backup exactly as they were stored, into a collection that has no schema or constraints yet."""
+"""Writes rows from a backup exactly as they were stored, without validating them or maintaining constraints."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.idempotency_keys import SERVER_POOL
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.series.writer import MODEL, raw_points
+from themis_server.gateway.validation import revision_of
 from themis_server.statemachine.command import SUCCEEDED, Mutate, PointRow, Status, Write, WriteOp
 from themis_server.storage.placement import placement_key
 from themis_server.storage.values import NAME_BYTES_MAX
@@ -33,7 +34,7 @@ _DIGEST_BYTES: Final = 16
 _YIELD_EVERY: Final = 500
 _PEER_MARGIN_BYTES: Final = (1 << 20) - 512
 """A peer takes commands of 1 MiB more than a batch; the rest is for the fields of the command."""
-_APPLIED: Final = SUCCEEDED | {Status.NOT_FOUND, Status.APPENDED}
+_APPLIED: Final = SUCCEEDED | {Status.NOT_FOUND, Status.APPENDED, Status.PRECONDITION_FAILED}
 
 
 class _Part:
@@ -80,8 +81,10 @@ class _Partition:
 class BulkLoader:
     """Loads the chunks of a backup. Event loop only."""
 
-    def __init__(self, gateway: Gateway) -> None:
+    def __init__(self, gateway: Gateway, *, keeps_existing: bool = False) -> None:
+        """With `keeps_existing` it only adds entities, to a collection that is in use: so they get change events."""
         self._gateway = gateway
+        self._expect = (0,) if keeps_existing else None
 
     async def load(
         self,
@@ -116,6 +119,7 @@ class BulkLoader:
         points: Sequence[tuple[int, bytes, bytes]],
     ) -> None:
         collection = handle.collection.id
+        has_events = self._expect is not None and handle.collection.record.options.change_feed
         for uuid in deleted:
             write = Write(WriteOp.DELETE, collection, uuid, b"", None, False)
             partition.room(partition.owner(uuid), _WRITE_BYTES).writes.append(write)
@@ -123,7 +127,7 @@ class BulkLoader:
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
             _check_entity(uuid, name, document)
-            write = Write(WriteOp.PUT, collection, uuid, document, None, False, name)
+            write = Write(WriteOp.PUT, collection, uuid, document, self._expect, has_events, name)
             partition.room(partition.owner(uuid), len(document) + len(name) + _WRITE_BYTES).writes.append(write)
         if points:
             if handle.collection.record.model != MODEL:
@@ -157,6 +161,7 @@ class BulkLoader:
             table_epoch=table_epoch,
             points=points,
             pool=builder.limits.pool(SERVER_POOL),
+            schema=revision_of(handle.collection),
             catalog_revision=handle.catalog_revision,
         )
 

@@ -12,10 +12,10 @@ from typing import Final
 
 import msgspec
 
-from themis_server.errors import ThemisServerError
+from themis_server.errors import ThemisServerError, namespace_converting
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata import change_logs, indexes
-from themis_server.metadata.catalog import NO_EXTRAS, Collection
+from themis_server.metadata.catalog import NO_EXTRAS, Collection, stored_ids
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.metadata.local_cache import LocalCache
 from themis_server.observability.confidential import describe_error
@@ -81,13 +81,23 @@ class ConstraintRecovery:
     async def _schedule(self, marker: _Marker) -> None:
         await self._catalog.confirm_all()
         if not marker.is_scheduled:
+            await self._discard_restores()
             for collection, index in list(self._indexes()):
+                if collection.namespace in self._catalog.converting:  # the conversion may yet refill it
+                    raise namespace_converting(collection.namespace)
                 if index.recovery != marker.plan_id:  # else another survivor was first
                     await indexes.rebuild(self._catalog, collection, index, marker.plan_id, lambda _: NO_EXTRAS)
                     await self._remove_dropped(index.hidden_ids)
             await self._replace_change_logs(marker.plan_id)
             self._local.save(_MARKER, msgspec.json.encode(_Marker(marker.plan_id, is_scheduled=True)))
         self._gateway.unique.is_recovering = False
+
+    async def _discard_restores(self) -> None:
+        """A staging collection may have lost updates or points, which no count shows. Its restore loads it again."""
+        for collection in list(self._catalog.by_prefix.values()):
+            if collection.record.staged_for:
+                await self._catalog.commit(*self._catalog.drop_operations([collection]), NO_EXTRAS)
+                await self._remove_dropped(stored_ids([collection]))
 
     async def _replace_change_logs(self, plan_id: str) -> None:
         """A log may disagree with its documents, so all positions in it must expire."""

@@ -12,6 +12,7 @@ from themis_server.admin.rebalance.runner import RebalanceRunner
 from themis_server.admin.rebalance.status import ProgressReader
 from themis_server.api.handlers.rebalance import RebalanceHandlers
 from themis_server.gateway.facade import Gateway
+from themis_server.maintenance.moves.salvage import salvage
 from themis_server.maintenance.moves.service import MoveService
 from themis_server.maintenance.moves.worker_scan import WorkerScan
 from themis_server.maintenance.point_usage import PointUsage
@@ -44,6 +45,7 @@ def build_resharding(components: Components, gateway: Gateway, workers: WorkerPo
 
     new_scan = partial(WorkerScan, workers, components.state, clock.monotonic_s)
     moves = MoveService(components.shards, components.topology_manager.change, components.take_view, clock, new_scan)
+    moves.salvage = partial(salvage, gateway)
     moves.on_cutover = components.instruments.cutover_seconds.observe
     records = JobRecords(components.store, components.topology_manager)
     points = PointUsage(gateway.routing, calls, components.take_view)

@@ -24,6 +24,7 @@ from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.read_session import query_collection
 from themis_server.gateway.series.executor import SeriesRequest
+from themis_server.maintenance.moves.salvage import salvage
 from themis_server.maintenance.moves.service import MoveService
 from themis_server.metadata import moves
 from themis_server.metadata.topology import Pace, Topology, shard_id
@@ -73,6 +74,7 @@ class Node(SeriesNode):
 
         self.shards.move = step
         service = MoveService(self.shards, self._change, self.state.snapshot, SystemClock(), lambda: self.scan)
+        service.salvage = partial(salvage, self.gateway)
         await service._drive(begun.epoch)
         assert self.topology.current.move(begun.epoch).state == "done"
 

@@ -14,6 +14,7 @@ from server.tests.unit.backup.transfer import back_up, restore
 from server.tests.unit.conversion.converting import ORDERS, PEOPLE, POINTS, Tenant
 from server.tests.unit.gateway.references import address
 from server.tests.unit.inprocess import SHARDS, InProcess, refused, urn
+from server.tests.unit.maintenance.test_constraint_recovery import lose
 from themis_server.backup.definitions import describe
 from themis_server.backup.repository import open_repository
 from themis_server.conversion import copier
@@ -229,3 +230,40 @@ async def test_increments_across_a_conversion_and_moves_restore_their_moments(tm
         async with Node() as target:
             await restore(target, repository, manifest)
             await target.check(expected)
+
+
+async def lose_copies(tenant, *names):
+    node = tenant.node
+    for copy in [one for one in node.catalog.by_id.values() if one.name in names and slot_of(one.id) is not None]:
+        page = await node.scanner.page(copier.handle_of(copy), None, 3)
+        await lose(node, copy.id, [uuid for uuid, _ in page.entities])
+
+
+async def test_a_copy_that_loses_entities_while_it_is_indexed_is_not_published(tenant):
+    await tenant.convert("colocated", until="indexing")
+    await lose_copies(tenant, "orders")
+
+    assert (
+        "27 entities were copied, but the copy has 24"
+        in (await refused(tenant.run(), ErrorCode.CONVERSION_CONFLICT)).detail
+    )
+    assert await tenant.contents() == CONTENTS
+
+
+async def test_a_published_copy_that_loses_rows_is_filled_again_before_its_original_is_dropped(tenant):
+    await tenant.convert("colocated", until="publishing")
+    await tenant.converter.step("app")
+    await lose_copies(tenant, "orders", "people", "cpu")
+    await tenant.run()
+
+    await check_whole(tenant, "colocated")
+
+
+async def test_points_are_copied_again_after_a_restart(tenant, monkeypatch):
+    load = BulkLoader.load
+    with monkeypatch.context() as patch:
+        patch.setattr(BulkLoader, "load", lambda *arguments: load(*arguments[:-1], ()))
+        await tenant.convert("colocated", until="indexing")
+    await Tenant(tenant.node).run()
+
+    assert await tenant.contents() == CONTENTS

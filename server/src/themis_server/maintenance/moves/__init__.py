@@ -6,5 +6,6 @@ Must not know: why ranges are moved (the rebalance job decides that), HTTP.
     mover       the protocol, as a generator of effects: no clock, no I/O
     range_scan  finds the rows of a range in its source
     worker_scan has a worker process do that in large collections
+    salvage     writes the rows again if a recovery has taken them from the target
     service     runs and paces a mover for each move whose source this node leads
 """

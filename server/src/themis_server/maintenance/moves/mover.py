@@ -122,8 +122,12 @@ class EndScans(NamedTuple):
     """Free what `ScanEntities` holds."""
 
 
+class Salvage(NamedTuple):
+    """Write the source's rows in the ranges to the target again, as ordinary writes."""
+
+
 Effect: TypeAlias = (
-    Send | StartSend | AwaitSend | ChangeTopology | ReadSource | ScanEntities | EndScans | AwaitSeal | Rest
+    Send | StartSend | AwaitSend | ChangeTopology | ReadSource | ScanEntities | EndScans | AwaitSeal | Rest | Salvage
 )
 Steps: TypeAlias = Generator[Effect, Any, T]
 
@@ -390,7 +394,10 @@ class _Mover:
             if not source.released_version:
                 raise Interrupted(f"{shard_id(move.source)} has lost the state of the committed move")
             adopt = AdoptRanges(move.id, move.committed_at, move.source, source.released_version)
-            yield from self._send(move.target, adopt, is_urgent=True)
+            target = (yield from self._send(move.target, adopt, is_urgent=True)).record
+            if target.id < move.id or (target.id == move.id and target.step and target.cursor is not None):
+                yield Salvage()  # a recovery has emptied the target, or set it back to the middle of the copy
+                yield from self._send(move.target, AbortMove(move.id))  # an emptied one then knows the move
         yield from self._finish(move.source, source)
 
     def _abort(self) -> Steps[None]:

@@ -22,6 +22,7 @@ from themis_server.maintenance.moves.mover import (
     Interrupted,
     ReadSource,
     Rest,
+    Salvage,
     ScanEntities,
     Send,
     StartSend,
@@ -29,6 +30,7 @@ from themis_server.maintenance.moves.mover import (
 )
 from themis_server.maintenance.moves.worker_scan import WorkerScan
 from themis_server.metadata.topology import Move, Pace, Topology, shard_id
+from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.shard.read_guard import is_state_intact
 from themis_server.shard.replica import Replica
@@ -89,6 +91,8 @@ class MoveService:
         self.now_s = clock.monotonic_s
         self.on_cutover: Callable[[float], None] = lambda held_s: None
         """Called with the time for which each attempt at a cutover held back writes."""
+        self.salvage: Callable[[Move, ReadView], Awaitable[None]] | None = None
+        """See `salvage`. Without it, a move whose target has lost its copy does not end."""
 
     async def run(self) -> None:
         """Drive moves until canceled."""
@@ -199,6 +203,19 @@ class _Run:
                 return await self._source.await_phase_change(Phase.DRAINING, drain_s)
             case Rest():
                 return await self._rest(effect)
+            case Salvage():
+                await self._salvage()
+                return None
+
+    async def _salvage(self) -> None:
+        loss = f"{shard_id(self._move.target)} has lost its copy"
+        if self._service.salvage is None:
+            raise Interrupted(loss)
+        try:
+            await self._service.salvage(self._move, self._read_source())
+        except (ThemisServerError, ValueError) as error:
+            await asyncio.sleep(_RETRY_MAX_S)
+            raise Interrupted(f"{loss}, which cannot be written again yet: {describe_error(error)}") from None
 
     async def _send(self, effect: Send) -> MoveResult | None:
         service, (group, command, is_urgent) = self._service, effect
