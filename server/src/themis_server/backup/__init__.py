@@ -14,7 +14,7 @@ and a node does so only at the destination in its own configuration.
     verification, retention         which can be restored, and which may be deleted
     plan, restore, publication      in a node: loads a backup into staging collections, then renames them
     selection                       the part of a backup that is to be restored
-    namespaces, access              in a node: restores namespaces, users and grants
+    namespaces, access, sequences   in a node: restores namespaces, users, grants and sequences
     drops, drop_retention           in a node: keeps dropped collections until a scheduled backup has them
     schedule                        in a node: takes and expires backups
 """

@@ -12,7 +12,7 @@ from typing import Any, Final, NamedTuple
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.backup import drops
+from themis_server.backup import drops, sequences
 from themis_server.backup.definitions import CollectionDefinition, Definitions, NamedRecord, describe_drop
 from themis_server.backup.errors import listed
 from themis_server.backup.plan import Plan
@@ -30,6 +30,7 @@ from themis_server.metadata.catalog import (
     stored_ids,
 )
 from themis_server.metadata.catalog_records import PendingFence
+from themis_server.metadata.collection import SEQUENCES
 from themis_server.metadata.registry import Registry
 from themis_server.metadata.store import Delete, Put
 
@@ -52,7 +53,9 @@ def conflict(detail: str) -> ThemisServerError:
 def check_free(catalog: Catalog, definitions: Definitions, own: Container[int], *, overwrite: bool) -> None:
     """Raise restore_conflict if a restore would replace what it must not. `own`: the ids of its collections."""
     holders = [catalog.collections.get(one.namespace, {}).get(one.name) for one in definitions.collections]
-    replaced = [holder for holder in holders if holder is not None and holder.id not in own]
+    replaced = [
+        holder for holder in holders if holder is not None and holder.id not in own and holder.name != SEQUENCES
+    ]
     if overwrite:
         _check_unreferenced(catalog, definitions, replaced)
         return
@@ -97,11 +100,14 @@ async def publish(
     """Publish what is not published yet, and wait until its constraints are enforced; return notes for the operator."""
     catalog, definitions = gateway.catalog_sync.catalog, plan.definitions
     retained_ms = now_ms if overwrite and await changes.retains_replaced() else None
+    await sequences.merge(gateway, staged)
+    # Sequences go first, so that no restored document has a number that is yet to be drawn.
+    pairs = sorted(zip(staged, definitions.collections, strict=True), key=lambda pair: pair[1].name != SEQUENCES)
     # No await between this check and the revisions that the transactions compare.
     check_free(catalog, definitions, {collection.id for collection in staged}, overwrite=overwrite)
     pending = [
         _rename(catalog, collection, definition, retained_ms)
-        for collection, definition in zip(staged, definitions.collections, strict=True)
+        for collection, definition in pairs
         if collection.record.staged_for
     ]
     for _, registry, records in _registries(catalog, definitions):
@@ -135,6 +141,8 @@ async def publish(
 
 def _rename(catalog: Catalog, staged: Collection, definition: CollectionDefinition, retained_ms: int | None) -> _Change:
     """With a `retained_ms`, what had the name waits for a backup, as a drop of that time."""
+    if sequences.needs_merge(catalog, staged):
+        return _Change(*catalog.drop_operations([staged]), stored_ids([staged]))
     key = collection_key(staged._replace(name=definition.name))
     record = replace(
         definition.record, id=staged.id, created_ms=staged.record.created_ms, staged_for="", change_log=None

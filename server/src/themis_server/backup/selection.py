@@ -10,10 +10,11 @@ from typing import NamedTuple
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.backup.definitions import Access, Definitions, Drop, Name
+from themis_server.backup.definitions import Access, CollectionDefinition, Definitions, Drop, Name
 from themis_server.backup.errors import BackupError, listed
 from themis_server.backup.manifest import BackupId, Manifest
 from themis_server.backup.repository import Repository
+from themis_server.metadata.collection import SEQUENCES
 
 
 class Selection(NamedTuple):
@@ -31,6 +32,8 @@ class Selection(NamedTuple):
     """Later drops are ignored."""
     with_access: bool = False
     """Whether restored grants on all namespaces may also cover data that is not from the backup."""
+    with_sequences: bool = True
+    """Whether a collection brings its namespace's sequences. Nodes before release 0.6 would replace the live ones."""
 
     @property
     def is_everything(self) -> bool:
@@ -84,7 +87,10 @@ def select(definitions: Definitions, selection: Selection, backup: BackupId, not
     """Return the selected part of a backup's definitions, and append to `notes`; raises `BackupError`."""
     source = replace(_source(definitions, selection, backup, notes), drops=[])
     if selection.collection is not None:
-        return _collection(source, selection, notes)
+        alone = _collection(source, selection, notes)
+        if not selection.with_sequences or selection.collection.endswith(f"/{SEQUENCES}"):
+            return alone
+        return replace(alone, collections=[*alone.collections, *_sequences_for(alone, definitions)])
     if selection.namespace is not None:
         source = _namespace(source, selection.namespace, selection.new_name, notes)
     if definitions.access is None:
@@ -139,6 +145,18 @@ def _collection(source: Definitions, selection: Selection, notes: list[str]) -> 
         schema = replace(schema, foreign_keys=())
     namespaces = {definition.namespace: source.namespaces[definition.namespace]}
     return Definitions(namespaces, [replace(definition, name=name, schema=schema)])
+
+
+def _sequences_for(alone: Definitions, backup: Definitions) -> list[CollectionDefinition]:
+    """Return the latest sequences of a collection's namespace, if it had any: its documents may use their numbers."""
+    ((name, namespace),) = alone.namespaces.items()
+    found = [
+        one
+        for source in (*[drop.definitions for drop in backup.drops if drop.label == name], backup)
+        for one in source.collections
+        if (one.namespace, one.name) == (name, SEQUENCES) and source.namespaces[name].created_ms == namespace.created_ms
+    ]
+    return [] if alone.collections[0].name == SEQUENCES else found[-1:]
 
 
 def _namespace(source: Definitions, name: str, new_name: str | None, notes: list[str]) -> Definitions:

@@ -261,7 +261,7 @@ class Catalog:
             self._notify(old.id)
             self._stale_keys.add(namespace)
         record = None if data is None else _collection_decoder.decode(data)
-        if record is None or (record.is_truncated and old is not None and old.id != record.id):
+        if record is None or (old is not None and old.id != record.id and record.converted is None):
             self.dropped_at.put((namespace, name), revision)
         if record is not None:
             self._add_collection(namespace, name, record, revision)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 import msgspec
 
@@ -15,6 +15,9 @@ from themis_server.metadata.catalog_records import (
     IndexRecord,
 )
 from themis_server.metadata.schemas import Schema
+
+SEQUENCES: Final = "_sequences"
+"""The collection with the sequences of a namespace."""
 
 
 class Collection(NamedTuple):

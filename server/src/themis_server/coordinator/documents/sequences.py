@@ -1,4 +1,4 @@
-"""Sequences. Each is a document, so it is replicated, moved, backed up and restored with its namespace."""
+"""Sequences. Each is a document, so it is replicated, moved and backed up with its namespace."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import QualifiedName
 from themis_server.metadata.catalog_records import CollectionOptions
+from themis_server.metadata.collection import SEQUENCES
 from themis_server.query.update_operators import parse_changes
 
-COLLECTION: Final = "_sequences"
 _VALUE_MAX: Final = (1 << 53) - 1
 _INCREMENT: Final = parse_changes(b'{"inc": {"value": 1}}')
 
@@ -35,7 +35,7 @@ class Sequences:
         self, context: RequestContext, namespace: str, sequence: Key, idempotency_key: str | None
     ) -> tuple[int, bool]:
         """Return the next number, and whether it is a replay; raises `ThemisServerError`."""
-        update = DocumentUpdate(QualifiedName(namespace, COLLECTION), sequence, _INCREMENT, upsert=True)
+        update = DocumentUpdate(QualifiedName(namespace, SEQUENCES), sequence, _INCREMENT, upsert=True)
         provenance = Provenance(self._gateway.routing.me)
         try:
             updated = await self._updater.update(context, update, idempotency_key, provenance)
@@ -46,13 +46,13 @@ class Sequences:
             updated = await self._updater.update(context, update, idempotency_key, provenance)
         value = msgspec.json.decode(updated.json)["value"]
         if not isinstance(value, int) or not 0 <= value <= _VALUE_MAX:
-            detail = f"the next value is not an integer from 0 to {_VALUE_MAX}: correct {COLLECTION}/{updated.key}"
+            detail = f"the next value is not an integer from 0 to {_VALUE_MAX}: correct {SEQUENCES}/{updated.key}"
             raise ThemisServerError(ErrorCode.QUERY_FAILED, detail)
         return value, updated.replayed
 
     async def _create_collection(self, namespace: str) -> None:
         """Create it in a namespace where writes create no collections."""
-        prefix, catalog = UrnPrefix("document", namespace, COLLECTION), self._gateway.catalog_sync.catalog
+        prefix, catalog = UrnPrefix("document", namespace, SEQUENCES), self._gateway.catalog_sync.catalog
         try:
             await catalog.create_collection(prefix, CollectionOptions(), self._clock.unix_ms())
         except ThemisServerError as error:
