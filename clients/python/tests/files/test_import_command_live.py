@@ -16,6 +16,9 @@ import pytest
 
 from clients.python.tests.terminal import Terminal
 from themis import ForeignKeyDefinition, ForeignKeyViolation, SchemaViolation, ThemisClient
+from themis.files.batch_writer import BatchWriter
+from themis.files.constraints import Constraints
+from themis.files.errors import FileError
 
 pytestmark = pytest.mark.skipif(
     importlib.util.find_spec("themis_server") is None, reason="themis-server is not installed"
@@ -73,6 +76,15 @@ def test_a_key_names_documents_and_a_second_run_changes_nothing(run: Run, db: Th
     assert "0 stored, 2 unchanged" in run(*load).stdout
     assert versions == [found.version for found in db.iterate("users")]
     assert stored(db, "users")["ann@x.org"] == {"email": "ann@x.org", "name": "Ann", "age": 31}
+
+
+def test_an_import_fails_once_its_collection_has_been_renamed(db: ThemisClient) -> None:
+    created = db.create_collection("staging", model="document")
+    writer = BatchWriter(db, "document", "staging", "fail", Constraints(), created.created_at)
+    assert writer.put([("a", {})]).written == 1
+    db.rename_collection("staging", "products")
+    with pytest.raises(FileError, match="staging was renamed"):
+        writer.put([("b", {})])
 
 
 def test_rows_without_a_key_get_one_of_their_own_equal_ones_too(run: Run, db: ThemisClient) -> None:

@@ -125,6 +125,8 @@ class FragmentRequest(msgspec.Struct, frozen=True):
     table_epoch: int = 0
     principal: Principal = NOBODY
     now_ms: int = 0
+    bindings: tuple[tuple[tuple[str, str], int], ...] = ()
+    """Release 0.5 ignores them, and resolves the names itself."""
 
 
 class FragmentResponse(msgspec.Struct, frozen=True):
@@ -360,6 +362,7 @@ def _to_wire(request: QueryRequest) -> FragmentRequest:
         request.table_epoch,
         request.principal,
         request.now_ms,
+        request.bindings,
     )
 
 
@@ -382,6 +385,7 @@ def _from_wire(fragment: FragmentRequest) -> QueryRequest:
         fragment_shards=fragment.shards,
         table_epoch=fragment.table_epoch,
         now_ms=fragment.now_ms,
+        bindings=fragment.bindings,
         profile=fragment.profile,
         principal=fragment.principal,
     )

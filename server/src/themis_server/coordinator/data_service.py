@@ -292,17 +292,18 @@ class QueryDataService:
     # Catalog
 
     async def _find(self, request: FindCollection) -> Collection | None:
+        name = QualifiedName(request.namespace, request.name)
         try:
-            name = QualifiedName(request.namespace, request.name)
             found = (await self._services.gateway.resolver.resolve(self.reads.context, name, Action.READ)).collection
             self._note_read(found.namespace)
             self.reads.note_resolved(found.id)
+            found = found._replace(name=request.name)  # it may have been renamed since the query bound it
             if self._is_fragment:  # it must get the coordinator's plan, which had no primary key lookups
                 return query_collection(found, finds_rows=False)
             await self._services.gateway.schemas.check_primary_key(found, asyncio.get_running_loop().time())
             return query_collection(found)
         except ThemisServerError as error:
-            if error.code not in _ABSENT:
+            if error.code not in _ABSENT or name in self.reads.bindings.ids:
                 raise
             return None
 
@@ -346,7 +347,7 @@ class QueryDataService:
 
     async def _gather(self, request: Gather) -> FragmentRows | None:
         assert self._fragments is not None, "only a query with fragments is split"
-        self._fragments.configure(request.now_ms, may_end_early=request.may_end_early)
+        self._fragments.configure(request.now_ms, self.reads.bindings, may_end_early=request.may_end_early)
         if request.source is not None:
             return await self._fragments.next_of(request.source)
         if request.task and not self._is_closed:
@@ -395,8 +396,8 @@ class QueryDataService:
         finally:
             self._awaits_index = False
 
-    async def _end_scan(self, request: EndScan) -> Collection | None:
-        return await self.reads.end_scan(request.collection, self.shards, found_any=request.found)
+    async def _end_scan(self, request: EndScan) -> None:
+        await self.reads.end_scan(request.collection, self.shards)
 
     async def _find_entries(self, request: FindEntries) -> bytes | None:
         if not releases.at_least(self._services.gateway.routing.topology.current.release, _FRAGMENTS_SINCE):
@@ -515,6 +516,7 @@ class QueryDataService:
         self.reads.advance(self.reads.provenance)
 
     async def _commit(self, request: Commit) -> CommitResult:
+        self.reads.bindings.writes_in_parts |= request.is_part and not request.is_dry_run
         async with self._write_access():
             result = await self.transaction.commit(request, self.reads.provenance)
             if result.status is CommitStatus.COMMITTED and not request.is_dry_run:
@@ -523,6 +525,7 @@ class QueryDataService:
 
     async def _write(self, request: MutationRequest) -> object:
         reads = self.reads
+        reads.bindings.writes_in_parts = True
         async with self._write_access():
             summary = await self._services.writer.apply(
                 reads.context,

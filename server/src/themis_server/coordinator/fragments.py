@@ -18,6 +18,7 @@ import msgspec
 
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.bindings import Bindings
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.gateway.routing.trace import RoutingTrace, current_trace
@@ -155,10 +156,10 @@ class Fragments:
         self._delivered_rows = 0
         self._separate: list[Fragments] = []
 
-    def configure(self, now_ms: int, *, may_end_early: bool) -> None:
-        """Give the fragments, before they start, the query's value of `DATE_NOW()`, and whether a LIMIT follows."""
+    def configure(self, now_ms: int, bindings: Bindings, *, may_end_early: bool) -> None:
+        """Before they start, give them the query's `DATE_NOW()`, its collections, and whether a LIMIT follows."""
         self._may_end_early = may_end_early
-        self._request = msgspec.structs.replace(self._request, now_ms=now_ms)
+        self._request = msgspec.structs.replace(self._request, now_ms=now_ms, bindings=tuple(bindings.ids.items()))
 
     def for_task(self, task: bytes, consistency: Consistency) -> Fragments:
         """Return fragments on the same nodes that run a search task."""

@@ -44,6 +44,7 @@ from themis_server.errors import (
     too_many_requests,
 )
 from themis_server.gateway import session
+from themis_server.gateway.bindings import is_collection_replaced
 from themis_server.gateway.collection_usage import tracking
 from themis_server.gateway.features import Feature
 from themis_server.gateway.read_session import ReadSession
@@ -66,6 +67,7 @@ _WARM_AFTER_S: Final = 3.0
 _MEMORY_EVERY_S: Final = 0.25
 _INDEX_BUILD_S: Final = 3600.0
 _FAILED_BUILDS_MAX: Final = 100
+_RESTARTS_MAX: Final = 4
 _log = get_logger(__name__)
 
 
@@ -167,8 +169,23 @@ class QueryManager:
     ) -> FirstResponse:
         """Run a query and return its first batch; raises `ThemisServerError`.
 
-        `rounds` are the round trips that brought it to this node.
+        `rounds` are the round trips that brought it to this node. A query that has written nothing starts again, within
+        its time limit, if one of its collections is replaced.
         """
+        started_s, restarts = self._clock.monotonic_s(), 0
+        while True:
+            try:
+                return await self._attempt(request, await_worker, rounds, started_s)
+            except ThemisServerError as error:
+                is_late = restarts == _RESTARTS_MAX or self._clock.monotonic_s() - started_s >= request.runtime_s
+                if is_late or not _may_restart(request, error):
+                    raise
+            restarts += 1
+            await self._data.gateway.resolver.await_current()
+
+    async def _attempt(
+        self, request: QueryRequest, await_worker: WorkerWaiter | None, rounds: int, started_s: float
+    ) -> FirstResponse:
         if self.is_closing:
             raise shutting_down()
         is_atomic = request.atomic and not (request.explain or request.fragment_shards)
@@ -177,7 +194,6 @@ class QueryManager:
         reads, history, cached = self._reads(request), self._inline.history(request), None
         if rounds:
             reads.trace.complete(rounds)
-        started_s = self._clock.monotonic_s()
         if history is not None:
             if history.execution_s >= RUNTIME_MIN_S:
                 cached = await self._look_up(request, reads)
@@ -191,6 +207,7 @@ class QueryManager:
                     if elapsed_s >= self._slow_s and not request.fragment_shards:
                         self._record_slow_inline(request, token, rows, elapsed_s)
                     return self._complete_response(request, token, rows, reads)
+        reads.bindings.ids = dict(request.bindings)  # the worker starts afresh
         work = self._run_on_worker(request, reads, cached, self._clock.monotonic_s() - started_s)
         return await (work if await_worker is None else await_worker(work))
 
@@ -220,7 +237,10 @@ class QueryManager:
     def _reads(self, request: QueryRequest) -> ReadSession:
         gateway = self._data.gateway
         slot = None if request.fragment_shards else gateway.slot_for(request.principal, request.namespace)
-        return gateway.read_session(request.consistency, request.table_epoch, request.principal, slot)
+        reads = gateway.read_session(request.consistency, request.table_epoch, request.principal, slot)
+        if request.bindings:
+            reads.bindings.ids.update(request.bindings)
+        return reads
 
     async def _run_on_worker(
         self, request: QueryRequest, reads: ReadSession, cached: CacheLookup | None, spent_s: float
@@ -247,17 +267,15 @@ class QueryManager:
     async def _first_batch(
         self, request: QueryRequest, token: str, reads: ReadSession, spent_s: float = 0.0
     ) -> tuple[RunningQuery, ResultBatch]:
-        """Start a query. Unless it has written, it starts again after a conversion, or without damaged files."""
+        """Start a query. Unless it has written, it starts again without damaged files."""
         query = self._start(request, token, reads)
         try:
             return query, await self._await_first(query, spent_s)
         except ThemisServerError as error:
-            is_damaged = error.code == ErrorCode.DATA_DAMAGED
-            is_converted = error.detail == namespace_converted(request.namespace).detail and not request.fragment_shards
-            if not (is_damaged or is_converted) or query.data.wrote or self.is_closing:
+            if error.code != ErrorCode.DATA_DAMAGED or query.data.wrote or self.is_closing:
                 raise
         again = self._start(request, secrets.token_hex(_TOKEN_BYTES), reads)
-        again.data.reads_files = not is_damaged
+        again.data.reads_files = False
         return again, await self._await_first(again, query.execution_s)
 
     async def _await_first(self, query: RunningQuery, spent_s: float = 0.0) -> ResultBatch:
@@ -508,3 +526,10 @@ class QueryManager:
                     query.stop(error)
             await asyncio.sleep(0.01)
         await self._workers.close()
+
+
+def _may_restart(request: QueryRequest, error: ThemisServerError) -> bool:
+    """Whether a query failed before any write, because a name has come to denote another collection."""
+    if error.code == ErrorCode.NAMESPACE_CONVERTING:
+        return error.detail == namespace_converted(request.namespace).detail and not request.fragment_shards
+    return is_collection_replaced(error) and not request.bindings

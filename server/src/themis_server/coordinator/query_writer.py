@@ -103,6 +103,8 @@ class QueryWriter:
         if collection.id <= 0:
             await self.require_room(collection.namespace, writes)
         handle = await self.resolve(context, collection)
+        if key is not None and 0 < collection.id != handle.collection.id:  # a part in the journal of an earlier request
+            raise outcome_unknown(f"{collection.name} was replaced since an earlier request with this idempotency key")
         updates = frozenset([handle.collection.id.to_bytes(4) + one.uuid for one in changes if one.is_update])
         options = WriteOptions(key or self.part_key(), atomic=atomic, updates=updates)
         results = await self._writes.write(handle, writes, options, provenance)

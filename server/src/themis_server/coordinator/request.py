@@ -52,6 +52,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """For a fragment, the epoch of the shard map that gives those shards their ranges."""
     now_ms: int = 0
     """For a fragment, the value of `DATE_NOW()`."""
+    bindings: tuple[tuple[tuple[str, str], int], ...] = ()
+    """For a fragment, the id that its query has found for each namespace and collection name."""
     idempotency_key: str | None = None
     key_origin: KeyOrigin = KeyOrigin.CALLER
     atomic: bool = False

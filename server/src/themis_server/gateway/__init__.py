@@ -8,6 +8,7 @@ again only if it is idempotent. Must not know: HTTP, query plans.
 
     facade                              `Gateway`, which the layers above are given
     context, resolve, catalog_sync      the request; names to collections, in a catalog that may lag
+    bindings                            keeps a statement or a batch on its collections when names change
     access                              whether a principal may act
     write, retry, validation, commands  the write path and its one retry loop
     former_keys                         idempotency keys from before a conversion

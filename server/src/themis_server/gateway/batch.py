@@ -14,6 +14,7 @@ from themis_server._generated.urn import InvalidUrn, split_urn, uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, entity_not_found
 from themis_server.gateway.batch_writes import INVALID_DOCUMENT, BatchWriter, WriteGroup
+from themis_server.gateway.bindings import batch_bindings
 from themis_server.gateway.commands import outcome_error
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature
@@ -373,6 +374,7 @@ class Batches:
             self._router.require(Feature.NAMES)
         results: dict[int, ItemResult] = {}
         urns: dict[int, str] = {}
+        context = msgspec.structs.replace(context, bindings=batch_bindings())
         groups = await self._group(context, op, items, results, urns)
         provenance, replayed = Provenance(self._me), list[bool]()
         prefixes = sorted({prefix.lower() for prefix in {item.urn[:-_UUID_CHARACTERS] for item in items}})

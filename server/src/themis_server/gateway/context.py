@@ -6,6 +6,7 @@ import math
 
 import msgspec
 
+from themis_server.gateway.bindings import Bindings
 from themis_server.gateway.collection_usage import CollectionUsage
 from themis_server.security.rights import NOBODY, SYSTEM, Principal
 from themis_server.shard.read_guard import STRONG, Consistency
@@ -24,6 +25,8 @@ class RequestContext(msgspec.Struct, frozen=True, gc=False):
     """Its reads include at least this version of every shard. Strong reads that take no view include all."""
     usage: CollectionUsage | None = None
     """Set if the audit log records the request's collections."""
+    bindings: Bindings | None = None
+    """Set for a statement or a batch."""
 
 
 BACKGROUND = RequestContext(principal=SYSTEM)

@@ -8,6 +8,7 @@ from themis_server.gateway import session
 from themis_server.gateway.access import AccessControl
 from themis_server.gateway.batch import Batches
 from themis_server.gateway.batch_writes import BatchWriter
+from themis_server.gateway.bindings import Bindings
 from themis_server.gateway.catalog_lease import CatalogLease
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.collection_usage import usage_of
@@ -169,7 +170,11 @@ class Gateway:
         if consistency.level_at_floor is not None:  # a strong query takes any response as proof that a shard is current
             consistency = STRONG
         context = RequestContext(
-            consistency, principal=principal, min_version=shard_map.min_version, usage=usage_of(principal)
+            consistency,
+            principal=principal,
+            min_version=shard_map.min_version,
+            usage=usage_of(principal),
+            bindings=Bindings(),
         )
         return ReadSession(
             context, self.resolver, self.router, self._shards, self.scanner, self._scatter, shard_map, slot

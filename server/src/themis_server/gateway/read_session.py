@@ -15,7 +15,7 @@ from functools import lru_cache
 from operator import attrgetter
 from typing import Final, NamedTuple
 
-from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, namespace_converted, snapshot_lost
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.local_state import LocalState, generation, intact_shards
@@ -103,7 +103,8 @@ class ReadSession:
         slot: int | None = None,
     ) -> None:
         requested = context.consistency
-        self.context = context
+        assert context.bindings is not None
+        self.context, self.bindings = context, context.bindings
         self.shard_map = shard_map
         self.slot = slot
         self._home = None if slot is None else shard_map.owner(slot_key(slot))
@@ -377,26 +378,13 @@ class ReadSession:
         self.observe(served)
         return page.pairs, page.more
 
-    async def end_scan(self, collection: Collection, groups: Sequence[int], *, found_any: bool) -> Collection | None:
-        """Check that a scan did not end early because its collection was dropped; return the one to scan instead.
-
-        Raises:
-            ThemisServerError: collection_not_found, if there is none, or the scan has already produced rows.
-        """
+    async def end_scan(self, collection: Collection, groups: Sequence[int]) -> None:
+        """Raise `ThemisServerError` if a scan may have ended early because its collection was dropped."""
         current = self._shards.routing.shard_map_for(self._requested)
         is_as_scanned = current is self.shard_map and slot_of(collection.id) is None and self.slot is None
         shard_ids = list(map(shard_name, groups)) if is_as_scanned else current.shards_of([collection.id])
-        if not await self._listing.is_dropped(collection.id, self.consistency(*shard_ids), shard_ids):
-            return None
-        if found_any:
-            name = QualifiedName(collection.namespace, collection.name)
-            record = (await self._resolver.resolve(self.context, name, Action.DESCRIBE)).collection.record
-            if record.converted:
-                raise namespace_converted(collection.namespace)
-            if record.is_truncated:
-                raise snapshot_lost(f"{collection.name} was truncated during the scan")
-            raise collection_not_found(collection.namespace, collection.name)
-        return await self.replacement(collection)
+        if await self._listing.is_dropped(collection.id, self.consistency(*shard_ids), shard_ids):
+            raise await self._dropped_error(collection)
 
     @property
     def scatters(self) -> bool:
@@ -455,8 +443,8 @@ class ReadSession:
         ):
             total, dropped = total + counted.counts[0], dropped or counted.dropped
             self.observe(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
-        if (dropped or not total) and (replacement := await self.end_scan(collection, groups, found_any=False)):
-            return await self.count(replacement, groups)
+        if dropped or not total:
+            await self.end_scan(collection, groups)
         return total
 
     def consistency_of(self, collection: int) -> Consistency:
@@ -478,8 +466,8 @@ class ReadSession:
     async def fetch(self, collection: Collection, uuids: bytes) -> list[bytes | None]:
         """Return entities in the requested order, fewer if they are too large; raises `ThemisServerError`."""
         values, dropped = await self.read(collection.id, uuids)
-        if dropped and (replacement := await self.replacement(collection)) is not None:
-            values, _ = await self.read(replacement.id, uuids)
+        if dropped:
+            raise await self._dropped_error(collection)
         return values
 
     async def read(self, collection: int, uuids: bytes) -> tuple[list[bytes | None], bool]:
@@ -512,17 +500,9 @@ class ReadSession:
             values.append(value)  # type: ignore[arg-type]
         return values, any(collection in result.dropped for result in fetched.values())
 
-    async def replacement(self, collection: Collection) -> Collection | None:
-        """Return the collection that has the name of one that a shard says was dropped; None if it is that one yet.
-
-        Raises:
-            ThemisServerError: there is none.
-        """
-        handle = await self._resolver.resolve(
-            self.context, QualifiedName(collection.namespace, collection.name), Action.READ
-        )
-        current = await self._resolver.replacement(handle) if handle.collection.id == collection.id else handle
-        return None if current is None else query_collection(current.collection)
+    async def _dropped_error(self, collection: Collection) -> ThemisServerError:
+        await self._resolver.await_current()
+        return self._resolver.replaced_error(QualifiedName(collection.namespace, collection.name), collection.id)
 
 
 def _key(found: catalog.Collection) -> tuple[str, ...]:

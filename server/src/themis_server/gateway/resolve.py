@@ -5,7 +5,7 @@ Every resolution checks the principal of its context, so all that takes a `Colle
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from enum import StrEnum, auto
 from typing import Final, NamedTuple
 
@@ -13,8 +13,15 @@ import msgspec
 
 from themis_server._generated.urn import parse_prefix
 from themis_server.clock import Clock
-from themis_server.errors import ThemisServerError, namespace_converted, namespace_converting, snapshot_lost
+from themis_server.errors import (
+    ThemisServerError,
+    collection_not_found,
+    namespace_converted,
+    namespace_converting,
+    snapshot_lost,
+)
 from themis_server.gateway.access import AccessControl, AccessEvent
+from themis_server.gateway.bindings import Bindings, collection_replaced
 from themis_server.gateway.catalog_lease import CatalogLease
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
 from themis_server.gateway.context import RequestContext
@@ -66,6 +73,12 @@ class CollectionHandle(msgspec.Struct, frozen=True, gc=False):
     catalog_revision: int = 0
     """The collection is as of this catalog revision, or a later one."""
 
+    def bind(self) -> None:
+        """Keep the rest of a batch in this collection, to which it has written."""
+        if (bindings := self.context.bindings) is not None and not bindings.is_statement:
+            name = parse_prefix(self.name) if isinstance(self.name, str) else self.name
+            bindings.ids[name.namespace, name.collection] = self.collection.id
+
 
 class Resolver:
     """Resolves names in this node's catalog, which may lag, and checks with the metadata store before it fails."""
@@ -110,6 +123,9 @@ class Resolver:
         may_refuse = self._catalog.converting or collection.record.converted or context.consistency.snapshot
         if may_refuse and self._refusal(context, action, collection):
             return None
+        bindings = context.bindings
+        if bindings is not None and not bindings.accepts((collection.namespace, collection.name), collection.id):
+            return None
         if context.usage is not None:
             context.usage.add(collection.namespace, collection.name, is_write=_ROLES[action] != "reader")
         return CollectionHandle(context, name, action, collection, self._catalog.revision)
@@ -120,6 +136,7 @@ class Resolver:
         Raises:
             ThemisServerError: forbidden, namespace_not_found (also for another tenant's), collection_not_found,
                 collection_model_mismatch; or the metadata store is unavailable and this node does not know the name.
+                Or what `replaced_error` returns, if the name is bound to a collection that has lost it.
         """
         if action is Action.DESCRIBE:
             await self._catalog_sync.confirm_all()
@@ -133,13 +150,9 @@ class Resolver:
         if parsed.namespace in self._catalog.converting:  # it may have ended
             await self._catalog_sync.confirm(parsed.namespace)
         revision = self._catalog.revision
-        try:
-            collection = await self._look_up(context.principal, name, action)
-        except ThemisServerError as error:
-            if error.code not in STALE_CATALOG_ERRORS or not self.may_be_stale:
-                raise
-            await self._catalog_sync.confirm(parsed.namespace, parsed.collection)
-            collection = await self._look_up(context.principal, name, action)
+        bindings, qualified = context.bindings, QualifiedName(parsed.namespace, parsed.collection)
+        bound = None if bindings is None else await self._bound(bindings, qualified, action)
+        collection = bound or await self._named(context.principal, name, qualified, action)
         if not self._lease.covers(collection.id) and _needs_lease(context, action):
             await self._lease.renew_for(collection)
             if not self.is_current(collection):
@@ -149,16 +162,52 @@ class Resolver:
         if collection.record.pending_fence is not None and action is not Action.DESCRIBE:
             await self._complete_fence(collection)
             return await self.resolve(context, name, action)
+        if bindings is not None and not bindings.accepts(qualified, collection.id) and bindings.is_statement:
+            raise collection_replaced(qualified.collection)
         if context.usage is not None:
             context.usage.add(collection.namespace, collection.name, is_write=_ROLES[action] != "reader")
         return CollectionHandle(context, name, action, collection, revision)
+
+    async def _named(
+        self, principal: Principal, name: CollectionName, qualified: QualifiedName, action: Action
+    ) -> Collection:
+        try:
+            return await self._look_up(principal, name, action)
+        except ThemisServerError as error:
+            if error.code not in STALE_CATALOG_ERRORS or not self.may_be_stale:
+                raise
+            await self._catalog_sync.confirm(*qualified)
+            return await self._look_up(principal, name, action)
+
+    async def _bound(self, bindings: Bindings, name: QualifiedName, action: Action) -> Collection | None:
+        """Return the collection that a name is bound to; None if the catalog decides."""
+        if (number := bindings.ids.get(name)) is None:
+            return None
+        known = self._catalog.by_id.get(number)
+        if known is None or known.record.staged_for:  # this node may lag, or have seen half of a rename
+            await self._catalog_sync.confirm_all()
+        if (collection := self._catalog.by_id.get(number)) is None:
+            if bindings.is_statement:
+                raise self.replaced_error(name, number)
+            return None
+        if collection.name != name.collection and _ROLES[action] != "reader" and not bindings.writes_in_parts:
+            raise collection_replaced(name.collection)
+        return collection
+
+    def replaced_error(self, name: QualifiedName, dropped_id: int) -> ThemisServerError:
+        """Return the error for a statement whose collection id the catalog no longer has."""
+        if (current := self._catalog.collections.get(name.namespace, {}).get(name.collection)) is None:
+            return collection_not_found(*name)
+        if (converted := current.record.converted) is not None and dropped_id in dict(converted.former):
+            return namespace_converted(name.namespace)
+        return collection_replaced(name.collection)
 
     def _refusal(self, context: RequestContext, action: Action, collection: Collection) -> ThemisServerError | None:
         """Return why a conversion or the age of a snapshot forbids an action, if it does."""
         if (snapshot := context.consistency.snapshot) is not None and snapshot.catalog_revision is not None:
             dropped_at = self._catalog.dropped_at.peek((collection.namespace, collection.name)) or 0
             if dropped_at > snapshot.catalog_revision:
-                return snapshot_lost(f"{collection.name} has been truncated, or dropped and created again")
+                return snapshot_lost(f"{collection.name} has been truncated, restored, or dropped and created again")
         if _ROLES[action] != "reader" and collection.namespace in self._catalog.converting:
             return namespace_converting(collection.namespace)
         if (converted := collection.record.converted) is not None and converted.min_version > context.min_version:
@@ -194,7 +243,7 @@ class Resolver:
         self._access.check(context.principal, _ROLES[action], namespace)
         self._catalog.namespace(namespace)
         names = [QualifiedName(namespace, name) for name in sorted(self._catalog.collections.get(namespace, {}))]
-        context = msgspec.structs.replace(context, usage=None)  # to list collections is not to read them
+        context = msgspec.structs.replace(context, usage=None, bindings=None)  # to list them is not to read them
         return [await self.resolve(context, name, action) for name in names]
 
     async def refresh(self, handle: CollectionHandle) -> CollectionHandle:
@@ -219,6 +268,11 @@ class Resolver:
     async def await_current(self) -> None:
         """Wait until this node's catalog includes every acknowledged change."""
         await self._catalog_sync.confirm_all()
+
+    def owners(self, ids: Sequence[int]) -> list[Collection]:
+        """Return the collections that have one of some ids, or a change log with one, sorted by name."""
+        found = [one for one in self._catalog.by_id.values() if not {one.id, *one.log_ids}.isdisjoint(ids)]
+        return sorted(found, key=lambda one: one.name)
 
     def is_current(self, collection: Collection) -> bool:
         """Whether a collection still has its name in this node's catalog."""

@@ -227,15 +227,24 @@ class WritePath:
             rejection = next(iter(rejections.values()), None)
             if rejection is None or all([at in rejections or _was_skipped(result) for at, result in results.items()]):
                 return None, rejection
-            # A move is no failure, so it does not stop the rest.
-            only_moved = all([isinstance(result, Applied) or has_moved(result) for result in results.values()])
-            return None, rejection if options.independent or only_moved else None
+            # A move is no failure, so it does not stop the rest. Nor does the write fence of a rename.
+            errors = [result for result in results.values() if not isinstance(result, Applied)]
+            goes_on = options.independent or all(map(has_moved, errors)) or await self._is_only_fenced(handle, errors)
+            return None, rejection if goes_on else None
 
         try:
             await self.retrier.run(handle, attempt)
         except ThemisServerError as error:
             results.update(dict.fromkeys(pending, error))
         return [results[position] for position in range(len(mutations))]
+
+    async def _is_only_fenced(self, handle: CollectionHandle, errors: Sequence[ThemisServerError]) -> bool:
+        """Whether shards rejected a statement's writes for a catalog change that left the constraints as they were."""
+        if handle.context.bindings is None or any([error.code != ErrorCode.SCHEMA_CHANGED for error in errors]):
+            return False
+        (current,) = await self.retrier.recover(errors[0], self._router.table_epoch, [handle]) or [handle]
+        is_same_schema = revision_of(current.collection) == revision_of(handle.collection)
+        return is_same_schema and not self.constrained.covers(current.collection)
 
     async def _partition(
         self,
@@ -325,7 +334,9 @@ class WritePath:
                 commands.append((chunk.shard_id, command))
             for chunk, proposed in zip(chunks, await self.propose(commands), strict=True):
                 error = self._record(collection, chunk, proposed, results, provenance)
-                if error is not None and not options.independent:
+                if error is None and any(write.op != WriteOp.CHECK for write in chunk.writes):
+                    handle.bind()
+                elif error is not None and not options.independent:
                     stopped = stopped or error
                 elif error is not None and (key is not None or is_rejection(error)):
                     rejected[chunk.shard_id] = error

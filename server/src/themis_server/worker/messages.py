@@ -302,14 +302,10 @@ class Page(msgspec.Struct, array_like=True, frozen=True):
 
 
 class EndScan(msgspec.Struct, array_like=True, frozen=True, tag=13):
-    """Check that a finished scan did not read a dropped collection: `Collection | None`, the one to scan instead.
-
-    `found` says whether the scan produced any entity.
-    """
+    """Fail if a finished scan has read a dropped collection: `None`."""
 
     number: int
     collection: Collection
-    found: bool
 
 
 class OpenSnapshot(msgspec.Struct, array_like=True, frozen=True, tag=17):

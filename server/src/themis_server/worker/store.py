@@ -235,7 +235,7 @@ class NodeStore:
     def _complete_snapshot(self, collection: Collection) -> Snapshot | None:
         """Return the snapshot if it has every shard of a collection, as index reads require; None: scan instead.
 
-        A dropped collection looks empty in the snapshot, and only a scan finds its successor.
+        A dropped collection looks empty in the snapshot, and only a scan reports the drop.
         """
         snapshot, shards = self._get_snapshot(), self._shards_of(collection)
         if snapshot is None or not snapshot.shards.issuperset(shards) or snapshot.is_dropped(collection.id):
@@ -249,25 +249,17 @@ class NodeStore:
         remote: Callable[[Sequence[tuple[bytes, bytes]]], Sequence[T]],
     ) -> Iterator[Sequence[T]]:
         """Scan the snapshot's shards with `local`, and the others through the node, converting pages with `remote`."""
-        snapshot, found = self._get_snapshot(), False
+        snapshot = self._get_snapshot()
         shards = frozenset[int]() if snapshot is None else snapshot.shards
-        while True:
-            remote_shards = [shard for shard in self._shards_of(collection) if shard not in shards]
-            with closing(RemoteScan(self._channel, collection.id, sorted(remote_shards))) as scan:
-                for shard in sorted({*shards, *remote_shards}):  # the order of index reads, wherever shards are
-                    if snapshot is not None and shard in shards:
-                        batches = local(snapshot, collection.id, shard)
-                    else:
-                        batches = map(remote, scan.pages(shard))
-                    for batch in batches:
-                        found = True
-                        yield batch
-            if not remote_shards and snapshot is not None and not snapshot.is_dropped(collection.id):
-                return
-            successor = replies.COLLECTION.decode(self._call(EndScan(self._channel.next_number(), collection, found)))
-            if successor is None:
-                return
-            collection = successor
+        remote_shards = [shard for shard in self._shards_of(collection) if shard not in shards]
+        with closing(RemoteScan(self._channel, collection.id, sorted(remote_shards))) as scan:
+            for shard in sorted({*shards, *remote_shards}):  # the order of index reads, wherever shards are
+                if snapshot is not None and shard in shards:
+                    yield from local(snapshot, collection.id, shard)
+                else:
+                    yield from map(remote, scan.pages(shard))
+        if remote_shards or snapshot is None or snapshot.is_dropped(collection.id):
+            self._call(EndScan(self._channel.next_number(), collection))
 
     def columns(self, collection: Collection, names: Sequence[str], *, reads_all: bool = False) -> Columns | None:
         """Return columns for some attributes if a column file exists or is now worth building."""

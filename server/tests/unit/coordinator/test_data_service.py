@@ -140,12 +140,11 @@ async def test_a_collection_that_is_dropped_while_it_is_read_ends_the_query(node
     worker = _Worker(node)
     await worker.write(put(1))
     users = await worker.find()
-    assert await worker.ask(EndScan(1, users, True), Collection | None) is None
+    assert await worker.ask(EndScan(1, users), Collection | None) is None
     await node.changes.drop_collection("app", "users", NO_EXTRAS)
-    await refused(worker.ask(EndScan(1, users, True), Collection | None), ErrorCode.COLLECTION_NOT_FOUND)
+    await refused(worker.ask(EndScan(1, users), Collection | None), ErrorCode.COLLECTION_NOT_FOUND)
     await node.catalog.ensure(prefix(), 5)
-    instead = await worker.ask(EndScan(1, users, False), Collection | None)
-    assert instead == await worker.find() != users
+    await refused(worker.ask(EndScan(1, users), Collection | None), ErrorCode.SNAPSHOT_LOST)
 
 
 async def test_files_are_read_only_of_shards_whose_state_is_whole(node: InProcess) -> None:

@@ -16,6 +16,7 @@ from themis_server.clock import ManualClock
 from themis_server.errors import ErrorCode, not_ready
 from themis_server.gateway import catalog_lease
 from themis_server.gateway import collection_changes as service
+from themis_server.gateway.transactions import service as transactions
 from themis_server.metadata import collection_changes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
@@ -308,3 +309,62 @@ async def test_one_shard_renews_the_lease_during_a_metadata_outage(cluster, leas
         assert contract.is_current(contract.get, await contract.get(node), 8)
         lease_time.advance(1)
     assert renewals == [3, 6]
+
+
+@pytest.mark.parametrize("has_images", [False, True])
+@pytest.mark.parametrize("change", ["truncate", "swap", "drop"])
+async def test_a_position_from_before_a_rename_expires_when_the_new_name_is_given_away(shop, change, has_images):
+    await set_images(shop, "orders", "rebuilt", on=has_images)
+    feed = await Feed(shop.node).open()
+    feed.names = ("rebuilt",)
+    await refused(feed.read(), ErrorCode.INVALID_POSITION)
+    await rename(shop, "orders", "sales")
+    if change == "truncate":
+        await truncate(shop, "sales")
+    else:
+        await (
+            rename(shop, "sales", "old")
+            if change == "swap"
+            else shop.node.changes.drop_collection("app", "sales", NO_EXTRAS)
+        )
+        await rename(shop, "rebuilt", "sales")
+    feed.names = ("sales",)
+    await refused(feed.read(), ErrorCode.POSITION_EXPIRED)
+
+
+async def test_a_feed_of_two_collections_continues_after_a_rename_that_changes_their_order(shop):
+    await set_images(shop, "items", "orders")
+    feed = await Feed(shop.node, "items", "orders").open()
+    await shop.put("items/a")
+    await rename(shop, "items", "wares")
+    await shop.put("orders/b")
+    feed.names = ("orders", "wares")
+    assert [change.key for change in await feed.drain()] == ["a", "b"]
+
+
+@pytest.mark.parametrize("key", [None, "key"])
+@pytest.mark.parametrize("is_constrained", [False, True])
+async def test_a_batch_that_has_begun_stays_in_its_collection(monkeypatch, is_constrained, key):
+    async with shop_on_one_node() as shop:
+        await set_images(shop, "orders", on=is_constrained)
+        gateway, rows = shop.node.gateway, {f"k{n}": {} for n in range(20)}
+        propose, run = gateway.writes.propose, gateway.transaction_service.run
+
+        async def then_rename(first):
+            result = await first
+            if "sales" not in shop.node.catalog.collections["app"]:
+                await rename(shop, "orders", "sales")
+            return result
+
+        async def one_shard_first(commands):
+            return await then_rename(propose(commands[:1])) + await propose(commands[1:])
+
+        if is_constrained:
+            monkeypatch.setattr(transactions, "_CHUNK_ITEMS", 4)
+            gateway.transaction_service.run = lambda *arguments: then_rename(run(*arguments))
+        else:
+            gateway.writes.propose = one_shard_first
+
+        assert not await shop.batch({f"orders/{name}": row for name, row in rows.items()}, key)
+        assert await shop.rows("sales") == rows
+        assert list(shop.node.catalog.collections["app"]) == ["sales"]

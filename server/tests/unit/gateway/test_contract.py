@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import asyncio
 from contextlib import suppress
+from functools import wraps
 
 import msgspec
 import orjson
@@ -26,6 +27,7 @@ from themis_server.coordinator.documents.updater import DocumentUpdate, Document
 from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
+from themis_server.gateway.bindings import is_collection_replaced
 from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.feed.batch import ChangeFilter
@@ -74,6 +76,21 @@ def generation(stored):
 
 async def session_of(node):
     return node.gateway.read_session(STRONG), query_collection(await node.collection(USERS))
+
+
+def restarting(read):
+    """Start again after a replacement or a conversion, as the query manager does."""
+
+    @wraps(read)
+    async def run(node):
+        try:
+            return await read(node)
+        except ThemisServerError as error:
+            if not is_collection_replaced(error) and error.code != ErrorCode.NAMESPACE_CONVERTING:
+                raise
+        return await read(node)
+
+    return run
 
 
 async def get(node):
@@ -126,6 +143,7 @@ async def points(node):
     return series[0].points.fields["n"].values[-1] if series else None
 
 
+@restarting
 async def query_fetch(node):
     session, collection = await session_of(node)
     return generation((await session.fetch(collection, KEY))[0])
@@ -137,13 +155,12 @@ async def query_fetch_local(node):
     return DECLINED if found is None else generation(found[0])
 
 
+@restarting
 async def query_scan(node):
     session, collection = await session_of(node)
-    while collection is not None:
-        pages = [await session.scan_page(collection.id, group, None, 10, 1000) for group in GROUPS]
-        total = sum(len(pairs) for pairs, _ in pages)
-        collection = await session.end_scan(collection, GROUPS, found_any=total > 0)
-    return total
+    pages = [await session.scan_page(collection.id, group, None, 10, 1000) for group in GROUPS]
+    await session.end_scan(collection, GROUPS)
+    return sum(len(pairs) for pairs, _ in pages)
 
 
 async def query_scatter(node):
@@ -152,6 +169,7 @@ async def query_scatter(node):
     return await query_scan(node) if found.status else len(found.values)
 
 
+@restarting
 async def query_scatter_then_fetch(node):
     session, collection = await session_of(node)
     for probe in (ScanProbe(collection.id, is_count=True), KeyProbe(collection, (KEY,))):
@@ -165,6 +183,7 @@ async def query_probe(node):
     return await query_scatter(node)
 
 
+@restarting
 async def query_count(node):
     session, collection = await session_of(node)
     return await session.count(collection, GROUPS)
@@ -182,13 +201,15 @@ async def query_read_local(node):
     return DECLINED
 
 
+@restarting
 async def query_snapshot(node):
     """As a worker does, which reads the node's files."""
     session, collection = await session_of(node)
     if await session.await_local_barriers(LocalState(node.me.node_id, node.state), GROUPS, 1.0) < SHARDS:
         return DECLINED
     total = sum(len(list(node.state.scan(*keys.entity_range(group, collection.id)))) for group in GROUPS)
-    return total if await session.end_scan(collection, GROUPS, found_any=total > 0) is None else DECLINED
+    await session.end_scan(collection, GROUPS)
+    return total
 
 
 async def unique_lookup(node):

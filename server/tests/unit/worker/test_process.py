@@ -215,7 +215,7 @@ def test_pages_are_prefetched_from_two_shards_at_a_time_and_come_in_shard_order(
         node.send(make_reply(second.number, Page([(b"m" * 16, b"b")], False)))
         end = node.receive()
         assert isinstance(end, EndScan)
-        assert (end.collection, end.found) == (ITEMS, True)
+        assert end.collection == ITEMS
         node.send(make_reply(end.number, None))
         assert _json(node.receive()) == ["a", "c", "b"]
 

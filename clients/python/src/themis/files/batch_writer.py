@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from datetime import datetime
 from threading import Event
 from typing import Any, Final, Literal, NamedTuple, TypeAlias, TypeVar
 
@@ -16,6 +17,7 @@ from themis import (
     EncodingError,
     ForeignKeyViolation,
     InvalidUrn,
+    NotFound,
     OutcomeUnknown,
     PreconditionFailed,
     ThemisClient,
@@ -29,6 +31,7 @@ from themis import (
 )
 from themis._generated.models import Model
 from themis.files.constraints import Constraints, uuid_of
+from themis.files.errors import FileError
 from themis.files.reader import is_list, is_object
 from themis.files.series import points_to_series
 
@@ -80,11 +83,19 @@ class BatchWriter:
         collection: The collection's name.
         duplicates: What to do with a document whose key already exists.
         constraints: Those of the collection.
+        created_at: When the collection was created. If given, a write fails once its name denotes another one.
     """
 
     def __init__(
-        self, client: ThemisClient, model: Model, collection: str, duplicates: DuplicatePolicy, constraints: Constraints
+        self,
+        client: ThemisClient,
+        model: Model,
+        collection: str,
+        duplicates: DuplicatePolicy,
+        constraints: Constraints,
+        created_at: datetime | None = None,
     ) -> None:
+        self._created_at = created_at
         self.constraints = constraints
         self.has_met_orphans = False
         self._client, self._collection = client, collection
@@ -143,6 +154,22 @@ class BatchWriter:
         )
 
     def _retry(self, write: Callable[[], _T]) -> _T:
+        result = self._repeat(write)
+        # Unlike the id, the time of creation outlasts a conversion, as an import does.
+        if self._created_at is not None and self._repeat(self._current_creation) != self._created_at:
+            raise FileError(
+                f"The collection {self._collection} was renamed, dropped or replaced during the import. The last rows "
+                "may be in the collection that has its name now; check both, and import the file again."
+            )
+        return result
+
+    def _current_creation(self) -> datetime | None:
+        try:
+            return self._client.get_collection(self._collection).created_at
+        except NotFound:
+            return None
+
+    def _repeat(self, write: Callable[[], _T]) -> _T:
         deadline = time.monotonic() + _RETRY_TIMEOUT_S
         while True:
             try:

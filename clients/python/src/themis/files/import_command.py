@@ -292,7 +292,14 @@ def _load(options: argparse.Namespace, job: _Job, *, has_rejects: bool) -> Impor
         done, _ = checkpoint.read()
         if done:
             print(f"{source.name}: resuming an interrupted import after row {done:,}", file=sys.stderr)
-        writer = BatchWriter(client, destination.model, collection.name, options.on_duplicate, destination.constraints)
+        writer = BatchWriter(
+            client,
+            destination.model,
+            collection.name,
+            options.on_duplicate,
+            destination.constraints,
+            collection.created_at,
+        )
         progress = report.Progress(source.name, source.fraction_read)
         with (
             _reject_sink(options.rejects, source.name, append=has_rejects or done > 0) as reject,

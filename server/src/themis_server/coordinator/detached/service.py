@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import secrets
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Final
 
 import msgspec
@@ -83,6 +84,8 @@ class DetachedQueries:
         """Start a query, once per idempotency key. Return its status, and whether an earlier request started it."""
         self._gateway.require(Feature.DETACHED_QUERIES)
         await self._access.require(request.principal, "reader", request.namespace)
+        with suppress(ThemisServerError):  # it cannot start again, but runs on the cached catalog during an outage
+            await self._gateway.resolver.await_current()
         query_id = f"detached-{digest(key or secrets.token_hex()).hex()}"
         request_digest = digest(repr((request.namespace, request.text, request.params)))
         # Readers start these too, and must not use up the room of the namespace's writers.

@@ -124,6 +124,7 @@ class _FileLoader:
                 destination.collection.name,
                 or_default(options.on_duplicate, "fail"),
                 destination.constraints,
+                destination.collection.created_at,
             ),
             None,
             lambda reject: self._rejects.add(convert.row_of(reject)),

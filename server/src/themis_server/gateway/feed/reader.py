@@ -148,7 +148,8 @@ class FeedReader:
         is_current = False
         while True:
             handles = [await self._resolver.resolve(context, name, Action.READ) for name in names]
-            error = _refusal([handle.collection for handle in handles], position)
+            collections = [handle.collection for handle in handles]
+            error = self._foreign_position(collections, position) or _refusal(collections, position)
             inactive = [handle.collection for handle in handles if handle.collection.awaits_log]
             if error is None and not inactive:
                 return handles
@@ -159,6 +160,18 @@ class FeedReader:
                 raise error
             else:
                 await self._logs.activate(inactive[0].id)
+
+    def _foreign_position(
+        self, collections: Sequence[Collection], position: Position | None
+    ) -> ThemisServerError | None:
+        """Return invalid_position for that of another feed. If that feed was renamed or is gone, it may be this one."""
+        namespace, names = _feed_name(collections)
+        if position is None or position.has_name(namespace, names):
+            return None
+        owners = self._resolver.owners((position.collection,) if position.log is None else position.log.logs)
+        if not owners or not position.has_name(*_feed_name(owners)):
+            return None
+        return invalid_position(f"the position belongs to another collection than {namespace}/{names}")
 
     async def _begin(self, collections: Sequence[Collection], since: str) -> Position:
         if collections[0].log_ids:
@@ -368,16 +381,19 @@ def _safe_version(results: Iterable[FeedResult], places: _Places) -> float:
     return min(before_a_move, default=math.inf)
 
 
+def _feed_name(collections: Sequence[Collection]) -> tuple[str, str]:
+    return collections[0].namespace, ",".join([one.name for one in collections])
+
+
 def _refusal(collections: Sequence[Collection], position: Position | None) -> ThemisServerError | None:
-    namespace, names = collections[0].namespace, ",".join([one.name for one in collections])
-    if position is not None and not position.has_name(namespace, names):
-        has_same_others = len(collections) == 1 if position.log is None else position.log.logs == logs_of(collections)
-        if not (position.belongs_to(collections[0]) and has_same_others):  # otherwise one was renamed
-            return positions.invalid_position(f"the position belongs to another collection than {namespace}/{names}")
+    # A rename can change which collection is the first.
+    first = next((one for one in collections if position is not None and position.belongs_to(one)), collections[0])
     for collection in collections:
-        if (error := _why_unreadable(collection, position if collection is collections[0] else None)) is not None:
+        if (error := _why_unreadable(collection, position if collection is first else None)) is not None:
             return error
-    if position is not None and position.log is not None and position.log.logs != logs_of(collections):
+    if position is not None and position.log is None and len(collections) > 1:
+        return invalid_position("the position belongs to the feed of a single collection")
+    if position is not None and position.log is not None and set(position.log.logs) != set(logs_of(collections)):
         return position_expired(
             "the change images after the position are gone: change_images was turned off, a collection was replaced, "
             "or the cluster was recovered"
@@ -395,7 +411,9 @@ def _why_unreadable(collection: Collection, position: Position | None) -> Themis
             return position_expired(f"the position is older than the conversion of {name} to another placement")
         if collection.record.is_truncated and position.created_ms == collection.record.created_ms:
             return position_expired(f"{name} was truncated after the position")
-        return position_expired(f"{name} was dropped and created again, or the position is from another cluster")
+        return position_expired(
+            f"{name} was dropped and created again or otherwise replaced, or the position is from another cluster"
+        )
     if collection.record.model == "timeseries":
         detail = f"{name} holds time series, whose points have no change feed; query them by time instead"
         return ThemisServerError(ErrorCode.CHANGE_FEED_UNAVAILABLE, detail)

@@ -14,6 +14,7 @@ from numpy.typing import NDArray
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, outcome_unknown
+from themis_server.gateway.bindings import batch_bindings
 from themis_server.gateway.commands import ABSENT, rules_too_old
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
@@ -148,6 +149,7 @@ class PointWriter:
         """
         self._router.require(Feature.POINTS)
         prefix = UrnPrefix(MODEL, namespace, collection).text
+        context = msgspec.structs.replace(context, bindings=batch_bindings())
         handle = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
         days = handle.collection.record.options.points_retention_days
         earliest = retained_from(days, self._clock.unix_ms())
@@ -294,11 +296,13 @@ class PointWriter:
             for cached in wave[shard_id].series.values():
                 cached.exists = status == Status.APPENDED
             provenance.add_write(node_id, shard_id, version or mutated.version)
-            if status == Status.RULES_TOO_OLD:
+            if status == Status.APPENDED:
+                handle.bind()
+            elif status == Status.RULES_TOO_OLD:
                 failure = failure or rules_too_old()
             elif status == Status.COLLECTION_DROPPED:
                 rejection = collection_not_found(collection.namespace, collection.name)
-            elif status != Status.APPENDED:  # the series was deleted; the next attempt creates it again
+            else:  # the series was deleted; the next attempt creates it again
                 rejection = rejection or _incomplete()
         if failure is not None:
             raise failure

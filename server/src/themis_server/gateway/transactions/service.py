@@ -260,6 +260,9 @@ class TransactionService:
                 await self._former_keys.require_unused(key, entities, self._now_ms(), options.part)
             if (report := await self._attempt(attempts, request, provenance)) is None:
                 raise ItemsFailedError
+            if options.independent and context.bindings is not None:
+                for handle in {handle.name: handle for handle, _ in request.items}.values():
+                    handle.bind()
             return report
 
         return await attempts.run(attempt, partial(self._recover, attempts, request))
