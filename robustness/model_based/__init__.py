@@ -8,6 +8,7 @@ Real nodes and a model in plain Python get the same random writes, and must give
     related.py     the collections with constraints; catalog.py changes those, scenario.py has their steps
     transactions.py  writes to several collections; feed.py follows the change feed
     statements.py  writes whose rows depend on each other; thresholds.py makes them large for the nodes
+    races.py       renames, truncates, conversions and restores during statements and draws from a sequence
     oracle.py      whether the model allows a result; parts.py, what a large statement leaves behind
     nodes.py       the cluster and its faults; client.py speaks to it
     session.py     carries out one read or write on both sides; run.py schedules them

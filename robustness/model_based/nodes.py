@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import subprocess
 import threading
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -14,13 +15,15 @@ from robustness.model_based.data import NAMESPACE
 from robustness.placement import Placement, create_namespace, verify_placement
 from robustness.probe import ask
 from robustness.undo import Undo
-from tools import ports
+from tools import ports, tree
 from tools.cluster import forming
+from tools.cluster.state import ClusterError
 
 Fault = Literal["kill", "pause", "stop"]
 
 _SHARDS: Final = 6
 _METRICS_TIMEOUT_S: Final = 30.0
+_ADMIN_TIMEOUT_S: Final = 300.0
 _SETTINGS: Final = {"query.runtime_max_s": "120"}
 """Time is not what is judged, and the machine may be busy."""
 
@@ -40,6 +43,15 @@ class Nodes:
         """Return the URL of the node with a number, or of the next one if that is down."""
         node = self.all[number % len(self.all)]
         return (self.all[(number + 1) % len(self.all)] if node is self._down else node).endpoint
+
+    def admin(self, number: int, *arguments: str) -> None:
+        """Run `themis-admin` against a node; raises `ClusterError`."""
+        command = [str(tree.VENV / "bin" / "themis-admin"), *arguments, "--endpoint", self.endpoint(number)]
+        done = subprocess.run(
+            command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=_ADMIN_TIMEOUT_S, check=False
+        )
+        if done.returncode:
+            raise ClusterError(f"themis-admin {' '.join(arguments)} failed: {done.stderr}")
 
     def read_metrics(self) -> None:
         """Add the counters of the running nodes to the coverage: they are lost when a node ends."""

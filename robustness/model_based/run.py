@@ -26,6 +26,7 @@ from robustness.model_based.data import ITEMS, LABELS, LINKS, NOTES, TABLE, Coll
 from robustness.model_based.families import FAMILIES, LARGE_FAMILIES, LONG_RUN_FAMILIES, SMALL_FAMILIES, Family
 from robustness.model_based.feed import Follower
 from robustness.model_based.nodes import Fault, Nodes
+from robustness.model_based.races import KINDS, Kind, Race
 from robustness.model_based.related import RELATED, UNIQUE_INDEXES
 from robustness.model_based.scenario import Scenario, Step
 from robustness.model_based.session import Mismatch, Session
@@ -47,16 +48,19 @@ class Length(NamedTuple):
     large_families: Mapping[str, Family]
     large_every: int = 1
     small_families: Mapping[str, Family] = SMALL_FAMILIES
+    races: Sequence[bool] = ()
+    """For each race of a kind, whether its statement writes in parts."""
 
 
 LENGTHS: Final = {
     "small": Length(3, {}),
-    "short": Length(2, LARGE_FAMILIES, 2),
-    "long": Length(10, {**LARGE_FAMILIES, **LONG_RUN_FAMILIES}, 4),
+    "short": Length(2, LARGE_FAMILIES, 2, races=(False,)),
+    "long": Length(10, {**LARGE_FAMILIES, **LONG_RUN_FAMILIES}, 4, races=(False, False, True)),
     "writes": Length(10, {}, small_families={}),
     "brief": Length(1, {}, small_families={}),
+    "races": Length(0, {}, small_families={}, races=(False, True)),
 }
-"""`small` has no large collections, so it cannot reach every path. `writes` and `brief` have no query families."""
+"""`small` has no large collections, so it cannot reach every path. The last three have no query families."""
 
 
 @dataclass(frozen=True)
@@ -137,6 +141,15 @@ class Run:
                 self._do(step)
             self._nodes.heal()
             self._do(self._catch_up)
+
+    def races(self) -> None:
+        """Change collections while statements run on them."""
+        if self.session.release >= (0, 5):
+            for is_large, kind in itertools.product(self._length.races, KINDS):
+                self._do(partial(self._race, kind, is_large=is_large))
+
+    def _race(self, kind: Kind, random: Random, *, is_large: bool) -> None:
+        Race(self.session, self._nodes, kind, random, is_large=is_large).run()
 
     def rounds_until(self, is_over: Callable[[], bool]) -> None:
         """Run rounds without faults of their own, until told to stop."""
@@ -408,6 +421,7 @@ def run(options: Options) -> str:
                     steps.reach_missing_outcomes()
                 if options.low_thresholds:
                     steps.reach_missing_large_outcomes()
+                steps.races()
                 steps.compare_contents()
             except (Mismatch, StartFailed, TimeoutError) as error:
                 raise _failure(options, steps.steps_done, str(error)) from error

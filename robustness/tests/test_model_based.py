@@ -6,7 +6,7 @@ import pytest
 
 from robustness.model_based.coverage import PLANTED_FAULTS, PLANTED_WRITE_FAULTS
 from robustness.model_based.run import Failure, Options, run
-from tools import matrices
+from tools import matrices, previous
 
 SEED = 1
 
@@ -34,3 +34,16 @@ def test_a_planted_fault_is_reported_with_the_command_that_replays_it(fault: str
 def test_a_fault_in_transactions_constraints_snapshots_or_the_feed_is_found(fault: str) -> None:
     with pytest.raises(Failure, match=r"\n  model: "):
         run(Options(SEED, length="writes", planted=fault))
+
+
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize("nodes", [pytest.param(1, marks=pytest.mark.slow), pytest.param(5, marks=pytest.mark.full)])
+def test_statements_and_sequences_outlast_changes_of_their_collections(nodes: int) -> None:
+    assert "race restore: 2" in run(Options(SEED, nodes, "races"))
+
+
+@pytest.mark.timeout(900)
+@pytest.mark.full
+def test_the_races_find_the_faults_of_release_0_5() -> None:
+    with pytest.raises(Failure, match=r"no serial order|repeats a number|invalid_position"):
+        run(Options(SEED, length="races", program=previous.prepare().program))
