@@ -29,6 +29,10 @@ Evaluator: TypeAlias = Callable[[Mapping[str, Any]], Any]
 class _SilentRun:
     """Takes the place of a `Run`. It has no clock, randomness or store, and nobody to warn."""
 
+    orders_by_value: Final = False
+    mismatch: object = None
+    """Comparisons set it; no index entry depends on it."""
+
     def warn(self, _number: Number, _detail: str) -> None:
         """Return null, the value of an expression that warns."""
 
