@@ -1040,8 +1040,8 @@
 - name: oidc-unverified-email
   about: "An unverified e-mail address is believed."
   file: themis_server/admin/oidc_tokens.py
-  find: "if name == \"email\" and"
-  replace: "if False and"
+  find: " and not settings.trust_unverified_email:"
+  replace: " and False:"
   cases:
   - unit/admin/test_oidc_validation.py::test_an_unverified_address_gives_no_name_or_grant
 

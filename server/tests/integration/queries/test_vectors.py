@@ -178,12 +178,12 @@ def mixed(shop: Asking) -> None:
 @pytest.mark.usefixtures("mixed")
 @pytest.mark.parametrize("metric", ["cosine", "dot", "l2"])
 def test_an_inline_search_finds_what_a_worker_finds(shop: Asking, metric: str) -> None:
-    filters: list[dict[str, Any]] = [{}, {"x": "few"}, {"x": 1, "y": {"$ne": None}}, {"x": {"$gt": None}}]
+    filters: list[dict[str, Any]] = [{}, {"x": "few"}, {"x": 1, "y": {"$ne": None}}]
     filters += [{"x": {how: value}} for how in ("$eq", "$ne") for value in (None, True, 1, "1")]
     filters += [{"x": {how: value}} for how in ("$gte", "$lte") for value in (None, True)]
     filters += [{"x": {"$in": [True, 0, "é"]}}, {"x": {"$nin": [None, 1]}}, {"y.a": None}, {"x": {"$nin": "é"}}]
     # After an empty result or a warning (a number is compared with "1"), a worker checks that there are vectors.
-    by_worker: list[dict[str, Any]] = [{"x": "nothing"}, {"x": {"$gt": True}}, {"x": {"$lt": 1}}]
+    by_worker: list[dict[str, Any]] = [{"x": "nothing"}, {"x": {"$gt": None}}, {"x": {"$gt": True}}, {"x": {"$lt": 1}}]
     by_worker += [{"x": {how: value}} for how in ("$gt", "$gte", "$lte") for value in (1, "1")]
     by_worker += [{"$and": [{"x": {"$gte": 0}}, {"y": {"$lt": "z"}}]}]
 
