@@ -222,7 +222,7 @@ class _Emitter:
         if _is_urn(argument):
             return f"as_urn({name})"
         if argument.name in _LIKE_DOCUMENTS:
-            return f"encode_values(self._core, {name}, {name!r})"
+            return f"encode_{'filter' if argument.name == 'filter' else 'values'}(self._core, {name}, {name!r})"
         if isinstance(argument.type, Array) and isinstance(argument.type.item, Scalar):
             return f"as_builtin({name})"
         kind = argument.type
@@ -289,7 +289,7 @@ _IMPORTS: Final = {
     "themis.points": ("resolve_collection_arguments", "decode_series"),
     "themis.provisioning": ("has_expressions", "or_existing", "until_converted", "until_ready"),
     "themis.schemas": ("Shape", "to_json_schema"),
-    "themis.arguments": ("encode_values", "namespace_of", "read_options", "resolve_alias"),
+    "themis.arguments": ("encode_filter", "encode_values", "namespace_of", "read_options", "resolve_alias"),
     "themis.urn": ("Urn",),
 }
 

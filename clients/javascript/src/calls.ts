@@ -7,6 +7,7 @@
 
 import { type Operation, type OperationId, OPERATIONS } from "./_generated/operations.js";
 import { type Call, type CallReply, type ClientCore, perform } from "./core.js";
+import { encodeFilter, matchingToSend } from "./filters.js";
 import { type ReadConsistency, STRONG } from "./consistency.js";
 import { ApiError, ConfigurationError, EncodingError } from "./errors.js";
 import type { DecimalDecoding } from "./exact_json_reader.js";
@@ -58,7 +59,7 @@ export async function invokeRaw(
   const operation = OPERATIONS[operationId];
   const key = operation.isKeyed ? keyHeader(core, options.idempotencyKey) : {};
   const read = operation.isRead ? core.options.read.withOverrides(options) : STRONG;
-  const { body } = parts;
+  const body = operationId === "vectorSearch" ? withEncodedFilter(core, parts.body) : parts.body;
   const namespace = operation.path.includes("{namespace}")
     ? (parts.path?.["namespace"] ?? namespaceOf(core, options.namespace))
     : body?.["namespace"];
@@ -73,6 +74,18 @@ export async function invokeRaw(
     namespace: typeof namespace === "string" ? namespace : undefined,
     ...overrides,
   });
+}
+
+function withEncodedFilter(core: ClientCore, body: RequestParts["body"]): RequestParts["body"] {
+  if (body?.["filter"] === undefined || body["filter"] === null) {
+    return body;
+  }
+  const filter = encodeFilter(body["filter"], core.options.formats);
+  return {
+    ...body,
+    filter,
+    array_matching: matchingToSend(body["array_matching"] ?? core.options.arrayMatching, filter),
+  };
 }
 
 /** Fetches all pages of a listing within one timeout. */

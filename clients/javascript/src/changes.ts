@@ -10,7 +10,8 @@ import { invoke, limitsOf, namespaceOf } from "./calls.js";
 import type { ClientCore } from "./core.js";
 import type { Document } from "./entities.js";
 import { ApiError, ConfigurationError, TimeoutError, TransportError } from "./errors.js";
-import { encodeStrict } from "./json.js";
+import type { ArrayMatchingOption } from "./document_queries.js";
+import { encodeFilter, matchingToSend } from "./filters.js";
 import { CALL_OPTIONS } from "./option_names.js";
 import type { CallOptions, NamespaceOption } from "./options.js";
 import { parseDocument, type Schema } from "./schema.js";
@@ -25,7 +26,7 @@ const WAIT_MS = 5000;
 const RECONNECT_MS = 250;
 
 /** Options of `changes`. `timeout` limits how long the feed tries to reconnect. */
-export interface ChangeFeedOptions extends CallOptions {
+export interface ChangeFeedOptions extends CallOptions, ArrayMatchingOption {
   /** "start" (every existing document as a put, then the changes), "now" (the default), or a saved position. */
   readonly since?: string;
   /** Only changes of these types. */
@@ -88,7 +89,16 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
     options: ChangeFeedOptions & NamespaceOption,
     type?: Schema<T>,
   ) {
-    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "since", "types", "keyPrefix", "filter", "follow"]);
+    checkOptionNames(options, [
+      ...CALL_OPTIONS,
+      "namespace",
+      "since",
+      "types",
+      "keyPrefix",
+      "filter",
+      "arrayMatching",
+      "follow",
+    ]);
     const { since = "now", types, keyPrefix, filter, follow = true } = options;
     if (!isText(since) || since === "") {
       throw new ConfigurationError('since must be "start", "now" or a position');
@@ -109,10 +119,12 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
       throw new ConfigurationError("a change feed needs at least one collection");
     }
     this.#collection = first;
+    const condition = filter === undefined ? undefined : encodeFilter(filter, core.options.formats);
     this.#filters = {
       types: types?.join(","),
       key_prefix: keyPrefix,
-      filter: filter === undefined ? undefined : encodeStrict(filter, core.options.formats),
+      filter: condition?.text,
+      array_matching: matchingToSend(options.arrayMatching ?? core.options.arrayMatching, condition),
       with: others.length > 0 ? others.join(",") : undefined,
     };
     this.#follow = follow;

@@ -21,6 +21,8 @@ import {
   type DocumentUpdate,
   executeRequest,
   type FieldsOption,
+  type ArrayMatchingOption,
+  type ProjectionOption,
   type FindOneOptions,
   type FindOptions,
 } from "./document_queries.js";
@@ -129,7 +131,7 @@ export class CollectionHandle<
     this.#model = model ?? "document";
     // Also validates the names.
     this.#locate = keyResolver(this.#model, namespace, name);
-    this.#queries = new DocumentQueries(core.options.formats, collection, type, {
+    this.#queries = new DocumentQueries(core.options, collection, type, {
       optionNames: { read: READ_OPTIONS, write: WRITE_OPTIONS },
       execute: (request, options) => {
         this.#detectModel(request.keys[0]);
@@ -312,6 +314,11 @@ export class CollectionHandle<
     filter: Filter<T> | undefined,
     options: FindOptions<T> & FieldsOption<P> & ReadOptions,
   ): Promise<DocumentPage<Projection<Stored<T>, P | "_key">>>;
+  /** Find the documents that match a filter, with some fields excluded or sliced. */
+  find(
+    filter: Filter<T> | undefined,
+    options: FindOptions<T> & ProjectionOption<T> & ReadOptions,
+  ): Promise<DocumentPage<Partial<Stored<T>>>>;
   /**
    * Find the documents that match a filter: all of them, or with `limit` one page and a cursor to the next.
    *
@@ -331,6 +338,11 @@ export class CollectionHandle<
     filter: Filter<T> | undefined,
     options: FindOneOptions<T> & FieldsOption<P> & ReadOptions,
   ): Promise<Projection<Stored<T>, P | "_key"> | null>;
+  /** Find the first document that matches a filter, with some fields excluded or sliced. */
+  findOne(
+    filter: Filter<T> | undefined,
+    options: FindOneOptions<T> & ProjectionOption<T> & ReadOptions,
+  ): Promise<Partial<Stored<T>> | null>;
   /** Find the first document that matches a filter, or null. */
   findOne(filter?: Filter<T>, options?: FindOneOptions<T> & ReadOptions): Promise<Stored<T> | null>;
   findOne(filter: unknown = {}, options: object = {}): Promise<unknown> {
@@ -349,23 +361,27 @@ export class CollectionHandle<
   update(
     key: DocumentKey,
     changes: DocumentUpdate<T>,
-    options: Pick<DocumentUpdate<T>, "ifMatch" | "upsert"> & WriteOptions = {},
+    options: Pick<DocumentUpdate<T>, "ifMatch" | "upsert"> & ArrayMatchingOption & WriteOptions = {},
   ): Promise<Stored<T>> {
     return this.#queries.update(key, changes, options) as Promise<Stored<T>>;
   }
 
   /** Update all documents that match a non-empty filter, and return their number. */
-  updateWhere(filter: Filter<T>, changes: UpdateOperators<T>, options: WriteOptions = {}): Promise<number> {
+  updateWhere(
+    filter: Filter<T>,
+    changes: UpdateOperators<T>,
+    options: WriteOptions & ArrayMatchingOption = {},
+  ): Promise<number> {
     return this.#queries.updateWhere(filter, changes, options);
   }
 
   /** Delete all documents that match a non-empty filter, and return their number. */
-  deleteWhere(filter: Filter<T>, options: WriteOptions = {}): Promise<number> {
+  deleteWhere(filter: Filter<T>, options: WriteOptions & ArrayMatchingOption = {}): Promise<number> {
     return this.#queries.deleteWhere(filter, options);
   }
 
   /** Count the documents that match a filter, or all of them. Returns 0 if the collection does not exist. */
-  count(filter?: Filter<T>, options?: ReadOptions): Promise<number>;
+  count(filter?: Filter<T>, options?: ReadOptions & ArrayMatchingOption): Promise<number>;
   /**
    * Count all documents. A single argument that has only `timeout`, `signal`, `consistency` or `maxLagMs` is the options.
    * To filter by a field with such a name, pass a second argument.

@@ -1,23 +1,38 @@
 /** Reads and writes by filter, shared by plain and transactional handles. The server translates them to AQL. */
 
-import type { QueryWarning } from "./_generated/models.js";
+import type { ArrayMatching, QueryWarning } from "./_generated/models.js";
 import type { CollectionRef, DocumentKey, KeyResolver } from "./addresses.js";
 import { hasDefaultTimeout, type InvokeOptions, invokeRaw, omitUndefined, withUpgradeHint } from "./calls.js";
 import type { CallReply, ClientCore } from "./core.js";
-import type { FieldValues, SortField, UpdateOperators } from "./document_types.js";
+import type { FieldValues, ProjectionMapping, SortOrder, UpdateOperators } from "./document_types.js";
 import { checkVersion, type Document, type Version } from "./entities.js";
-import type { ValueFormats } from "./formats.js";
+import { encodeFilter, matchingToSend, sortPaths } from "./filters.js";
 import { warn } from "./hooks.js";
 import { encodeStrict, RawJson } from "./json.js";
+import type { ResolvedOptions } from "./options.js";
 import { query, type QueryResult, sessionRead } from "./queries.js";
 import { parseRow, type Schema } from "./schema.js";
 import { isObject } from "./shapes.js";
 import { bindOptions, checkOptionNames, invalidArgument } from "./validation.js";
 
+/** Option of the calls that take a filter or a `pull`. */
+export interface ArrayMatchingOption {
+  /** How arrays are matched; see the client's option, which is the default. */
+  readonly arrayMatching?: ArrayMatching | undefined;
+}
+
 /** Options of `findOne`. */
-export interface FindOneOptions<T> {
-  /** The fields to sort by, such as `"-created"` or `["city", "-age"]`. `_key` breaks ties. */
-  readonly sort?: SortField<T> | readonly SortField<T>[] | undefined;
+export interface FindOneOptions<T> extends ArrayMatchingOption {
+  /** The fields to sort by, such as `"-created"`, `["city", "-age"]` or `{ age: -1 }`. `_key` breaks ties. */
+  readonly sort?: SortOrder<T> | undefined;
+  /** The number of matches to leave out first. Unlike `after`, it takes time for each. */
+  readonly skip?: number | undefined;
+}
+
+/** Option of `find` and `findOne` that includes, excludes or slices fields. */
+export interface ProjectionOption<T> {
+  /** Such as `{ password: 0, log: { $slice: -5 } }`. Partial documents are not parsed with the handle's `type`. */
+  readonly fields: ProjectionMapping<T>;
 }
 
 /** Options of `find`. */
@@ -76,29 +91,35 @@ const OPERATORS = ["set", "unset", "inc", "min", "max", "push", "addToSet", "pul
 
 /** Builds the requests of one collection, and decodes their results. */
 export class DocumentQueries {
-  readonly #formats: ValueFormats;
+  readonly #client: ResolvedOptions;
   readonly #collection: CollectionRef;
   readonly #type: Schema<object> | undefined;
   readonly #executor: DocumentExecutor;
 
   constructor(
-    formats: ValueFormats,
+    client: ResolvedOptions,
     collection: CollectionRef,
     type: Schema<object> | undefined,
     executor: DocumentExecutor,
   ) {
-    this.#formats = formats;
+    this.#client = client;
     this.#collection = collection;
     this.#type = type;
     this.#executor = executor;
   }
 
   async find(filter: unknown, options: object): Promise<DocumentPage<unknown>> {
-    const { sort, fields, limit, after } = this.#check("read", options, ["sort", "fields", "limit", "after"]);
-    const body = { op: "find", filter: this.#filter(filter), sort: toList(sort), fields: toList(fields), limit, after };
+    const { sort, fields, skip, limit, after } = this.#check("read", options, [
+      "sort",
+      "fields",
+      "skip",
+      "limit",
+      "after",
+    ]);
+    const body = { op: "find", filter: this.#filter(filter), ...shapeOf(sort, fields, skip), limit, after };
     const { results, next = null, warnings } = await this.#execute("read", "find", body, options);
     logWarnings(warnings);
-    const type = body.fields === undefined ? this.#type : undefined;
+    const type = isPartial(body) ? undefined : this.#type;
     const documents = type === undefined ? results : await Promise.all(results.map((row) => parseRow(row, type)));
     // Non-enumerable, so that a page compares equal to a plain array.
     return Object.defineProperties(documents, {
@@ -108,10 +129,10 @@ export class DocumentQueries {
   }
 
   async findOne(filter: unknown, options: object): Promise<unknown> {
-    const { sort, fields } = this.#check("read", options, ["sort", "fields"]);
-    const body = { op: "find_one", filter: this.#filter(filter), sort: toList(sort), fields: toList(fields) };
+    const { sort, fields, skip } = this.#check("read", options, ["sort", "fields", "skip"]);
+    const body = { op: "find_one", filter: this.#filter(filter), ...shapeOf(sort, fields, skip) };
     const row = firstRow(await this.#execute("read", "findOne", body, options));
-    return row === null || body.fields !== undefined ? row : parseRow(row, this.#type);
+    return row === null || isPartial(body) ? row : parseRow(row, this.#type);
   }
 
   async count(filter: unknown, options: object): Promise<number> {
@@ -130,7 +151,7 @@ export class DocumentQueries {
     );
     const body = {
       op: "update",
-      changes: this.#changes(changes),
+      ...this.#changes(changes),
       if_match: ifMatch === undefined ? undefined : checkVersion(ifMatch, "ifMatch", 0),
       upsert,
       model: upsert === true ? this.#collection.model : undefined,
@@ -143,7 +164,7 @@ export class DocumentQueries {
     const body = {
       op: "update_where",
       filter: this.#filter(filter),
-      changes: this.#changes(checkOptionNames(changes, OPERATORS)),
+      ...this.#changes(checkOptionNames(changes, OPERATORS)),
     };
     return firstRow(await this.#execute("write", "updateWhere", body, options)) as number;
   }
@@ -155,31 +176,35 @@ export class DocumentQueries {
   }
 
   #check(kind: DocumentRequest["kind"], options: object, names: readonly string[]): Document {
-    return checkOptionNames(options as Document, [...names, ...this.#executor.optionNames[kind]]);
+    return checkOptionNames(options as Document, [...names, "arrayMatching", ...this.#executor.optionNames[kind]]);
   }
 
   #filter(filter: unknown): RawJson {
     if (!isObject(filter)) {
       throw invalidArgument("filter", "an object", filter);
     }
-    return new RawJson(encodeStrict(filter, this.#formats));
+    return encodeFilter(filter, this.#client.formats);
   }
 
-  #changes(changes: object): RawJson {
-    const { set, unset, inc, min, max, push, pull, addToSet, setOnInsert } = changes as Document;
+  #changes(changes: object): { changes: RawJson; pull: RawJson | undefined } {
+    const { set, unset, inc, min, max, push, pull: pulled, addToSet, setOnInsert } = changes as Document;
+    const pull = pulled === undefined || pulled === null ? undefined : encodeFilter(pulled, this.#client.formats);
     const operators = { set, unset, inc, min, max, push, pull, add_to_set: addToSet, set_on_insert: setOnInsert };
-    return new RawJson(encodeStrict(omitUndefined(operators), this.#formats));
+    return { changes: new RawJson(encodeStrict(omitUndefined(operators), this.#client.formats)), pull };
   }
 
   #execute(
     kind: DocumentRequest["kind"],
     method: string,
-    fields: Document,
-    options: object,
+    { pull, ...fields }: Document & { filter?: RawJson; pull?: RawJson | undefined },
+    { arrayMatching, ...options }: ArrayMatchingOption,
     keys: readonly DocumentKey[] = [],
   ): Promise<QueryResult> {
     const { namespace, name: collection } = this.#collection;
-    const present = Object.entries(fields).filter(([, value]) => value !== undefined && value !== null);
+    const matching = matchingToSend(arrayMatching ?? this.#client.arrayMatching, fields.filter, pull);
+    const present = Object.entries<unknown>({ ...fields, array_matching: matching }).filter(
+      ([, value]) => value !== undefined && value !== null,
+    );
     return this.#executor.execute(
       { kind, method, keys, body: { namespace, collection, ...Object.fromEntries(present) } },
       options,
@@ -227,6 +252,15 @@ function logWarnings(warnings: readonly QueryWarning[]): void {
   for (const { message } of warnings) {
     warn(message);
   }
+}
+
+function shapeOf(sort: unknown, fields: unknown, skip: unknown): Document {
+  const selected = isObject(fields) ? { projection: structuredClone(fields) } : { fields: toList(fields) };
+  return { sort: sortPaths(sort), skip: skip === 0 ? undefined : skip, ...selected };
+}
+
+function isPartial(body: Document): boolean {
+  return (body["fields"] ?? body["projection"]) !== undefined;
 }
 
 function toList(value: unknown): unknown[] | undefined {

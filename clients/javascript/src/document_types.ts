@@ -62,6 +62,38 @@ export type ElementOf<V> = unknown extends V ? unknown : V extends readonly (inf
 /** A value to compare a field with. Null also matches a missing field. */
 export type FilterValue<V> = Exclude<V, undefined> | null;
 
+/** A RegExp, if the field can be a string. */
+export type PatternFor<V> = V extends string ? RegExp : never;
+
+/** A value, a pattern or operators for a field of type `V`. */
+export type FieldCondition<V> = FilterValue<V> | PatternFor<V> | FilterOperators<V>;
+
+/**
+ * Lets typed filters compare an array with an element, for a program whose clients set `arrayMatching: "elements"`:
+ *
+ * ```ts
+ * declare module "themis-js" {
+ *   interface FilterSettings {
+ *     arrayMatching: "elements";
+ *   }
+ * }
+ * ```
+ */
+// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- programs augment it
+export interface FilterSettings {}
+
+/** A type as filters see it. If they match by elements, each array also stands for its elements. */
+export type Matchable<T> = FilterSettings extends Record<"arrayMatching", "elements"> ? WithElements<T> : T;
+
+/** A type in which each array may also be one of its elements. */
+export type WithElements<T> = unknown extends T
+  ? T
+  : T extends readonly (infer E)[]
+    ? T | (E extends readonly unknown[] ? E : WithElements<E>)
+    : T extends AtomicValue
+      ? T
+      : { [K in keyof T]: WithElements<T[K]> };
+
 /** The filter operators for a field of type `V`. All that are given must match. */
 export interface FilterOperators<V> {
   /** Equal to the value. */
@@ -77,9 +109,9 @@ export interface FilterOperators<V> {
   /** At most the value. */
   readonly $lte?: NonNullable<V>;
   /** Equal to one of the values. */
-  readonly $in?: readonly FilterValue<V>[];
+  readonly $in?: readonly (FilterValue<V> | PatternFor<V>)[];
   /** Equal to none of the values. */
-  readonly $nin?: readonly FilterValue<V>[];
+  readonly $nin?: readonly (FilterValue<V> | PatternFor<V>)[];
   /** Whether the field is present, even if null. */
   readonly $exists?: boolean;
   /** The array contains the element. */
@@ -98,8 +130,12 @@ export interface FilterOperators<V> {
   readonly $icontains?: V extends string ? string : never;
   /** The string has the prefix. */
   readonly $startsWith?: V extends string ? string : never;
+  /** The string has a match of the regular expression. */
+  readonly $regex?: V extends string ? string | RegExp : never;
+  /** The flags of `$regex`: `i`, `m`, `s` and `x`. */
+  readonly $options?: string;
   /** The conditions do not all match. */
-  readonly $not?: FilterOperators<V>;
+  readonly $not?: FilterOperators<V> | PatternFor<V>;
 }
 
 /** The operators that combine filters. */
@@ -108,18 +144,38 @@ export interface LogicalOperators<T> {
   readonly $and?: readonly Filter<T>[];
   /** At least one filter matches. */
   readonly $or?: readonly Filter<T>[];
+  /** None of the filters matches. */
+  readonly $nor?: readonly Filter<T>[];
   /** The filter does not match. */
   readonly $not?: Filter<T>;
 }
 
 /** Conditions by field path, all of which must match: `{ age: { $gte: 18 }, "address.city": "Bonn" }`. */
 export type Filter<T> = LogicalOperators<T> & {
-  readonly [P in FieldPath<Stored<T>>]?:
-    FilterValue<FieldValue<Stored<T>, P>> | FilterOperators<FieldValue<Stored<T>, P>>;
+  readonly [P in FieldPath<Stored<Matchable<T>>>]?: FieldCondition<FieldValue<Stored<Matchable<T>>, P>>;
 };
 
 /** A field path to sort by. A leading `-` means descending. */
 export type SortField<T> = FieldPath<Stored<T>> | `-${FieldPath<Stored<T>>}`;
+
+/** Ascending or descending. */
+export type SortDirection = 1 | -1 | "asc" | "desc";
+
+/** One sort field or several, or directions by path. */
+export type SortOrder<T> =
+  | SortField<T>
+  | readonly (SortField<T> | readonly [FieldPath<Stored<T>>, SortDirection])[]
+  | Readonly<Partial<Record<FieldPath<Stored<T>>, SortDirection>>>;
+
+/** By path: 1 to include it, 0 to exclude it, or a `$slice` of a count or of `[start, count]`. */
+export type ProjectionMapping<T> = Readonly<
+  Partial<
+    Record<
+      FieldPath<Stored<WithElements<T>>>,
+      0 | 1 | boolean | Readonly<Record<"$slice", number | readonly [number, number]>>
+    >
+  >
+>;
 
 /** The result of selecting the paths `P` of a document. */
 export type Projection<T, P extends string> = string extends keyof T
@@ -160,6 +216,21 @@ export type ArrayElements<T> = {
     ElementOf<FieldValue<T, P>> | Readonly<Record<"$each", readonly ElementOf<FieldValue<T, P>>[]>>;
 };
 
+/** Elements to insert into an array, and what then becomes of it. */
+export interface PushModifiers<E> {
+  /** The elements. */
+  readonly $each: readonly E[];
+  /** Where to insert them; negative counts from the end. Default: at the end. */
+  readonly $position?: number;
+  /** The direction to sort the array in, or directions by path. */
+  readonly $sort?: 1 | -1 | Readonly<Partial<Record<FieldPath<E>, 1 | -1>>>;
+  /** How many elements to keep; negative keeps the last ones. */
+  readonly $slice?: number;
+}
+
+/** A condition on the elements of an array field. */
+export type ElementCondition<V> = NonNullable<FilterOperators<V>["$elemMatch"]> | PatternFor<ElementOf<V>>;
+
 /** The changes of an update, by field path. No path may be changed twice. */
 export interface UpdateOperators<T> {
   /** Values to store. Null is stored as null. */
@@ -173,9 +244,13 @@ export interface UpdateOperators<T> {
   /** Values to store if they are greater than the current ones. */
   readonly max?: FieldValues<T>;
   /** Elements to append. */
-  readonly push?: ArrayElements<T>;
+  readonly push?: {
+    readonly [P in FieldPath<T>]?: ElementOf<FieldValue<T, P>> | PushModifiers<ElementOf<FieldValue<T, P>>>;
+  };
   /** Elements to append unless they are present. */
   readonly addToSet?: ArrayElements<T>;
-  /** Elements to remove wherever they occur. */
-  readonly pull?: ArrayElements<T>;
+  /** Elements to remove wherever they occur, or conditions on them. */
+  readonly pull?: {
+    readonly [P in FieldPath<T>]?: Exclude<ArrayElements<T>[P], undefined> | ElementCondition<FieldValue<T, P>>;
+  };
 }

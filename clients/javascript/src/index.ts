@@ -24,6 +24,7 @@ export type {
 } from "./_generated/methods.js";
 export {
   AccessMode,
+  ArrayMatching,
   ChangeType,
   EdgeDirection,
   ExportFormat,
@@ -73,7 +74,9 @@ export type { DocumentKey } from "./addresses.js";
 export type {
   DocumentPage,
   DocumentUpdate,
+  ArrayMatchingOption,
   FieldsOption,
+  ProjectionOption,
   FindOneOptions,
   FindOptions,
   PageInfo,

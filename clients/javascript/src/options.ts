@@ -1,5 +1,6 @@
 /** Client and call options, and their validation. */
 
+import type { ArrayMatching } from "./_generated/models.js";
 import { ConfigurationError } from "./errors.js";
 import { type Consistency, ReadConsistency } from "./consistency.js";
 import type { DecimalParser } from "./exact_json_reader.js";
@@ -9,6 +10,7 @@ import type { Integers } from "./json.js";
 import { RetryBudget, type RetryBudgetOptions, type RetryOptions, RetryPolicy } from "./retry.js";
 import { Endpoint, type Transport } from "./transport/message.js";
 import {
+  checkChoice,
   checkCount,
   checkName,
   checkObject,
@@ -85,6 +87,11 @@ export interface ClientOptions {
    * have reached a server is never resent. Default: true.
    */
   readonly idempotencyKeys?: boolean;
+  /**
+   * `"elements"` is recommended: filters then match the elements of arrays, as in MongoDB. `"whole"` compares an array
+   * as one value. So does the default, `"checked"`, but reads warn and writes fail where the two differ.
+   */
+  readonly arrayMatching?: ArrayMatching;
   /** Interval between background topology refreshes. Default: 30,000. */
   readonly refreshInterval?: number;
   /** Appended to the SDK's User-Agent header. Node only. */
@@ -178,6 +185,7 @@ export interface ResolvedOptions {
   readonly budget: RetryBudget;
   readonly hooks: readonly Hooks[];
   readonly idempotencyKeys: boolean;
+  readonly arrayMatching: ArrayMatching | undefined;
   readonly refreshIntervalMs: number;
   readonly userAgent: string;
   readonly parallel: number;
@@ -213,6 +221,7 @@ const CLIENT_OPTIONS = Object.keys({
   retry: true,
   retryBudget: true,
   idempotencyKeys: true,
+  arrayMatching: true,
   refreshInterval: true,
   userAgent: true,
   parallel: true,
@@ -312,6 +321,10 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
     budget: isBudget(retryBudget) ? retryBudget : new RetryBudget(retryBudget),
     hooks: [...(hooks as readonly Hooks[])],
     idempotencyKeys,
+    arrayMatching:
+      options.arrayMatching === undefined
+        ? undefined
+        : checkChoice<ArrayMatching>(options.arrayMatching, "arrayMatching", ["elements", "whole", "checked"]),
     refreshIntervalMs: refreshInterval,
     userAgent: `themis-js/${VERSION}${userAgent === undefined ? "" : ` ${userAgent}`}`,
     parallel,

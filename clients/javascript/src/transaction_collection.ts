@@ -6,6 +6,8 @@ import {
   DocumentQueries,
   type DocumentUpdate,
   type FieldsOption,
+  type ArrayMatchingOption,
+  type ProjectionOption,
   type FindOneOptions,
   type FindOptions,
 } from "./document_queries.js";
@@ -55,7 +57,7 @@ export class TransactionCollection<
     this.#attempt = attempt;
     this.#collection = collection;
     this.#type = type;
-    this.#queries = new DocumentQueries(attempt.core.options.formats, collection, type, {
+    this.#queries = new DocumentQueries(attempt.core.options, collection, type, {
       optionNames: { read: [], write: [] },
       execute: (request) => attempt.execute(collection, request),
     });
@@ -93,6 +95,11 @@ export class TransactionCollection<
     filter: Filter<T> | undefined,
     options: FindOptions<T> & FieldsOption<P>,
   ): Promise<DocumentPage<Projection<Stored<T>, P | "_key">>>;
+  /** Find the documents that match a filter, with some fields excluded or sliced. */
+  find(
+    filter: Filter<T> | undefined,
+    options: FindOptions<T> & ProjectionOption<T>,
+  ): Promise<DocumentPage<Partial<Stored<T>>>>;
   /**
    * Find the documents that match a filter: all of them, or with `limit` one page and a cursor to the next.
    *
@@ -108,6 +115,11 @@ export class TransactionCollection<
     filter: Filter<T> | undefined,
     options: FindOneOptions<T> & FieldsOption<P>,
   ): Promise<Projection<Stored<T>, P | "_key"> | null>;
+  /** Find the first document that matches a filter, with some fields excluded or sliced. */
+  findOne(
+    filter: Filter<T> | undefined,
+    options: FindOneOptions<T> & ProjectionOption<T>,
+  ): Promise<Partial<Stored<T>> | null>;
   /** Find the first document that matches a filter, or null. */
   findOne(filter?: Filter<T>, options?: FindOneOptions<T>): Promise<Stored<T> | null>;
   findOne(filter: unknown = {}, options: object = {}): Promise<unknown> {
@@ -122,23 +134,23 @@ export class TransactionCollection<
   update(
     key: DocumentKey,
     changes: DocumentUpdate<T>,
-    options: Pick<DocumentUpdate<T>, "ifMatch" | "upsert"> = {},
+    options: Pick<DocumentUpdate<T>, "ifMatch" | "upsert"> & ArrayMatchingOption = {},
   ): Promise<Stored<T>> {
     return this.#attempt.watch(() => this.#queries.update(key, changes, options)) as Promise<Stored<T>>;
   }
 
   /** Update all documents that match a non-empty filter, and return their number. */
-  updateWhere(filter: Filter<T>, changes: UpdateOperators<T>, options: NoOptions = {}): Promise<number> {
+  updateWhere(filter: Filter<T>, changes: UpdateOperators<T>, options: ArrayMatchingOption = {}): Promise<number> {
     return this.#attempt.watch(() => this.#queries.updateWhere(filter, changes, options));
   }
 
   /** Delete all documents that match a non-empty filter, and return their number. */
-  deleteWhere(filter: Filter<T>, options: NoOptions = {}): Promise<number> {
+  deleteWhere(filter: Filter<T>, options: ArrayMatchingOption = {}): Promise<number> {
     return this.#attempt.watch(() => this.#queries.deleteWhere(filter, options));
   }
 
   /** Count the documents that match a filter, or all of them. */
-  count(filter?: Filter<T>, options?: NoOptions): Promise<number>;
+  count(filter?: Filter<T>, options?: ArrayMatchingOption): Promise<number>;
   count(filter: unknown = {}, options: object = {}): Promise<number> {
     return this.#attempt.watch(() => this.#queries.count(filter, options));
   }

@@ -49,6 +49,31 @@ live("pages of find agree with filtering and sorting in memory", async (users) =
   assert.equal(await users.deleteWhere({ adult: true }), expected.length);
 });
 
+live(
+  "the client's array matching and patterns apply to every filter",
+  async (users) => {
+    await users.putMany({ ida: { tags: ["Red", "new"], embedding: [1] }, max: { tags: ["blue"], embedding: [1] } });
+    const filter = { tags: /^r/gi };
+    assert.deepEqual(keysOf(await users.find(filter)), ["ida"]);
+    assert.deepEqual(keysOf(await users.find({ tags: { $nin: [/^R/] } })), ["max"]);
+    assert.equal(await users.count(filter, { arrayMatching: "whole" }), 0);
+    const found = await users.vectorSearch([1], { filter });
+    for await (const change of users.changes({ since: "start", filter, follow: false })) {
+      found.push(change);
+    }
+    assert.deepEqual(
+      found.map(({ key }) => key),
+      ["ida", "ida"],
+    );
+    assert.deepEqual((await users.update("ida", { pull: filter })).tags, ["new"]);
+    assert.deepEqual(keysOf(await users.find({}, { sort: [["_key", "desc"]] })), ["max", "ida"]);
+    await assert.rejects(users.find({ tags: /r/y }), { status: 400 });
+    await assert.rejects(users.find({}, { sort: { n: 0 } }), /a sort field/);
+    await assert.rejects(users.find({}, { sort: { n: 1, 2026: 1 } }), /numeric name/);
+  },
+  { arrayMatching: "elements" },
+);
+
 live("concurrent updates are atomic, and null is stored", async (users) => {
   await assert.rejects(users.update("ida", { inc: { logins: 1 } }), EntityNotFoundError);
   await users.update("users/ida", { setOnInsert: { phone: "1" }, upsert: true });

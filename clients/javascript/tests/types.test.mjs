@@ -5,6 +5,8 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { compileErrors, programOf } from "./surface.mjs";
 
-test("typed_handles.ts compiles, except for the lines that must not", () => {
-  assert.deepEqual(compileErrors(programOf(fileURLToPath(new URL("typed_handles.ts", import.meta.url)))), []);
-});
+for (const file of ["typed_handles.ts", "element_filters.ts"]) {
+  test(`${file} compiles, except for the lines that must not`, () => {
+    assert.deepEqual(compileErrors(programOf(fileURLToPath(new URL(file, import.meta.url)))), []);
+  });
+}

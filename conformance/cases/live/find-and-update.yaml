@@ -80,6 +80,36 @@ cases:
   - {call: delete_where, args: {collection: users, filter: {age: {$nin: []}}}, error: {code: invalid_body}}
   - {query: RETURN LENGTH(users), rows: [4]}
 
+- name: a-call-chooses-how-arrays-match
+  about: Without a choice, a write fails at a document that matching by elements would keep.
+  steps:
+  - {call: count, args: {collection: users, filter: {tags: {$regex: ^AD, $options: i}}, array_matching: elements}, value: 1}
+  - {call: count, args: {collection: users, filter: {tags: admin}, array_matching: whole}, value: 0}
+  - {call: delete_where, args: {collection: users, filter: &others {$nor: [{tags: admin}, {age: 17}]}}, error: {code: query_failed}}
+  - call: transaction
+    args: {steps: [{op: delete_where, collection: users, filter: *others, array_matching: elements}]}
+    value: {attempts: 1, results: [2]}
+  - {call: update_where, args: {collection: users, filter: *others, changes: {inc: {age: 1}}, array_matching: whole}, value: 1}
+
+- name: sorts-and-projections-can-be-mappings
+  about: The order of a sort's members counts.
+  steps:
+  - call: find
+    args: {collection: users, sort: {age: -1, _key: 1}, skip: 1, limit: 2, fields: {phone: 0, _id: 0, _rev: 0}}
+    value: {items: [{_key: cy, age: 36}, {_key: bob, age: 17}], next: {$$type: text}}
+  - call: find_one
+    args: {collection: users, sort: {_key: -1}, skip: 3, fields: {age: 1, tags: {$slice: 0}}}
+    value: {_key: ada, age: 36, tags: []}
+
+- name: push-takes-modifiers-and-pull-a-condition
+  about: The array is sorted before it is sliced.
+  steps:
+  - call: update
+    args: {collection: users, uuid: dee, changes: {push: {best: {$each: [{n: 2}, {n: 1}, {n: 3}], $sort: {n: -1}, $slice: 2}}}}
+    value: {$$subset: {best: [{n: 3}, {n: 2}]}}
+  - {call: update_where, args: {collection: users, filter: {_key: dee}, changes: {pull: {best: {n: {$gt: 2}}}}}, value: 1}
+  - {query: "RETURN DOCUMENT('users/dee').best", rows: [[{n: 2}]]}
+
 - name: a-sequence-counts-from-one
   about: A retry takes no second number, and each sequence has its own numbers.
   faults: [{match: {operation: nextValue}, do: *lost}]

@@ -11,6 +11,7 @@ from themis import __version__
 from themis.arrays import as_builtin
 from themis.core import Core
 from themis.errors import ConfigurationError
+from themis.filters import ArrayMatching, with_patterns
 from themis.formats import DatetimeFormat, DecimalFormat, ValueFormats
 from themis.hooks import Hooks
 from themis.json_codec import Document, encode_document
@@ -54,6 +55,7 @@ def build_core(
     sessions: bool = True,
     model: str | None = None,
     discover: bool = True,
+    array_matching: ArrayMatching | None = None,
     datetimes: DatetimeFormat | None = None,
     decimals: DecimalFormat = "text",
     fill_keys: bool | None = None,
@@ -81,6 +83,7 @@ def build_core(
             rack=rack,
             sessions=sessions,
             model=model,
+            array_matching=array_matching,
             discover=discover,
             formats=ValueFormats(datetimes, decimals),
             fill_keys=fill_keys,
@@ -125,6 +128,11 @@ def keys_of(items: Iterable[Any]) -> list[Any]:
 def encode_values(core: Core, values: Mapping[str, Any], what: str) -> Any:
     """Encode values in the client's formats, so that they compare equal to those in documents."""
     return msgspec.Raw(encode_document(values, what, formats=core.options.formats))
+
+
+def encode_filter(core: Core, filter: Mapping[str, Any], what: str) -> Any:
+    """Like `encode_values`, for a filter, which may have compiled patterns."""
+    return encode_values(core, with_patterns(filter), what)
 
 
 def namespace_of(core: Core, namespace: str | None) -> str:

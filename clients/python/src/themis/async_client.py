@@ -18,6 +18,7 @@ from themis.async_driver import AsyncDriver
 from themis.changes import AsyncChangeFeed, ChangeReader
 from themis.client_state import ClientState
 from themis.collection import AsyncCollectionHandle
+from themis.filters import ArrayMatching
 from themis.flow import Flow
 from themis.formats import DatetimeFormat, DecimalFormat
 from themis.hooks import Hooks
@@ -87,6 +88,8 @@ class AsyncThemisClient(
         model: The model assumed for IDs such as `users/alice`, instead of looking it up.
         discover: Whether to also use nodes from the topology, once they are reachable and verified to be in the same
             cluster. False uses only `endpoints`.
+        array_matching: `elements` is recommended: filters then match the elements of arrays, as in MongoDB. `whole`
+            compares an array as one value; so does the default, but it warns or fails where the two differ.
         datetimes: How datetimes are written: `milliseconds`, `sortable` or `original`. See `ThemisClient`.
         decimals: How a `Decimal` is written: `text`, `number` or `exact`. See `ThemisClient`.
         fill_keys: Whether `get(type=...)` fills an optional `_key` field. See `ThemisClient`.
@@ -120,6 +123,7 @@ class AsyncThemisClient(
         sessions: bool = True,
         model: Model | None = None,
         discover: bool = True,
+        array_matching: ArrayMatching | None = None,
         datetimes: DatetimeFormat | None = None,
         decimals: DecimalFormat = "text",
         fill_keys: bool | None = None,
@@ -146,6 +150,7 @@ class AsyncThemisClient(
             sessions=sessions,
             model=model,
             discover=discover,
+            array_matching=array_matching,
             datetimes=datetimes,
             decimals=decimals,
             fill_keys=fill_keys,

@@ -12,9 +12,10 @@ from urllib.parse import quote
 
 import msgspec
 
-from themis._generated.models import DetachedQueryOptions, DetachedQueryRequest
+from themis._generated.models import DetachedQueryOptions, DetachedQueryRequest, VectorSearch
 from themis.cancellation import CancellationToken
 from themis.core import OPERATION, Call, Core, Reply, perform
+from themis.filters import matching_to_send
 from themis.flow import Flow
 from themis.json_codec import FloatHook, encode_document, encode_request, json_decoder
 from themis.options import STRONG, IdempotencyKey, ReadOptions, check_idempotency_key, check_timeout
@@ -67,6 +68,9 @@ def call_operation(
     repeatable = operation.idempotent or bool(headers)
     if isinstance(body, DetachedQueryRequest):
         body = _with_client_options(core, body)
+    if isinstance(body, VectorSearch) and body.filter is not None:
+        chosen = body.array_matching or core.options.array_matching
+        body = msgspec.structs.replace(body, array_matching=matching_to_send(chosen, msgspec.json.encode(body.filter)))
     if body is not None:
         headers["Content-Type"] = "application/json"
     path = path or {}

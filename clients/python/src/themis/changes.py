@@ -20,6 +20,7 @@ from themis.core import Core
 from themis.document_type import DocumentT
 from themis.errors import ApiError, ClientClosed, ConfigurationError, TimeoutError, TransportError
 from themis.field_aliases import stored_request
+from themis.filters import matching_to_send, with_patterns
 from themis.flow import Flow, Sleep
 from themis.hooks import logger
 from themis.json_codec import encode_document
@@ -85,7 +86,11 @@ class ChangeReader:
         if types is not None and (isinstance(types, str) or not types):
             raise ConfigurationError(f'types must be a non-empty list such as ["delete"], not {types!r}')
         filter = stored_request(type, {"filter": filter})["filter"]
-        condition = None if filter is None else encode_document(filter, "the filter", formats=core.options.formats)
+        condition = (
+            None
+            if filter is None
+            else encode_document(with_patterns(filter), "the filter", formats=core.options.formats)
+        )
         given = [collection] if isinstance(collection, str) else collection
         if not isinstance(cast("object", given), Sequence):
             raise ConfigurationError(f"collection must be a name or a list of names, not {collection!r}")
@@ -98,6 +103,7 @@ class ChangeReader:
             "types": None if types is None else ",".join(types),
             "key_prefix": key_prefix,
             "filter": None if condition is None else condition.decode(),
+            "array_matching": matching_to_send(core.options.array_matching, condition),
             "with": ",".join(names[1:]) or None,
         }
         self._follow = follow

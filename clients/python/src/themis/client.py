@@ -14,6 +14,7 @@ from themis.client_state import ClientState
 from themis.cluster_methods import ClusterMethods
 from themis.collection import CollectionHandle
 from themis.entity_methods import EntityMethods
+from themis.filters import ArrayMatching
 from themis.flow import Flow
 from themis.formats import DatetimeFormat, DecimalFormat
 from themis.frame_methods import FrameMethods
@@ -87,6 +88,8 @@ class ThemisClient(
         model: The model assumed for IDs such as `users/alice`, instead of looking it up.
         discover: Whether to also use nodes from the topology, once they are reachable and verified to be in the same
             cluster. False uses only `endpoints`.
+        array_matching: `elements` is recommended: filters then match the elements of arrays, as in MongoDB. `whole`
+            compares an array as one value; so does the default, but it warns or fails where the two differ.
         datetimes: `milliseconds` (recommended) writes datetimes as AQL's date functions do: in UTC, truncated to three
             fractional digits. `sortable` writes nine. `original` keeps the offset and precision, and does not sort by
             time; so does the default, with a warning.
@@ -124,6 +127,7 @@ class ThemisClient(
         sessions: bool = True,
         model: Model | None = None,
         discover: bool = True,
+        array_matching: ArrayMatching | None = None,
         datetimes: DatetimeFormat | None = None,
         decimals: DecimalFormat = "text",
         fill_keys: bool | None = None,
@@ -150,6 +154,7 @@ class ThemisClient(
             sessions=sessions,
             model=model,
             discover=discover,
+            array_matching=array_matching,
             datetimes=datetimes,
             decimals=decimals,
             fill_keys=fill_keys,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Final, TypeAlias, TypedDict
 
 import msgspec
@@ -15,6 +15,15 @@ from themis.core import OPERATION, Call, Core
 from themis.entities import IfMatch, versions_of
 from themis.errors import ApiError, ConfigurationError, EncodingError, EntityNotFound
 from themis.field_aliases import stored_request
+from themis.filters import (
+    ArrayMatching,
+    Projection,
+    SortOrder,
+    matching_to_send,
+    projection_members,
+    sort_paths,
+    with_patterns,
+)
 from themis.flow import Flow
 from themis.formats import warn_caller
 from themis.json_codec import Document, decode_document, encode_document
@@ -47,9 +56,9 @@ class UpdateOperators(TypedDict, total=False):
         inc: Numbers to add, exactly. A missing or null attribute counts as 0.
         min: Values to store if they are less than the current ones.
         max: Values to store if they are greater than the current ones.
-        push: An element to append to each array, or several as `{"$each": [...]}`.
+        push: An element to append to each array, or several as `{"$each": [...]}` with `$position`, `$sort`, `$slice`.
         add_to_set: Like `push`, for elements that the array lacks.
-        pull: An element to remove wherever it occurs, or several as `{"$each": [...]}`.
+        pull: An element to remove wherever it occurs, several as `{"$each": [...]}`, or a condition on the elements.
         set_on_insert: Values to store only if `upsert` creates the document.
     """
 
@@ -90,22 +99,35 @@ class DocumentQueries:
     send: Sender | None = None
     in_transaction: bool = False
 
+    def matching(self, array_matching: ArrayMatching | None) -> DocumentQueries:
+        """The same operations with a call's choice in place of the client's."""
+        if array_matching is None:
+            return self
+        return replace(self, core=self.core.with_options(array_matching=array_matching))
+
     def find(
         self,
         filter: Filter | None,
-        sort: FieldPaths | None,
+        sort: SortOrder | None,
         limit: int | None,
-        fields: FieldPaths | None,
+        fields: Projection | None,
         after: str | None,
+        skip: int = 0,
     ) -> Flow[Page[Any]]:
         """A page of the matching documents."""
-        kind = self.kind if fields is None else None
-        return self._read("find", kind, filter=filter, sort=_list(sort), limit=limit, fields=_list(fields), after=after)
+        return self._find("find", sort, fields, skip, filter=filter, limit=limit, after=after)
 
-    def find_one(self, filter: Filter | None, sort: FieldPaths | None, fields: FieldPaths | None) -> Flow[Any]:
-        """The first matching document, or None."""
+    def _find(
+        self, op: str, sort: SortOrder | None, fields: Projection | None, skip: int, **members: Any
+    ) -> Flow[Page[Any]]:
         kind = self.kind if fields is None else None
-        found = yield from self._read("find_one", kind, filter=filter, sort=_list(sort), fields=_list(fields))
+        return self._read(op, kind, sort=sort_paths(sort), skip=skip or None, **projection_members(fields), **members)
+
+    def find_one(
+        self, filter: Filter | None, sort: SortOrder | None, fields: Projection | None, skip: int = 0
+    ) -> Flow[Any]:
+        """The first matching document, or None."""
+        found = yield from self._find("find_one", sort, fields, skip, filter=filter)
         return found[0] if found else None
 
     def count(self, filter: Filter | None) -> Flow[int]:
@@ -176,8 +198,13 @@ class DocumentQueries:
 
     def _call(self, operation: Operation, headers: dict[str, str], **members: Any) -> Call:
         options = self.core.options
-        body = {"namespace": self.namespace, "collection": self.collection}
+        body: dict[str, Any] = {"namespace": self.namespace, "collection": self.collection}
         body |= {name: value for name, value in stored_request(self.kind, members).items() if value is not None}
+        where, pull = self._encode_conditions(body, "filter"), self._encode_conditions(body.get("changes", {}), "pull")
+        if (
+            matching := matching_to_send(options.array_matching, where or (b"{}" if "sort" in body else None), pull)
+        ) is not None:
+            body["array_matching"] = matching
         return Call(
             operation,
             operation.path,
@@ -187,6 +214,14 @@ class DocumentQueries:
             is_long_running=True,
             namespace=self.namespace,
         )
+
+    def _encode_conditions(self, members: dict[str, Any], name: str) -> bytes | None:
+        """Replace a member that may have patterns with its JSON, and return that."""
+        if name not in members:
+            return None
+        json = encode_document(with_patterns(members[name]), "an argument", formats=self.core.options.formats)
+        members[name] = msgspec.Raw(json)
+        return json
 
     def _fetch(self, op: str, call: Call, kind: type[Any] | None) -> Flow[Page[Any]]:
         reader = _DocumentReader(self.core if kind is None else self.core.with_raw_numbers(), call, self.send)

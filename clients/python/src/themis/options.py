@@ -7,13 +7,14 @@ import os
 import re
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
-from typing import Final, Literal, TypeAlias, TypeVar
+from typing import Final, Literal, TypeAlias, TypeVar, get_args
 from uuid import UUID
 
 import msgspec
 
 from themis._generated.models import QueryRequest
 from themis.errors import ConfigurationError
+from themis.filters import ArrayMatching
 from themis.formats import ValueFormats
 from themis.hooks import Hooks
 from themis.patterns import rule_of
@@ -157,6 +158,7 @@ class Options:
     formats: ValueFormats = field(default_factory=ValueFormats)
     has_default_timeout: bool = False
     fill_keys: bool | None = None
+    array_matching: ArrayMatching | None = None
 
     def __post_init__(self) -> None:
         check_name(self.namespace, "namespace")
@@ -174,6 +176,8 @@ class Options:
             check_name(self.rack, "rack")
             if self.datacenter is None:
                 raise ConfigurationError("rack requires datacenter")
+        if self.array_matching is not None:
+            check_choice(self.array_matching, "array_matching", get_args(ArrayMatching))
         if self.model is not None:
             check_choice(self.model, "model", MODELS)
         if isinstance(self.token, str):

@@ -36,6 +36,7 @@ from themis.errors import (
     TransactionEnded,
 )
 from themis.fetched_keys import fetched_key
+from themis.filters import ArrayMatching
 from themis.flow import Flow
 from themis.json_codec import Document, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
@@ -165,12 +166,13 @@ class Attempt:
         operators: UpdateOperators,
         if_match: IfMatch | None,
         upsert: bool,
+        array_matching: ArrayMatching | None = None,
     ) -> Flow[Any]:
         """Run `update` as a statement."""
 
         def operation(documents: DocumentQueries) -> Flow[Any]:
             where = yield from self._address(collection, key)
-            return (yield from documents.update(where, operators, if_match, upsert))
+            return (yield from documents.matching(array_matching).update(where, operators, if_match, upsert))
 
         return self.by_filter(collection, kind, operation, writes=True)
 

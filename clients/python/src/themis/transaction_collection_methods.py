@@ -7,10 +7,11 @@ from collections.abc import Iterable
 from typing import Any, Generic, Literal, TypeVar, Unpack, overload
 
 from themis.arguments import keys_of
-from themis.document_queries import FieldPaths, Filter, UpdateOperators
+from themis.document_queries import Filter, UpdateOperators
 from themis.document_type import DocumentT
 from themis.entities import IfMatch
 from themis.field_aliases import stored_patch
+from themis.filters import ArrayMatching, Projection, SortOrder
 from themis.flow import Flow
 from themis.json_codec import Document
 from themis.keys import EntityKey
@@ -82,10 +83,12 @@ class TransactionCollectionMethods(Methods, Generic[DocumentT]):
         self,
         filter: Filter | None = None,
         *,
-        sort: FieldPaths | None = None,
+        sort: SortOrder | None = None,
         limit: int | None = None,
         after: str | None = None,
         fields: None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> Page[DocumentT]: ...
 
     @overload
@@ -93,52 +96,80 @@ class TransactionCollectionMethods(Methods, Generic[DocumentT]):
         self,
         filter: Filter | None = None,
         *,
-        sort: FieldPaths | None = None,
+        sort: SortOrder | None = None,
         limit: int | None = None,
         after: str | None = None,
-        fields: FieldPaths,
+        fields: Projection,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> Page[dict[str, Any]]: ...
 
     def find(
         self,
         filter: Filter | None = None,
         *,
-        sort: FieldPaths | None = None,
+        sort: SortOrder | None = None,
         limit: int | None = None,
         after: str | None = None,
-        fields: FieldPaths | None = None,
+        fields: Projection | None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> Page[Any]:
         """Return the documents that match a filter. See `CollectionHandle.find`."""
         return self._run_statement(
             self._attempt.by_filter(
-                self._collection, self._type, lambda queries: queries.find(filter, sort, limit, fields, after)
+                self._collection,
+                self._type,
+                lambda queries: queries.matching(array_matching).find(filter, sort, limit, fields, after, skip),
             )
         )
 
     @overload
     def find_one(
-        self, filter: Filter | None = None, *, sort: FieldPaths | None = None, fields: None = None
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        fields: None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> DocumentT | None: ...
 
     @overload
     def find_one(
-        self, filter: Filter | None = None, *, sort: FieldPaths | None = None, fields: FieldPaths
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        fields: Projection,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> dict[str, Any] | None: ...
 
     def find_one(
-        self, filter: Filter | None = None, *, sort: FieldPaths | None = None, fields: FieldPaths | None = None
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        fields: Projection | None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> Any | None:
         """Return the first document that matches a filter, or None. See `CollectionHandle.find_one`."""
         return self._run_statement(
             self._attempt.by_filter(
-                self._collection, self._type, lambda queries: queries.find_one(filter, sort, fields)
+                self._collection,
+                self._type,
+                lambda queries: queries.matching(array_matching).find_one(filter, sort, fields, skip),
             )
         )
 
-    def count(self, filter: Filter | None = None) -> int:
+    def count(self, filter: Filter | None = None, *, array_matching: ArrayMatching | None = None) -> int:
         """Return the number of matching documents."""
         return self._run_statement(
-            self._attempt.by_filter(self._collection, self._type, lambda queries: queries.count(filter))
+            self._attempt.by_filter(
+                self._collection, self._type, lambda queries: queries.matching(array_matching).count(filter)
+            )
         )
 
     def update(
@@ -147,27 +178,36 @@ class TransactionCollectionMethods(Methods, Generic[DocumentT]):
         *,
         if_match: int | str | None = None,
         upsert: bool = False,
+        array_matching: ArrayMatching | None = None,
         **operators: Unpack[UpdateOperators],
     ) -> DocumentT:
         """Change one document atomically, and return it as changed. See `CollectionHandle.update`."""
         updated: DocumentT
         updated = self._run_statement(
-            self._attempt.update(self._collection, self._type, key, operators, if_match, upsert)
+            self._attempt.update(self._collection, self._type, key, operators, if_match, upsert, array_matching)
         )
         return updated
 
-    def update_where(self, filter: Filter, **operators: Unpack[UpdateOperators]) -> int:
+    def update_where(
+        self, filter: Filter, *, array_matching: ArrayMatching | None = None, **operators: Unpack[UpdateOperators]
+    ) -> int:
         """Change the documents that match a filter, and return their number. See `CollectionHandle.update_where`."""
         return self._run_statement(
             self._attempt.by_filter(
-                self._collection, self._type, lambda queries: queries.update_where(filter, operators), writes=True
+                self._collection,
+                self._type,
+                lambda queries: queries.matching(array_matching).update_where(filter, operators),
+                writes=True,
             )
         )
 
-    def delete_where(self, filter: Filter) -> int:
+    def delete_where(self, filter: Filter, *, array_matching: ArrayMatching | None = None) -> int:
         """Delete the documents that match a filter, and return their number. See `CollectionHandle.delete_where`."""
         return self._run_statement(
             self._attempt.by_filter(
-                self._collection, self._type, lambda queries: queries.delete_where(filter), writes=True
+                self._collection,
+                self._type,
+                lambda queries: queries.matching(array_matching).delete_where(filter),
+                writes=True,
             )
         )

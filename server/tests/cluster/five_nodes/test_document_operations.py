@@ -7,11 +7,32 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from server.tests.cluster.harness import until
-from themis import ThemisClient
+from themis import QueryError, QueryWarning, ThemisClient
 
 pytestmark = pytest.mark.slow
 
 WRITERS, ROUNDS = 20, 15
+
+
+@pytest.mark.parametrize("scope", ["local", "global"])
+def test_an_array_is_found_in_any_shard(cluster, scope):
+    with ThemisClient([node.endpoint for node in cluster.nodes], f"arrays-{scope}", timeout=120) as db:
+        posts = db.collection("posts")
+        posts.put_many({f"k{n}": {"topic": n % 2, "at": n} for n in range(300)})
+        db.create_index("posts", ["topic", "at"], scope=scope, wait=True)
+
+        def newest():
+            page = posts.find({"topic": 1}, sort={"at": -1}, limit=2, fields={"topic": 0}, array_matching="elements")
+            return [post["at"] for post in page]
+
+        assert newest() == [299, 297]
+        posts.update("k298", set={"topic": [0, 1]})
+        assert newest() == [299, 298]
+        with pytest.warns(QueryWarning, match="posts/k298"):
+            assert posts.count({"topic": 1}) == 150
+        with pytest.raises(QueryError, match="posts/k298 was not changed"):
+            posts.delete_where({"topic": {"$ne": 1}})
+        assert posts.delete_where({"topic": {"$ne": 1}}, array_matching="elements") == 149
 
 
 def test_updates_and_sequences_apply_once_through_a_failover_and_a_restore(cluster, tmp_path):

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from typing import Any, Generic, Unpack, overload
 
-from themis.document_queries import FieldPaths, Filter, UpdateOperators
+from themis.document_queries import Filter, UpdateOperators
 from themis.document_type import DocumentT
 from themis.errors import CollectionNotFound, NamespaceNotFound
+from themis.filters import ArrayMatching, Projection, SortOrder
 from themis.keys import EntityKey
 from themis.methods import AsyncHandleMethods
 from themis.options import Consistency, IdempotencyKey
@@ -26,13 +27,15 @@ class AsyncFilterMethods(AsyncHandleMethods, Generic[DocumentT]):
         self,
         filter: Filter | None = None,
         *,
-        sort: FieldPaths | None = None,
+        sort: SortOrder | None = None,
         limit: int | None = None,
         after: str | None = None,
         fields: None = None,
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
         timeout: float | None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> Page[DocumentT]: ...
 
     @overload
@@ -40,52 +43,62 @@ class AsyncFilterMethods(AsyncHandleMethods, Generic[DocumentT]):
         self,
         filter: Filter | None = None,
         *,
-        sort: FieldPaths | None = None,
+        sort: SortOrder | None = None,
         limit: int | None = None,
         after: str | None = None,
-        fields: FieldPaths,
+        fields: Projection,
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
         timeout: float | None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> Page[dict[str, Any]]: ...
 
     async def find(
         self,
         filter: Filter | None = None,
         *,
-        sort: FieldPaths | None = None,
+        sort: SortOrder | None = None,
         limit: int | None = None,
         after: str | None = None,
-        fields: FieldPaths | None = None,
+        fields: Projection | None = None,
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
         timeout: float | None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> Page[Any]:
         """Return the documents that match a filter.
 
         Args:
             filter: Conditions by dotted path, such as `{"age": {"$gte": 18}}`. None matches every document.
-            sort: One path or several; a leading `-` means descending. `_key` breaks ties.
+            sort: Paths, where a leading `-` means descending, or a mapping such as `{"at": -1}`. `_key` breaks ties.
             limit: The size of the page. Without it, all matches are returned.
             after: The `next_cursor` of the previous page.
-            fields: Return only these paths and `_key`, as dicts.
+            fields: Return only these paths and `_key`, as dicts. A mapping can also exclude paths and slice arrays.
             consistency: The read consistency; by default the client's.
             max_lag_ms: With bounded consistency, the maximum replica lag.
             timeout: Seconds for the whole call.
+            skip: The number of matches to leave out first. Unlike `after`, it takes time for each.
+            array_matching: How the filter matches arrays; by default the client's choice.
         """
         queries = self._queries(timeout, consistency, max_lag_ms)
-        return await self._run(lambda _: queries.find(filter, sort, limit, fields, after))
+        return await self._run(
+            lambda _: queries.matching(array_matching).find(filter, sort, limit, fields, after, skip)
+        )
 
     @overload
     async def find_one(
         self,
         filter: Filter | None = None,
         *,
-        sort: FieldPaths | None = None,
+        sort: SortOrder | None = None,
         fields: None = None,
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
         timeout: float | None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> DocumentT | None: ...
 
     @overload
@@ -93,29 +106,33 @@ class AsyncFilterMethods(AsyncHandleMethods, Generic[DocumentT]):
         self,
         filter: Filter | None = None,
         *,
-        sort: FieldPaths | None = None,
-        fields: FieldPaths,
+        sort: SortOrder | None = None,
+        fields: Projection,
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
         timeout: float | None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> dict[str, Any] | None: ...
 
     async def find_one(
         self,
         filter: Filter | None = None,
         *,
-        sort: FieldPaths | None = None,
-        fields: FieldPaths | None = None,
+        sort: SortOrder | None = None,
+        fields: Projection | None = None,
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
         timeout: float | None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> Any | None:
         """Return the first document that matches a filter, or None.
 
         The arguments are those of `find`.
         """
         queries = self._queries(timeout, consistency, max_lag_ms)
-        return await self._run(lambda _: queries.find_one(filter, sort, fields))
+        return await self._run(lambda _: queries.matching(array_matching).find_one(filter, sort, fields, skip))
 
     async def count(
         self,
@@ -124,10 +141,13 @@ class AsyncFilterMethods(AsyncHandleMethods, Generic[DocumentT]):
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
         timeout: float | None = None,
+        array_matching: ArrayMatching | None = None,
     ) -> int:
         """Return the number of matching documents; 0 if the collection does not exist."""
         if filter is not None:
-            return await self._run(lambda _: self._queries(timeout, consistency, max_lag_ms).count(filter))
+            return await self._run(
+                lambda _: self._queries(timeout, consistency, max_lag_ms).matching(array_matching).count(filter)
+            )
         try:
             found = await self._client.count_collection(
                 self.name, namespace=self.namespace, consistency=consistency, max_lag_ms=max_lag_ms, timeout=timeout
@@ -144,6 +164,7 @@ class AsyncFilterMethods(AsyncHandleMethods, Generic[DocumentT]):
         upsert: bool = False,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
+        array_matching: ArrayMatching | None = None,
         **operators: Unpack[UpdateOperators],
     ) -> DocumentT:
         """Change one document atomically, and return it as changed.
@@ -156,6 +177,7 @@ class AsyncFilterMethods(AsyncHandleMethods, Generic[DocumentT]):
             upsert: Whether to create it if it is missing.
             idempotency_key: Makes a repeat of the call harmless; by default generated, to cover retries.
             timeout: Seconds for the whole call.
+            array_matching: With `elements`, an object in `pull` is a condition; by default the client's choice.
             operators: `set`, `unset`, `inc`, `min`, `max`, `push`, `add_to_set`, `pull` and `set_on_insert`.
 
         Raises:
@@ -164,7 +186,9 @@ class AsyncFilterMethods(AsyncHandleMethods, Generic[DocumentT]):
         """
         updated: DocumentT
         queries = self._queries(timeout, idempotency_key=idempotency_key)
-        updated = await self._run(lambda keys: queries.update(keys.reference(key), operators, if_match, upsert), key)
+        updated = await self._run(
+            lambda keys: queries.matching(array_matching).update(keys.reference(key), operators, if_match, upsert), key
+        )
         return updated
 
     async def update_where(
@@ -173,6 +197,7 @@ class AsyncFilterMethods(AsyncHandleMethods, Generic[DocumentT]):
         *,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
+        array_matching: ArrayMatching | None = None,
         **operators: Unpack[UpdateOperators],
     ) -> int:
         """Change the documents that match a filter, and return their number.
@@ -180,14 +205,19 @@ class AsyncFilterMethods(AsyncHandleMethods, Generic[DocumentT]):
         The operators are those of `update`. An empty filter is an error.
         """
         queries = self._queries(timeout, idempotency_key=idempotency_key)
-        return await self._run(lambda _: queries.update_where(filter, operators))
+        return await self._run(lambda _: queries.matching(array_matching).update_where(filter, operators))
 
     async def delete_where(
-        self, filter: Filter, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
+        self,
+        filter: Filter,
+        *,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+        array_matching: ArrayMatching | None = None,
     ) -> int:
         """Delete the documents that match a filter, and return their number.
 
         An empty filter is an error; `truncate` deletes all documents.
         """
         queries = self._queries(timeout, idempotency_key=idempotency_key)
-        return await self._run(lambda _: queries.delete_where(filter))
+        return await self._run(lambda _: queries.matching(array_matching).delete_where(filter))

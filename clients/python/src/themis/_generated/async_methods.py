@@ -137,7 +137,7 @@ from themis.options import Consistency, IdempotencyKey, check_choice, check_name
 from themis.points import resolve_collection_arguments, decode_series
 from themis.provisioning import has_expressions, or_existing, until_converted, until_ready
 from themis.schemas import Shape, to_json_schema
-from themis.arguments import encode_values, namespace_of, read_options, resolve_alias
+from themis.arguments import encode_filter, encode_values, namespace_of, read_options, resolve_alias
 
 __all__ = ["AsyncOperationMethods"]
 
@@ -1447,7 +1447,7 @@ class AsyncOperationMethods(AsyncMethods):
                     k=top_k,
                     filter=None
                     if metadata_filter is None
-                    else encode_values(self._core, metadata_filter, "metadata_filter"),
+                    else encode_filter(self._core, metadata_filter, "metadata_filter"),
                     collection=None if collection is None else check_name(collection, "collection"),
                     attribute=attribute,
                     metric=None if metric is None else check_choice(metric, "metric", ("cosine", "dot", "l2")),

@@ -10,10 +10,11 @@ from collections.abc import Iterable
 from typing import Any, Generic, Literal, TypeVar, Unpack, overload
 
 from themis.arguments import keys_of
-from themis.document_queries import FieldPaths, Filter, UpdateOperators
+from themis.document_queries import Filter, UpdateOperators
 from themis.document_type import DocumentT
 from themis.entities import IfMatch
 from themis.field_aliases import stored_patch
+from themis.filters import ArrayMatching, Projection, SortOrder
 from themis.flow import Flow
 from themis.json_codec import Document
 from themis.keys import EntityKey
@@ -85,10 +86,12 @@ class AsyncTransactionCollectionMethods(AsyncMethods, Generic[DocumentT]):
         self,
         filter: Filter | None = None,
         *,
-        sort: FieldPaths | None = None,
+        sort: SortOrder | None = None,
         limit: int | None = None,
         after: str | None = None,
         fields: None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> Page[DocumentT]: ...
 
     @overload
@@ -96,52 +99,80 @@ class AsyncTransactionCollectionMethods(AsyncMethods, Generic[DocumentT]):
         self,
         filter: Filter | None = None,
         *,
-        sort: FieldPaths | None = None,
+        sort: SortOrder | None = None,
         limit: int | None = None,
         after: str | None = None,
-        fields: FieldPaths,
+        fields: Projection,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> Page[dict[str, Any]]: ...
 
     async def find(
         self,
         filter: Filter | None = None,
         *,
-        sort: FieldPaths | None = None,
+        sort: SortOrder | None = None,
         limit: int | None = None,
         after: str | None = None,
-        fields: FieldPaths | None = None,
+        fields: Projection | None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> Page[Any]:
         """Return the documents that match a filter. See `CollectionHandle.find`."""
         return await self._run_statement(
             self._attempt.by_filter(
-                self._collection, self._type, lambda queries: queries.find(filter, sort, limit, fields, after)
+                self._collection,
+                self._type,
+                lambda queries: queries.matching(array_matching).find(filter, sort, limit, fields, after, skip),
             )
         )
 
     @overload
     async def find_one(
-        self, filter: Filter | None = None, *, sort: FieldPaths | None = None, fields: None = None
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        fields: None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> DocumentT | None: ...
 
     @overload
     async def find_one(
-        self, filter: Filter | None = None, *, sort: FieldPaths | None = None, fields: FieldPaths
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        fields: Projection,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> dict[str, Any] | None: ...
 
     async def find_one(
-        self, filter: Filter | None = None, *, sort: FieldPaths | None = None, fields: FieldPaths | None = None
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        fields: Projection | None = None,
+        skip: int = 0,
+        array_matching: ArrayMatching | None = None,
     ) -> Any | None:
         """Return the first document that matches a filter, or None. See `CollectionHandle.find_one`."""
         return await self._run_statement(
             self._attempt.by_filter(
-                self._collection, self._type, lambda queries: queries.find_one(filter, sort, fields)
+                self._collection,
+                self._type,
+                lambda queries: queries.matching(array_matching).find_one(filter, sort, fields, skip),
             )
         )
 
-    async def count(self, filter: Filter | None = None) -> int:
+    async def count(self, filter: Filter | None = None, *, array_matching: ArrayMatching | None = None) -> int:
         """Return the number of matching documents."""
         return await self._run_statement(
-            self._attempt.by_filter(self._collection, self._type, lambda queries: queries.count(filter))
+            self._attempt.by_filter(
+                self._collection, self._type, lambda queries: queries.matching(array_matching).count(filter)
+            )
         )
 
     async def update(
@@ -150,27 +181,36 @@ class AsyncTransactionCollectionMethods(AsyncMethods, Generic[DocumentT]):
         *,
         if_match: int | str | None = None,
         upsert: bool = False,
+        array_matching: ArrayMatching | None = None,
         **operators: Unpack[UpdateOperators],
     ) -> DocumentT:
         """Change one document atomically, and return it as changed. See `CollectionHandle.update`."""
         updated: DocumentT
         updated = await self._run_statement(
-            self._attempt.update(self._collection, self._type, key, operators, if_match, upsert)
+            self._attempt.update(self._collection, self._type, key, operators, if_match, upsert, array_matching)
         )
         return updated
 
-    async def update_where(self, filter: Filter, **operators: Unpack[UpdateOperators]) -> int:
+    async def update_where(
+        self, filter: Filter, *, array_matching: ArrayMatching | None = None, **operators: Unpack[UpdateOperators]
+    ) -> int:
         """Change the documents that match a filter, and return their number. See `CollectionHandle.update_where`."""
         return await self._run_statement(
             self._attempt.by_filter(
-                self._collection, self._type, lambda queries: queries.update_where(filter, operators), writes=True
+                self._collection,
+                self._type,
+                lambda queries: queries.matching(array_matching).update_where(filter, operators),
+                writes=True,
             )
         )
 
-    async def delete_where(self, filter: Filter) -> int:
+    async def delete_where(self, filter: Filter, *, array_matching: ArrayMatching | None = None) -> int:
         """Delete the documents that match a filter, and return their number. See `CollectionHandle.delete_where`."""
         return await self._run_statement(
             self._attempt.by_filter(
-                self._collection, self._type, lambda queries: queries.delete_where(filter), writes=True
+                self._collection,
+                self._type,
+                lambda queries: queries.matching(array_matching).delete_where(filter),
+                writes=True,
             )
         )

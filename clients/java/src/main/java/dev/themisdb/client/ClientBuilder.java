@@ -9,6 +9,7 @@ import dev.themisdb.client.core.Locality;
 import dev.themisdb.client.core.Options;
 import dev.themisdb.client.core.PasswordLogin;
 import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.hooks.Hooks;
 import dev.themisdb.client.transport.Endpoint;
 import dev.themisdb.client.transport.HttpTransport;
@@ -58,6 +59,7 @@ public final class ClientBuilder<C> {
   private int poolSize = 32;
   private Duration connectTimeout = Duration.ofSeconds(5);
   private boolean idempotencyKeys = true;
+  private @Nullable ArrayMatching arrayMatching;
   private Duration refreshInterval = Duration.ofSeconds(30);
   private @Nullable String userAgent;
   private int parallel = 4;
@@ -293,6 +295,19 @@ public final class ClientBuilder<C> {
   }
 
   /**
+   * Sets how filters match arrays. {@code ELEMENTS} is recommended: they then match the elements,
+   * as in MongoDB. {@code WHOLE} compares an array as one value.
+   *
+   * @param matching defaults to {@code CHECKED}: like {@code WHOLE}, but reads warn and writes fail
+   *     where the two differ
+   * @return this builder
+   */
+  public ClientBuilder<C> arrayMatching(ArrayMatching matching) {
+    this.arrayMatching = matching;
+    return this;
+  }
+
+  /**
    * Sets the interval of the background topology refresh.
    *
    * @param interval defaults to 30 seconds
@@ -476,7 +491,8 @@ public final class ClientBuilder<C> {
         new Locality(datacenter, rack),
         sessions,
         model,
-        discover);
+        discover,
+        arrayMatching);
   }
 
   Transport resolveTransport() {

@@ -1,10 +1,14 @@
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.FilterEncoding;
+import dev.themisdb.client.generated.ArrayMatching;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -249,6 +253,43 @@ public final class Filters {
    */
   public static Map<String, Object> or(List<? extends Map<String, ?>> filters) {
     return Map.of("$or", List.copyOf(filters));
+  }
+
+  /**
+   * Matches if no filter matches.
+   *
+   * @param filters the conditions
+   * @return the filter
+   */
+  @SafeVarargs
+  @SuppressWarnings("varargs") // the array is only copied
+  public static Map<String, Object> nor(Map<String, ?>... filters) {
+    return Map.of("$nor", List.of(filters));
+  }
+
+  /**
+   * Matches if a field is a string that has a match of a regular expression.
+   *
+   * @param field the field name or dotted path
+   * @param pattern the regular expression
+   * @return the filter
+   */
+  public static Map<String, Object> regex(String field, Pattern pattern) {
+    return condition(field, "$regex", pattern);
+  }
+
+  /**
+   * Chooses how one call matches arrays, in place of {@link ClientBuilder#arrayMatching}. The
+   * result cannot be nested in another filter.
+   *
+   * @param arrays the choice
+   * @param filter the conditions
+   * @return the filter
+   */
+  public static Map<String, Object> matching(ArrayMatching arrays, Map<String, ?> filter) {
+    Map<String, Object> chosen = new LinkedHashMap<>(filter);
+    chosen.put(FilterEncoding.MATCHING, arrays);
+    return Collections.unmodifiableMap(chosen);
   }
 
   private static Map<String, Object> condition(

@@ -1,6 +1,10 @@
 package dev.themisdb.client;
 
+import dev.themisdb.client.errors.ConfigurationException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** Options for {@code find} and {@code findOne}. Immutable; created with {@link #builder()}. */
@@ -13,6 +17,8 @@ public final class FindOptions {
   private final @Nullable Integer limit;
   private final @Nullable String after;
   private final List<String> fields;
+  private final Map<String, ?> projection;
+  private final int skip;
   private final ReadOptions readOptions;
 
   private FindOptions(Builder builder) {
@@ -20,6 +26,8 @@ public final class FindOptions {
     limit = builder.limit;
     after = builder.after;
     fields = builder.fields;
+    projection = builder.projection;
+    skip = builder.skip;
     readOptions = builder.readOptions;
   }
 
@@ -78,6 +86,31 @@ public final class FindOptions {
     return readOptions;
   }
 
+  /**
+   * The fields to include, exclude or slice.
+   *
+   * @return the choices by path; empty for whole documents
+   */
+  public Map<String, ?> projection() {
+    return projection;
+  }
+
+  /**
+   * The number of matches to leave out first.
+   *
+   * @return 0 to 1,000,000
+   */
+  public int skip() {
+    return skip;
+  }
+
+  static void requireOrder(Map<?, ?> sort) {
+    if (sort.size() > 1 && !(sort instanceof LinkedHashMap || sort instanceof SortedMap)) {
+      throw new ConfigurationException(
+          "a sort by several fields needs a map with an order, such as LinkedHashMap, got " + sort);
+    }
+  }
+
   /** A builder for {@link FindOptions}. */
   public static final class Builder {
 
@@ -85,6 +118,8 @@ public final class FindOptions {
     private @Nullable Integer limit;
     private @Nullable String after;
     private List<String> fields = List.of();
+    private Map<String, ?> projection = Map.of();
+    private int skip;
     private ReadOptions readOptions = ReadOptions.DEFAULT;
 
     private Builder() {}
@@ -97,6 +132,37 @@ public final class FindOptions {
      */
     public Builder sort(String... sort) {
       this.sort = List.of(sort);
+      return this;
+    }
+
+    /**
+     * The sort order.
+     *
+     * @param directions 1 or -1 by path; for several paths, a {@link LinkedHashMap}
+     * @return this builder
+     */
+    public Builder sort(Map<String, Integer> directions) {
+      requireOrder(directions);
+      this.sort = directions.entrySet().stream().map(Builder::signedPath).toList();
+      return this;
+    }
+
+    private static String signedPath(Map.Entry<String, Integer> field) {
+      if (field.getKey().startsWith("-") || Math.abs(field.getValue()) != 1) {
+        throw new ConfigurationException(
+            "a sort field must be an unsigned path with 1 or -1, got " + field);
+      }
+      return field.getValue() < 0 ? "-" + field.getKey() : field.getKey();
+    }
+
+    /**
+     * The number of matches to leave out first. Unlike {@link #after}, it takes time for each.
+     *
+     * @param skip 0 to 1,000,000
+     * @return this builder
+     */
+    public Builder skip(int skip) {
+      this.skip = skip;
       return this;
     }
 
@@ -132,6 +198,17 @@ public final class FindOptions {
      */
     public Builder fields(String... fields) {
       this.fields = List.of(fields);
+      return this;
+    }
+
+    /**
+     * The fields to include, exclude or slice. On a typed handle the type's fields must remain.
+     *
+     * @param projection by path 1, 0, or a slice such as {@code Map.of("$slice", -5)}
+     * @return this builder
+     */
+    public Builder fields(Map<String, ?> projection) {
+      this.projection = Map.copyOf(projection);
       return this;
     }
 

@@ -1,5 +1,6 @@
 package dev.themisdb.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.themisdb.client.errors.ConfigurationException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -7,6 +8,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,13 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class Update {
+
+  private static final Pattern ANY_OPERATOR = Pattern.compile("\\$.*");
+  private static final Pattern MODIFIER = Pattern.compile("\\$each");
+  private static final Pattern CONDITION =
+      Pattern.compile(
+          "\\$(each|eq|ne|[gl]te?|n?in|not|and|n?or|exists|has|all|size|elemMatch|regex"
+              + "|i?contains|startsWith|type|mod)");
 
   private final Map<String, Map<String, @Nullable Object>> operators = new LinkedHashMap<>();
   private final List<String> removed = new ArrayList<>();
@@ -88,6 +98,7 @@ public final class Update {
    * @return this update
    */
   public Update push(String field, @Nullable Object value) {
+    rejectOperators(MODIFIER, value, "pushAll");
     return pushAll(field, Collections.singletonList(value));
   }
 
@@ -103,6 +114,24 @@ public final class Update {
   }
 
   /**
+   * Inserts values into an array, and then sorts or shortens it.
+   *
+   * @param field the field name or dotted path
+   * @param values the values
+   * @param modifiers {@code $position}, {@code $sort} and {@code $slice}, as in {@code
+   *     Map.of("$slice", -10)}
+   * @return this update
+   */
+  public Update pushAll(String field, Collection<?> values, Map<String, ?> modifiers) {
+    if (modifiers.get("$sort") instanceof Map<?, ?> sort) {
+      FindOptions.requireOrder(sort);
+    }
+    Map<String, Object> operand = new TreeMap<>(modifiers);
+    operand.put("$each", new ArrayList<>(values));
+    return add("push", field, operand);
+  }
+
+  /**
    * Appends a value to an array unless already present.
    *
    * @param field the field name or dotted path
@@ -110,6 +139,7 @@ public final class Update {
    * @return this update
    */
   public Update addToSet(String field, @Nullable Object value) {
+    rejectOperators(MODIFIER, value, "addToSetAll");
     return addToSetAll(field, Collections.singletonList(value));
   }
 
@@ -125,14 +155,34 @@ public final class Update {
   }
 
   /**
-   * Removes all occurrences of a value from an array.
+   * Removes all occurrences of a value from an array. If arrays are matched by elements, a map
+   * removes every object that has its entries.
    *
    * @param field the field name or dotted path
    * @param value the value
    * @return this update
    */
   public Update pull(String field, @Nullable Object value) {
-    return pullAll(field, Collections.singletonList(value));
+    rejectOperators(CONDITION, value, "pullWhere for a condition, or pullAll for values");
+    if (value instanceof Pattern) {
+      return pullWhere(field, Map.of("$regex", value));
+    }
+    boolean isPlainMap = value instanceof Map<?, ?> && !hasName(ANY_OPERATOR, value);
+    return isPlainMap
+        ? add("pull", field, value)
+        : pullAll(field, Collections.singletonList(value));
+  }
+
+  /**
+   * Removes the elements of an array that meet a condition.
+   *
+   * @param field the field name or dotted path
+   * @param condition a filter on their attributes, or operators such as {@code Map.of("$lt", 5)}
+   * @return this update
+   */
+  public Update pullWhere(String field, Map<String, ?> condition) {
+    boolean hasOperator = condition.keySet().stream().anyMatch(name -> name.startsWith("$"));
+    return add("pull", field, hasOperator ? condition : Map.of("$and", List.of(condition)));
   }
 
   /**
@@ -172,6 +222,28 @@ public final class Update {
       changes.put("unset", removed);
     }
     return changes;
+  }
+
+  private static void rejectOperators(Pattern operators, @Nullable Object value, String remedy) {
+    if (hasName(operators, value)) {
+      throw new ConfigurationException(
+          "the operators in a value would not be applied: use " + remedy);
+    }
+  }
+
+  private static boolean hasName(Pattern names, @Nullable Object value) {
+    if (value instanceof Collection<?> elements) {
+      return elements.stream().anyMatch(element -> hasName(names, element));
+    }
+    Collection<? extends Map.Entry<?, ?>> members =
+        value instanceof JsonNode tree
+            ? tree.properties()
+            : value instanceof Map<?, ?> map ? map.entrySet() : List.of();
+    return members.stream()
+        .anyMatch(
+            member ->
+                names.matcher(String.valueOf(member.getKey())).matches()
+                    || hasName(names, member.getValue()));
   }
 
   private Update add(String operator, String field, @Nullable Object value) {

@@ -24,6 +24,7 @@ import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.InvalidNameException;
 import dev.themisdb.client.errors.PutManyException;
 import dev.themisdb.client.errors.SchemaViolationException;
+import dev.themisdb.client.generated.ArrayMatching;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Arrays;
@@ -37,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -141,6 +143,37 @@ class TypedCollectionLiveTest {
     }
     assertEquals(Optional.empty(), users.findOne(eq("age", 7)));
     assertThrows(BadRequestException.class, () -> users.findOne(eq("age", Map.of("$gte", 0))));
+  }
+
+  @Test
+  void arrayMatchingAndPatternsApplyToFiltersAndPull() {
+    load(3);
+    Pattern pattern = Pattern.compile("^T1", Pattern.CASE_INSENSITIVE);
+    Map<String, Object> filter = Filters.regex("tags", pattern);
+    try (ThemisClient client =
+        configure(ThemisClient.builder()).arrayMatching(ArrayMatching.ELEMENTS).build()) {
+      TypedCollection<User> handle = client.collection("users", User.class);
+      assertEquals(Optional.of(user(1)), handle.findOne(filter));
+      assertEquals(2, handle.count(Map.of("tags", Map.of("$nin", Set.of(pattern)))));
+      assertEquals(0, handle.count(Filters.matching(ArrayMatching.WHOLE, filter)));
+      var listing = ChangeFeedOptions.builder().since("start").follow(false).filter(filter).build();
+      try (var feed = client.changes("users", listing)) {
+        assertEquals("u1", feed.iterator().next().key());
+      }
+      assertEquals(List.of(), handle.update("u1", new Update().pull("tags", pattern)).tags());
+    }
+  }
+
+  @Test
+  void formsThatWouldBeMisreadAreRefused() {
+    assertThrows(
+        ConfigurationException.class, () -> new Update().pull("lines", Filters.lt("n", 1)));
+    assertThrows(
+        ConfigurationException.class, () -> new Update().push("log", Map.of("$each", List.of(1))));
+    assertThrows(
+        ConfigurationException.class, () -> FindOptions.builder().sort(Map.of("a", 1, "b", -1)));
+    FindOptions withoutAge = FindOptions.builder().fields(Map.of("age", 0)).build();
+    assertThrows(ConfigurationException.class, () -> users.find(Map.of(), withoutAge));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.themisdb.client.core;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.themisdb.client.Change;
 import dev.themisdb.client.ChangeFeedOptions;
 import dev.themisdb.client.Urn;
@@ -14,7 +15,6 @@ import dev.themisdb.client.generated.ChangeRecord;
 import dev.themisdb.client.generated.ChangeType;
 import dev.themisdb.client.generated.ChangesRequest;
 import dev.themisdb.client.generated.Operation;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,8 +74,14 @@ public final class ChangeReader {
       filters.add("key_prefix=" + Targets.quoted(options.keyPrefix()));
     }
     if (!options.filter().isEmpty()) {
-      byte[] filter = core.options.json().encodeDocument(options.filter());
-      filters.add("filter=" + Targets.quoted(new String(filter, StandardCharsets.UTF_8)));
+      JsonNode filter = core.options.json().expression(FilterEncoding.conditions(options.filter()));
+      filters.add("filter=" + Targets.quoted(filter.toString()));
+      String matching =
+          FilterEncoding.matchingToSend(
+              FilterEncoding.chosen(core, options.filter()), Json.object().set("filter", filter));
+      if (matching != null) {
+        filters.add("array_matching=" + matching);
+      }
     }
     follow = options.follow();
     timeoutNanos = core.timeoutNanos(options.timeout());

@@ -1,6 +1,7 @@
 package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.DocumentPage;
@@ -15,6 +16,8 @@ import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.Operation;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -132,9 +135,8 @@ public final class DocumentFlows<T> {
   public Step<T> update(String key, Map<String, ?> changes, boolean upsert, WriteOptions options) {
     EntityFlows.rejectIfAbsent(options);
     Urn template = collection.template(key);
-    ObjectNode body =
-        body("update")
-            .set("changes", json.expression(json.aliases.changes(type.getType(), changes)));
+    ObjectNode body = body("update").set("changes", encodeChanges(changes));
+    withMatching(body, Map.of());
     if (upsert) {
       body.put("upsert", true).put("model", template.model());
     }
@@ -171,7 +173,8 @@ public final class DocumentFlows<T> {
       Map<String, ?> filter, @Nullable Map<String, ?> changes, CallOptions options) {
     ObjectNode body = filterBody(changes == null ? "delete_where" : "update_where", filter);
     if (changes != null) {
-      body.set("changes", json.expression(json.aliases.changes(type.getType(), changes)));
+      body.set("changes", encodeChanges(changes));
+      withMatching(body, filter);
     }
     Call call =
         writeCall(
@@ -193,7 +196,21 @@ public final class DocumentFlows<T> {
     if (filter == null) {
       throw new ConfigurationException("filter must not be null");
     }
-    return body(op).set("filter", json.expression(json.aliases.byPath(type.getType(), filter)));
+    Map<?, ?> stored = json.aliases.byPath(type.getType(), FilterEncoding.conditions(filter));
+    return withMatching(body(op).set("filter", json.expression(stored)), filter);
+  }
+
+  private ObjectNode withMatching(ObjectNode body, Map<String, ?> filter) {
+    String matching = FilterEncoding.matchingToSend(FilterEncoding.chosen(core, filter), body);
+    return matching == null ? body : body.put("array_matching", matching);
+  }
+
+  private JsonNode encodeChanges(Map<String, ?> changes) {
+    Map<String, Object> converted = new LinkedHashMap<>(changes);
+    if (changes.get("pull") instanceof Map<?, ?> pull) {
+      converted.put("pull", FilterEncoding.conditions(pull));
+    }
+    return json.expression(json.aliases.changes(type.getType(), converted));
   }
 
   private ObjectNode findBody(String op, Map<String, ?> filter, FindOptions options) {
@@ -206,6 +223,14 @@ public final class DocumentFlows<T> {
       checkProjection(fields);
       body.set("fields", Json.tree(fields));
     }
+    if (!options.projection().isEmpty()) {
+      JsonNode projection = Json.tree(json.aliases.byPath(type.getType(), options.projection()));
+      checkProjection(remainingPaths(projection));
+      body.set("projection", projection);
+    }
+    if (options.skip() != 0) {
+      body.put("skip", options.skip());
+    }
     if (options.limit() != null) {
       body.put("limit", options.limit());
     }
@@ -213,6 +238,17 @@ public final class DocumentFlows<T> {
       body.put("after", options.after());
     }
     return body;
+  }
+
+  private List<String> remainingPaths(JsonNode projection) {
+    List<String> paths = new ArrayList<>();
+    if (projection.properties().stream().anyMatch(field -> field.getValue().asBoolean())) {
+      projection.properties().forEach(field -> paths.add(field.getKey()));
+    } else {
+      paths.addAll(json.decoder.declaredFields(type));
+    }
+    paths.removeIf(path -> !projection.path(path).asBoolean(true));
+    return paths;
   }
 
   // An omitted field would be read as null or 0, which looks like a stored value.

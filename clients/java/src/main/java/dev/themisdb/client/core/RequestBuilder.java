@@ -322,6 +322,12 @@ public final class RequestBuilder {
 
   private ObjectNode body(Core core) {
     ObjectNode body = object(members);
+    if (operation == Operation.VECTOR_SEARCH && !body.has("array_matching")) {
+      String matching = FilterEncoding.matchingToSend(core.options.arrayMatching(), body);
+      if (matching != null) {
+        body.put("array_matching", matching);
+      }
+    }
     if (namespaceInBody) {
       body.put(NAMESPACE, core.namespace(namespace));
     }

@@ -4,13 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.themisdb.client.AsyncThemisClient;
 import dev.themisdb.client.AsyncTransactionCollection;
 import dev.themisdb.client.CallOptions;
+import dev.themisdb.client.Filters;
 import dev.themisdb.client.FindOptions;
 import dev.themisdb.client.ThemisClient;
 import dev.themisdb.client.TransactionCollection;
 import dev.themisdb.client.Update;
 import dev.themisdb.client.WriteOptions;
+import dev.themisdb.client.generated.ArrayMatching;
 import java.math.BigDecimal;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -26,7 +30,7 @@ final class DocumentOps {
   private final String collection;
   private final String key;
   private final boolean upsert;
-  private final Map<String, JsonNode> filter;
+  private final Map<String, ?> filter;
   private final Update update = new Update();
   private final FindOptions find;
   private final WriteOptions write;
@@ -37,11 +41,19 @@ final class DocumentOps {
     collection = args.text("collection");
     key = args.textOrNull("uuid");
     upsert = args.flag("upsert");
-    filter = args.has("filter") ? Arguments.members(args.node("filter")) : Map.of();
+    Map<String, ?> conditions =
+        args.has("filter") ? Arguments.members(args.node("filter")) : Map.of();
+    String matching = args.textOrNull("array_matching");
+    filter =
+        matching == null
+            ? conditions
+            : Filters.matching(
+                ArrayMatching.valueOf(matching.toUpperCase(Locale.ROOT)), conditions);
     args.take("changes", changes -> Arguments.members(changes).forEach(this::addChanges));
     FindOptions.Builder builder = FindOptions.builder().readOptions(args.read());
-    args.take("sort", value -> builder.sort(Arguments.texts(value).toArray(String[]::new)));
-    args.take("fields", value -> builder.fields(Arguments.texts(value).toArray(String[]::new)));
+    args.take("sort", value -> sort(builder, value));
+    args.take("fields", value -> fields(builder, value));
+    args.take("skip", value -> builder.skip(value.intValue()));
     args.take("limit", value -> builder.limit(value.intValue()));
     args.take("after", value -> builder.after(value.textValue()));
     find = builder.build();
@@ -63,12 +75,43 @@ final class DocumentOps {
                 case "inc" -> update.inc(field, new BigDecimal(value.asText()));
                 case "min" -> update.min(field, value);
                 case "max" -> update.max(field, value);
-                case "push" -> update.pushAll(field, elements(value));
+                case "push" ->
+                    update.pushAll(
+                        field,
+                        elements(value),
+                        value.has("$each") ? Arguments.members(value) : Map.of());
                 case "add_to_set" -> update.addToSetAll(field, elements(value));
-                case "pull" -> update.pullAll(field, elements(value));
+                case "pull" -> pull(field, value);
                 default -> throw new Unsupported("the update operator " + operator);
               }
             });
+  }
+
+  private void pull(String field, JsonNode value) {
+    if (value.isObject() && !value.has("$each")) {
+      update.pullWhere(field, Arguments.members(value));
+    } else {
+      update.pullAll(field, elements(value));
+    }
+  }
+
+  private static void sort(FindOptions.Builder builder, JsonNode sort) {
+    if (sort.isObject()) {
+      Map<String, Integer> directions = new LinkedHashMap<>();
+      sort.properties()
+          .forEach(field -> directions.put(field.getKey(), field.getValue().intValue()));
+      builder.sort(directions);
+    } else {
+      builder.sort(Arguments.texts(sort).toArray(String[]::new));
+    }
+  }
+
+  private static void fields(FindOptions.Builder builder, JsonNode fields) {
+    if (fields.isObject()) {
+      builder.fields(Arguments.members(fields));
+    } else {
+      builder.fields(Arguments.texts(fields).toArray(String[]::new));
+    }
   }
 
   private static List<JsonNode> elements(JsonNode value) {

@@ -1,0 +1,76 @@
+"""Converts filters, sorts and projections to their form in a request. Every function raises ConfigurationError."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import Any, Final, TypeAlias
+
+from themis._generated.models import ArrayMatching
+from themis.errors import ConfigurationError
+
+__all__ = ["ArrayMatching", "Projection", "SortOrder"]
+
+SortOrder: TypeAlias = str | Sequence[str | tuple[str, int]] | Mapping[str, int]
+"""Paths, where a leading `-` means descending; or paths with 1 or -1, as a mapping or as pairs."""
+
+Projection: TypeAlias = str | Sequence[str] | Mapping[str, Any]
+"""The paths to return; or by path 1 to include it, 0 to exclude it, or a `$slice`."""
+
+_FLAGS: Final = {re.IGNORECASE: "i", re.MULTILINE: "m", re.DOTALL: "s", re.VERBOSE: "x"}
+_ESCAPE_OR_GROUP: Final = re.compile(r"\\.|\(\?P<")
+_SERVER_SYNTAX: Final = {r"\Z": r"\z", r"\v": r"\x0b", "(?P<": "(?<"}
+_PULL_CONDITION: Final = re.compile(rb'"\$(?!each")\w+":')
+_DEPTH_MAX: Final = 64
+"""More than the operators of a filter can nest."""
+
+
+def with_patterns(value: Any, depth: int = 0) -> Any:
+    """Return a filter with `$regex` in place of each compiled pattern."""
+    kind = value.__class__
+    if kind is re.Pattern:
+        if not isinstance(value.pattern, str) or value.flags & re.ASCII:
+            raise ConfigurationError(f"a pattern in a filter must be a str without re.ASCII, not {value!r:.80}")
+        source = _ESCAPE_OR_GROUP.sub(lambda found: _SERVER_SYNTAX.get(found[0], found[0]), value.pattern)
+        return {"$regex": source, "$options": "".join(name for flag, name in _FLAGS.items() if value.flags & flag)}
+    if kind in (str, int) or depth > _DEPTH_MAX:
+        return value
+    if kind in (list, tuple):
+        return [with_patterns(element, depth + 1) for element in value]
+    if issubclass(kind, Mapping):
+        return {name: with_patterns(member, depth + 1) for name, member in value.items()}
+    return value
+
+
+def matching_to_send(chosen: str | None, filter: bytes | None, pull: bytes | None = None) -> Any:
+    """Return the `array_matching` of a request, given the JSON of its filter and its `pull`.
+
+    A 0.5 node would take a nested pattern or condition for a value. Naming the default makes it refuse the request.
+    """
+    if filter is None and pull is None:
+        return None
+    is_new = b'"$regex":' in (filter or b"") or _PULL_CONDITION.search(pull or b"")
+    return "checked" if chosen is None and is_new else chosen
+
+
+def sort_paths(sort: SortOrder | None) -> list[str] | None:
+    """Return a sort as paths with signs."""
+    if sort is None or isinstance(sort, str):
+        return None if sort is None else [sort]
+    return [_signed_path(field) for field in (sort.items() if isinstance(sort, Mapping) else sort)]
+
+
+def _signed_path(field: Any) -> str:
+    if isinstance(field, str):
+        return field
+    path, direction = field if field.__class__ in (list, tuple) and len(field) == 2 else (None, None)
+    if not isinstance(path, str) or path.startswith("-") or direction is True or direction not in (1, -1):
+        raise ConfigurationError(f"a sort field must be a path, or an unsigned path with 1 or -1, not {field!r:.80}")
+    return path if direction == 1 else f"-{path}"
+
+
+def projection_members(fields: Projection | None) -> dict[str, Any]:
+    """Return the members of a request that select parts of documents."""
+    if isinstance(fields, Mapping) and not (fields and all(value == 1 for value in fields.values())):
+        return {"projection": dict(fields)}
+    return {} if fields is None else {"fields": [fields] if isinstance(fields, str) else list(fields)}
