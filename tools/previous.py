@@ -2,10 +2,10 @@
 
 Their sources are in the tree as archives (`robustness/upgrade/`), so a checkout without history has them too. Once for
 each archive, `.cache/previous/` gets them with an environment of their own: packages by the locks of that release, its
-native modules, and its `themis-server` and `themis-admin`.
+native modules, and its `themis-server` and `themis-admin`. A second archive has the tests of the release's SDKs.
 
     python -m tools.previous              prepare those that tests use, so that none waits for a compiler
-    python -m tools.previous --pack REV   add the archive of REV: done once for each release, at its tag
+    python -m tools.previous --pack REV   add the archives of REV: done once for each release, at its tag
 """
 
 from __future__ import annotations
@@ -52,6 +52,17 @@ _PACKED = (
     ":!server/src/themis_server/console",
 )
 """The archived paths: the server and the SDKs, without tests or the built console."""
+_PACKED_TESTS = (
+    "clients/java/README.md",
+    "clients/java/src/test/java",
+    "clients/javascript/README.md",
+    "clients/javascript/tests",
+    "clients/python/README.md",
+    "clients/python/samples",
+    "clients/python/tests",
+    "spec/vectors",
+)
+"""The SDKs' tests, and the files that they read or run."""
 _PROGRAMS = {"themis-admin": "themis_server.cli.admin", "themis-server": "themis_server.cli"}
 """The server comes last: it marks a release as prepared."""
 _OWN_VERSION = re.compile(rb'(?<=name = "themis-)(native|rocks)"\nversion = ".*"')
@@ -63,12 +74,14 @@ class PreviousError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class PreviousRelease:
-    """An earlier release and its source archive."""
+    """An earlier release with the archives of its sources and of its SDKs' tests."""
 
     version: str
     commit: str
     archive: Path
     sha256: str
+    tests_archive: Path
+    tests_sha256: str
 
     @property
     def home(self) -> Path:
@@ -89,7 +102,8 @@ class PreviousRelease:
 def known(which: str = PREVIOUS) -> PreviousRelease:
     """Return one of `RELEASES`."""
     said = tomllib.loads((_FOLDER / f"{which}.toml").read_text(encoding="utf-8"))
-    return PreviousRelease(said["version"], said["commit"], _FOLDER / said["archive"], said["sha256"])
+    sources, tests = _FOLDER / said["archive"], _FOLDER / said["tests_archive"]
+    return PreviousRelease(said["version"], said["commit"], sources, said["sha256"], tests, said["tests_sha256"])
 
 
 def prepare(which: str = PREVIOUS) -> PreviousRelease:
@@ -111,9 +125,18 @@ def prepare(which: str = PREVIOUS) -> PreviousRelease:
 
 def unpack(previous: PreviousRelease, home: Path) -> None:
     """Extract a release's sources. Raise `PreviousError` if the archive does not match the manifest."""
-    packed = previous.archive.read_bytes()
-    if hashlib.sha256(packed).hexdigest() != previous.sha256:
-        raise PreviousError(f"{previous.archive} is not the archive that its manifest names: its digest differs")
+    _extract(previous.archive, previous.sha256, home)
+
+
+def unpack_tests(previous: PreviousRelease, home: Path) -> None:
+    """Extract the tests of a release's SDKs. Raise `PreviousError` if the archive does not match the manifest."""
+    _extract(previous.tests_archive, previous.tests_sha256, home)
+
+
+def _extract(path: Path, sha256: str, home: Path) -> None:
+    packed = path.read_bytes()
+    if hashlib.sha256(packed).hexdigest() != sha256:
+        raise PreviousError(f"{path} is not the archive that its manifest names: its digest differs")
     with tarfile.open(fileobj=io.BytesIO(lzma.decompress(packed))) as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # Python 3.11.2 has no filters
         archive.extractall(home)
@@ -195,7 +218,7 @@ def _run(command: list[str], folder: Path = tree.ROOT, /, **environment: str) ->
 
 
 def pack(revision: str) -> PreviousRelease:
-    """Record a revision as an earlier release: write its archive and the manifest.
+    """Record a revision as an earlier release: write its archives and the manifest.
 
     Raises:
         PreviousError: There is no such revision, or the archive is too large.
@@ -203,16 +226,24 @@ def pack(revision: str) -> PreviousRelease:
     commit = _git("rev-parse", f"{revision}^{{commit}}").decode().strip()
     version = _git("show", f"{commit}:server/src/themis_server/__init__.py").decode()
     version = version.partition('__version__ = "')[2].partition('"')[0]
-    packed = lzma.compress(_git("archive", "--format=tar", commit, *_PACKED), preset=9 | lzma.PRESET_EXTREME)
-    if len(packed) > _ARCHIVE_BYTES_MAX:
-        raise PreviousError(f"the archive would have {len(packed)} bytes, more than {_ARCHIVE_BYTES_MAX}")
     release = version.rpartition(".")[0]
-    made = PreviousRelease(version, commit, _FOLDER / f"{release}.tar.xz", hashlib.sha256(packed).hexdigest())
-    made.archive.write_bytes(packed)
+    sources, tests = _FOLDER / f"{release}.tar.xz", _FOLDER / f"{release}-tests.tar.xz"
+    made = PreviousRelease(
+        version, commit, sources, _archive(commit, _PACKED, sources), tests, _archive(commit, _PACKED_TESTS, tests)
+    )
     lines = [f"{name} = {value!r}".replace("'", '"') for name, value in _said(made)]
     text = "\n".join(["# Written by `python -m tools.previous --pack REV`.", *lines, ""])
     (_FOLDER / f"{release}.toml").write_text(text, encoding="utf-8")
     return made
+
+
+def _archive(commit: str, paths: tuple[str, ...], target: Path) -> str:
+    """Write an archive of a commit's paths, and return its digest."""
+    packed = lzma.compress(_git("archive", "--format=tar", commit, *paths), preset=9 | lzma.PRESET_EXTREME)
+    if len(packed) > _ARCHIVE_BYTES_MAX:
+        raise PreviousError(f"the archive would have {len(packed)} bytes, more than {_ARCHIVE_BYTES_MAX}")
+    target.write_bytes(packed)
+    return hashlib.sha256(packed).hexdigest()
 
 
 def _said(previous: PreviousRelease) -> list[tuple[str, str]]:
@@ -221,6 +252,8 @@ def _said(previous: PreviousRelease) -> list[tuple[str, str]]:
         ("commit", previous.commit),
         ("archive", previous.archive.name),
         ("sha256", previous.sha256),
+        ("tests_archive", previous.tests_archive.name),
+        ("tests_sha256", previous.tests_sha256),
     ]
 
 

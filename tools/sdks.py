@@ -146,8 +146,9 @@ MAVEN = ("mvn", "-q", "-B", "-ntp")
 LIBRARIES = Path("target", "dependencies")
 _NO_CHECKS = ("-Dfmt.skip", "-Dmaven.javadoc.skip=true", "-Dmaven.source.skip=true")
 # Pin the version, or Maven would use the newest.
+DEPENDENCY_PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1"
 COPY_LIBRARIES = (
-    "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies",
+    f"{DEPENDENCY_PLUGIN}:copy-dependencies",
     f"-DoutputDirectory={LIBRARIES}",
     "-DincludeScope=compile",
 )

@@ -7,7 +7,7 @@ import { z } from "zod";
 import { ThemisClient } from "../dist/esm/index.js";
 import { FakeTransport, problemResponse } from "../dist/esm/testing.js";
 import { FAST_RETRY } from "./connect.mjs";
-import { programOf } from "./surface.mjs";
+import { programOf } from "./compiler.mjs";
 
 function fakeClient(response = problemResponse(404, "route_not_found"), options = {}) {
   const transport = new FakeTransport(() => response);

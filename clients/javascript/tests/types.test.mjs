@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { compileErrors, programOf } from "./surface.mjs";
+import { compileErrors, programOf } from "./compiler.mjs";
 
 for (const file of ["typed_handles.ts", "element_filters.ts"]) {
   test(`${file} compiles, except for the lines that must not`, () => {

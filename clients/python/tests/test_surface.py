@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 import inspect
-import json
 import subprocess
 import sys
-from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import grimp
 import pytest
 
 import themis
-from clients.python.tests.surface import describe
 from themis import AsyncCollectionHandle, AsyncThemisClient, CollectionHandle, ThemisClient
+from themis.testing import FakeTransport, json_response
+from themis.transport import Request, Response
 from tools.codegen.targets import load_spec
 
 LIFE = {"close": "aclose"}
@@ -110,47 +108,12 @@ def test_no_import_cycle_runs_through_the_errors() -> None:
     assert not importers & graph.find_upstream_modules("themis.errors")
 
 
-def test_what_the_first_release_offered_is_there_and_called_as_it_was() -> None:
-    released = json.loads((Path(__file__).parent / "released_surface.json").read_text(encoding="utf-8"))
-    assert len(released) >= 90
-    offered = describe()
-    assert not [fault for name, thing in released.items() for fault in changes(name, thing, offered.get(name))]
+def test_remove_user_takes_the_keyword_of_each_release() -> None:
+    def answer(request: Request) -> Response:
+        return json_response(200, {"dropped": request.target.rpartition("/")[2]})
 
-
-def test_a_changed_surface_is_found() -> None:
-    """Planted faults: a parameter that moved, one that became required, one with another default, a lost member."""
-    get = {
-        "parameters": {"uuid": {"kind": "positional or keyword"}, "timeout": {"kind": "keyword-only", "default": "1"}}
-    }
-    assert list(changes("get", get, get)) == []
-    optional = {"uuid": {"kind": "positional or keyword", "default": "None"}}
-    assert list(changes("get", get, {"parameters": {**get["parameters"], **optional}})) == []
-    moved = {"parameters": {"model": {"kind": "positional or keyword", "default": "None"}, **get["parameters"]}}
-    required = {"parameters": {**get["parameters"], "model": {"kind": "keyword-only"}}}
-    other = {"parameters": {**get["parameters"], "timeout": {"kind": "keyword-only", "default": "2"}}}
-    for changed in (moved, required, other, None):
-        assert len(list(changes("get", get, changed))) == 1
-    assert list(changes("Client", {"members": {"get": get}}, {"members": {}})) == ["Client.get is gone"]
-
-
-def changes(name: str, old: dict[str, Any], new: dict[str, Any] | None) -> Iterator[str]:
-    """What a program that relies on `old` would stumble over."""
-    if new is None:
-        yield f"{name} is gone"
-        return
-    if gone := set(old.get("bases", ())) - set(new.get("bases", ())):
-        yield f"{name} is no {gone.pop()}"
-    if "made" in old:
-        yield from changes(f"{name}()", old["made"], new["made"])
-    for member, thing in old.get("members", {}).items():
-        yield from changes(f"{name}.{member}", thing, new["members"].get(member))
-    if old.get("returns") not in (new.get("returns"), *new.get("forms", ())):
-        yield f"{name} returns {new.get('returns')}, not {old.get('returns')}"
-    before, after = old.get("parameters", {}), new.get("parameters", {})
-    places = [[each for each, about in one.items() if about["kind"] != "keyword-only"] for one in (before, after)]
-    if places[1][: len(places[0])] != places[0]:
-        yield f"{name} takes {places[1]} by position, not {places[0]}"
-    elif any({**after.get(each, {}), **about} != after.get(each) for each, about in before.items()):
-        yield f"{name} has other parameters: {after}"
-    elif any("default" not in after[each] and "variable" not in after[each]["kind"] for each in after.keys() - before):
-        yield f"{name} asks for more than it did: {after}"
+    with ThemisClient(["http://fake"], transport=FakeTransport(answer)) as db:
+        assert [db.remove_user("ann"), db.remove_user(user="bob"), db.remove_user(name="cem")] == ["ann", "bob", "cem"]
+        for arguments in ({}, {"user": "ann", "name": "bob"}):
+            with pytest.raises(TypeError, match="exactly one of the arguments user and name"):
+                db.remove_user(**arguments)

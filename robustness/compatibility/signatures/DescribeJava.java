@@ -1,7 +1,4 @@
-package dev.themisdb.client;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.reflect.Constructor;
@@ -9,56 +6,44 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Checks source and binary compatibility: every released public signature still exists. {@link
- * #main} writes the list for a release.
- */
-class ReleasedSurfaceTest {
+/** Prints the signatures that a module exports, given its folder of classes on the class path. */
+class DescribeJava {
 
-  @ParameterizedTest
-  @ValueSource(strings = {"released-0.1.txt", "released-0.3.txt"})
-  void releasedSignaturesStillExist(String list) throws Exception {
-    Set<String> missing =
-        new TreeSet<>(Files.readAllLines(Path.of("src", "test", "resources", list)));
-    assertEquals(true, missing.size() > 1000, "the list is there");
-    missing.removeAll(surface());
-    assertEquals(Set.of(), missing);
+  record Symbol(Map<String, Symbol> members, boolean required) {
+    Symbol(boolean required) {
+      this(new TreeMap<>(), required);
+    }
+
+    void add(String name) {
+      members.put(name, new Symbol(false));
+    }
   }
 
-  /** Writes the list for a new release. */
-  public static void main(String[] arguments) throws Exception {
-    Files.write(Path.of(arguments[0]), surface());
-  }
-
-  /** A line for each public class, and for each member that programs may use. */
-  private static Set<String> surface() throws IOException, URISyntaxException {
-    Path classes =
-        Path.of(ThemisClient.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+  public static void main(String[] arguments) throws IOException {
+    Path classes = Path.of(arguments[0]);
     ModuleDescriptor module;
     try (var file = Files.newInputStream(classes.resolve("module-info.class"))) {
       module = ModuleDescriptor.read(file);
     }
-    Set<String> found = new TreeSet<>();
+    Symbol found = new Symbol(false);
     for (ModuleDescriptor.Exports exports : module.exports()) {
       Path folder = classes.resolve(exports.source().replace('.', '/'));
       for (Class<?> each : classesOf(folder, exports.source())) {
-        describe(each, found);
+        found.members().put(plain(each.getName()), describe(each));
       }
     }
-    return found;
+    new ObjectMapper().writeValue(System.out, found);
   }
 
   private static List<Class<?>> classesOf(Path folder, String source) throws IOException {
@@ -67,14 +52,14 @@ class ReleasedSurfaceTest {
           .map(file -> file.getFileName().toString())
           .filter(name -> name.endsWith(".class") && !name.startsWith("package-info"))
           .map(name -> load(source + "." + name.substring(0, name.length() - ".class".length())))
-          .filter(ReleasedSurfaceTest::isReachable)
+          .filter(DescribeJava::isReachable)
           .collect(Collectors.toList());
     }
   }
 
   private static Class<?> load(String name) {
     try {
-      return Class.forName(name, false, ReleasedSurfaceTest.class.getClassLoader());
+      return Class.forName(name, false, DescribeJava.class.getClassLoader());
     } catch (ClassNotFoundException e) {
       throw new IllegalStateException(e);
     }
@@ -89,17 +74,16 @@ class ReleasedSurfaceTest {
     return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
   }
 
-  private static void describe(Class<?> type, Set<String> found) {
-    String name = plain(type.getName());
-    found.add(name);
+  private static Symbol describe(Class<?> type) {
+    Symbol found = new Symbol(false);
     for (Class<?> above = type; above != null; above = above.getSuperclass()) {
       Stream.concat(Stream.of(above), Arrays.stream(above.getInterfaces()))
           .filter(each -> each != type && each != Object.class && isOpen(each.getModifiers()))
-          .forEach(each -> found.add(name + " is a " + plain(each.getName())));
+          .forEach(each -> found.add("is a " + plain(each.getName())));
     }
     for (Constructor<?> each : type.getDeclaredConstructors()) {
       if (isOffered(each)) {
-        found.add(name + parameters(each.getParameterTypes()));
+        found.add(parameters(each.getParameterTypes()));
       }
     }
     for (Class<?> from = type; from != null; from = from.getSuperclass()) {
@@ -107,17 +91,20 @@ class ReleasedSurfaceTest {
         if (isOffered(each)) {
           String result = plain(each.getGenericReturnType().getTypeName());
           String kind = Modifier.isStatic(each.getModifiers()) ? "static " : "";
-          String called = kind + name + "." + each.getName();
-          found.add(called + parameters(each.getParameterTypes()) + ": " + result);
+          String called = kind + each.getName() + parameters(each.getParameterTypes());
+          // A program that implements the interface has to supply the method.
+          boolean required =
+              type.isInterface() && !type.isSealed() && Modifier.isAbstract(each.getModifiers());
+          found.members().put(called + ": " + result, new Symbol(required));
         }
       }
       for (Field each : from.getDeclaredFields()) {
         if (isOffered(each)) {
-          found.add(
-              name + "." + each.getName() + ": " + plain(each.getGenericType().getTypeName()));
+          found.add(each.getName() + ": " + plain(each.getGenericType().getTypeName()));
         }
       }
     }
+    return found;
   }
 
   private static boolean isOffered(Member member) {
