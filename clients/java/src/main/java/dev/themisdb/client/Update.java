@@ -235,11 +235,13 @@ public final class Update {
     if (value instanceof Collection<?> elements) {
       return elements.stream().anyMatch(element -> hasName(names, element));
     }
-    Collection<? extends Map.Entry<?, ?>> members =
-        value instanceof JsonNode tree
-            ? tree.properties()
-            : value instanceof Map<?, ?> map ? map.entrySet() : List.of();
-    return members.stream()
+    Map<@Nullable Object, @Nullable Object> members = new LinkedHashMap<>();
+    if (value instanceof JsonNode tree) {
+      tree.fieldNames().forEachRemaining(name -> members.put(name, tree.get(name)));
+    } else if (value instanceof Map<?, ?> map) {
+      members.putAll(map);
+    }
+    return members.entrySet().stream()
         .anyMatch(
             member ->
                 names.matcher(String.valueOf(member.getKey())).matches()

@@ -242,9 +242,9 @@ public final class DocumentFlows<T> {
 
   private List<String> remainingPaths(JsonNode projection) {
     List<String> paths = new ArrayList<>();
-    if (projection.properties().stream().anyMatch(field -> field.getValue().asBoolean())) {
-      projection.properties().forEach(field -> paths.add(field.getKey()));
-    } else {
+    projection.fieldNames().forEachRemaining(paths::add);
+    if (paths.stream().noneMatch(path -> projection.path(path).asBoolean())) {
+      paths.clear();
       paths.addAll(json.decoder.declaredFields(type));
     }
     paths.removeIf(path -> !projection.path(path).asBoolean(true));
