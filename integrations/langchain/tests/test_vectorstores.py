@@ -12,7 +12,7 @@ from langchain_core.vectorstores import VectorStore
 from langchain_tests.integration_tests.vectorstores import VectorStoreIntegrationTests
 from langchain_themisdb import ThemisVectorStore
 
-from themis import ThemisClient
+from themis import ThemisClient, ThemisError
 
 ANIMALS = {"cat": [1.0, 0.0, 0.0], "lynx": [0.9, 0.1, 0.0], "dog": [0.6, 0.8, 0.0], "stone": [-1.0, 0.0, 0.1]}
 
@@ -126,6 +126,18 @@ def test_a_filter_deletes_what_it_finds(
     assert set(ids(store.similarity_search("cat", filter=where))) == wanted
     store.delete(filter=where)
     assert set(themis_db.query("FOR a IN animals RETURN a.id")) == set(ANIMALS) - wanted
+
+
+@pytest.mark.parametrize("where", [{"tags": {"$ne": "keep"}}, {"by.name": {"$nin": ["ida"]}}])
+def test_a_negated_filter_deletes_an_array_match_only_on_request(store, where):
+    store.add_texts(["cat"], [{"tags": ["keep", "new"], "by": [{"name": "ida"}]}], ids=["kept"])
+    with pytest.raises(ThemisError, match="kept was not deleted"):
+        store.delete(filter=where)
+    assert len(store.get_by_ids(["kept", *ANIMALS])) == 5
+    store.delete(filter=where, array_matching="elements")
+    assert ids(store.get_by_ids(["kept", *ANIMALS])) == ["kept"]
+    store.delete(filter=where, array_matching="whole")
+    assert store.get_by_ids(["kept"]) == []
 
 
 async def test_ids_and_a_filter_must_both_match(store: ThemisVectorStore) -> None:

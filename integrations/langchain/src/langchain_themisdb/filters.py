@@ -1,7 +1,6 @@
 """Translates metadata filters to AQL conditions. Names and values are always bind parameters.
 
-The filter syntax is that of the server's vector search. Searches and deletes share this translation, so they always
-agree.
+The filter syntax is that of the server's vector search. Searches and deletes share this translation.
 """
 
 from __future__ import annotations
@@ -16,6 +15,11 @@ _EQUALITIES: Final = {"$eq": "==", "$ne": "!="}
 _RANGES: Final = {"$gt": ">", "$gte": ">=", "$lt": "<", "$lte": "<="}
 _MEMBERSHIPS: Final = {"$in": "IN", "$nin": "NOT IN"}
 _COMPARISONS: Final = (*_EQUALITIES, *_RANGES, *_MEMBERSHIPS, "$not")
+_NEGATIONS: Final = {"$ne": "$eq", "$nin": "$in"}
+_AMBIGUOUS: Final = (
+    " was not deleted: the filter selects it only because arrays compare as a whole; set array_matching to "
+    '"elements" to match their elements, or to "whole" to delete such texts'
+)
 
 
 class Condition:
@@ -30,9 +34,15 @@ class Condition:
         ValueError: It has an unknown or malformed operator.
     """
 
-    def __init__(self, where: Mapping[str, Any] | None) -> None:
+    def __init__(self, where: Mapping[str, Any] | None, array_matching: str = "whole") -> None:
+        if array_matching not in ("elements", "whole", "checked"):
+            raise ValueError(f'array_matching must be "elements", "whole" or "checked", not {array_matching!r}')
         self.params: dict[str, Any] = {}
+        self._by_elements = array_matching == "elements"
         self.text = "" if where is None or where == {} else f"FILTER {self._filter(where)}"
+        if self.text and array_matching == "checked":
+            self._by_elements = True
+            self.text += f" FILTER {self._filter(where)} ? true : FAIL(CONCAT(d.id, {self._bind(_AMBIGUOUS)}))"
 
     def _filter(self, where: object) -> str:
         if not isinstance(where, Mapping):
@@ -57,6 +67,12 @@ class Condition:
         if any(name in _COMPARISONS for name in names):
             raise ValueError(f'{path!r} has an operator in its path: write {{"year": {{"$gte": 2020}}}}')
         flat = f"d.metadata[{self._bind(path)}]"
+        if self._by_elements:  # all values at the path, and their elements
+            found = "[d.metadata]"
+            for name in names:
+                found = f"FLATTEN({found})[* RETURN CURRENT[{self._bind(name)}]]"
+            found = f"({flat} == null ? {found} : [{flat}])"
+            return f"APPEND({found}, FLATTEN({found}))"
         if len(names) == 1:
             return flat
         # Loaders also write flat keys with dots in them.
@@ -73,6 +89,12 @@ class Condition:
         if operator not in _COMPARISONS:
             raise ValueError(f"unknown comparison {operator!r}: expected one of {', '.join(_COMPARISONS)}")
         _reject_nested_operators(value)
+        if not self._by_elements:
+            return self._predicate(attribute, operator, value)
+        predicate = self._predicate("CURRENT", _NEGATIONS.get(operator, operator), value)
+        return f"{attribute}[? {'NONE' if operator in _NEGATIONS else 'ANY'} FILTER {predicate}]"
+
+    def _predicate(self, attribute: str, operator: str, value: Any) -> str:
         if operator in _EQUALITIES:
             return f"{attribute} {_EQUALITIES[operator]} {self._bind(value)}"
         if isinstance(value, Mapping) or (value is None and operator in _MEMBERSHIPS):

@@ -114,10 +114,18 @@ class ThemisVectorStore(VectorStore):
         )
         return chosen
 
-    def delete(self, ids: list[str] | None = None, *, filter: Mapping[str, Any] | None = None, **kwargs: Any) -> bool:
+    def delete(
+        self,
+        ids: list[str] | None = None,
+        *,
+        filter: Mapping[str, Any] | None = None,
+        array_matching: str = "checked",
+        **kwargs: Any,
+    ) -> bool:
         """Delete the texts that have one of the IDs and match the filter; with neither, delete all.
 
-        Missing IDs are ignored. An empty filter without IDs raises `ValueError`.
+        Missing IDs are ignored. An empty filter without IDs raises `ValueError`. `array_matching` is as for the
+        SDK's `delete_where`.
         """
         _reject_unknown(kwargs)
         if ids is not None and filter is None:
@@ -125,7 +133,7 @@ class ThemisVectorStore(VectorStore):
             return True
         if ids is None and filter == {}:
             raise ValueError("the filter is empty: to delete all texts, call delete() without arguments")
-        condition = Condition(filter)
+        condition = Condition(filter, array_matching)
         params = {"@all": self._collection.name, **condition.params}
         among = ""
         if ids is not None:
