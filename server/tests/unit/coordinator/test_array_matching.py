@@ -71,6 +71,13 @@ def test_a_sorted_page_stops_early_and_misses_no_array(where, index):
     assert run(page, index, documents=documents)[0] == ["k399", "both", "k397"]
 
 
+@pytest.mark.parametrize(("name", "value"), [("_key", "k1"), ("_id", "items/k1")])
+def test_all_matches_a_system_attribute_like_any_scalar(name, value):
+    where = {name: {"$all": [value]}}
+    assert run(statements.find(selection(where)))[0] == ["k1"]
+    assert run(statements.find(selection({"$nor": [where]})), documents=ITEMS[:2])[0] == ["k0"]
+
+
 def test_the_check_of_a_write_keeps_its_index_and_ignores_other_documents():
     delete = statements.delete_where(selection({"n": 5, "tags": {"$ne": 6}}, "checked"))
     assert run(delete, "n")[1] == 1

@@ -57,6 +57,8 @@ def meets_array(paths: Sequence[Sequence[str]]) -> Condition:
 def _rewrite(condition: Condition, *, is_document: bool) -> Condition:
     if isinstance(condition, Junction):
         return condition._replace(operands=[_rewrite(one, is_document=is_document) for one in condition.operands])
+    if isinstance(condition, Comparison) and condition.operator == "$all":
+        condition = condition._replace(operator="==")
     names = condition.names
     if is_document and names[0] in _NEVER_ARRAYS:
         return condition
@@ -65,8 +67,6 @@ def _rewrite(condition: Condition, *, is_document: bool) -> Condition:
             return Junction("!", [_along_path(Comparison(names, _POSITIVE[sign], value))])
         case Comparison(_, "$exists", False):
             return Junction("!", [_along_path(Comparison(names, "$exists", value=True))])
-        case Comparison(_, "$all", value):
-            return _along_path(Comparison(names, "==", value))
         case ElementMatch(_, operands):
             tests = [_rewrite(one, is_document=False) for one in operands]
             if any(leaf.names for leaf in leaves(operands)):

@@ -59,7 +59,11 @@ def result_lineage(name: str, arguments: Sequence[Node], inputs: Sequence[Lineag
             return _merged(arguments, inputs, replaces=name == "MERGE")
         case "KEEP" | "UNSET", [of, *_] if (names := _literals(arguments[1:])) is not None:
             return frozenset([one for one in of if not one.path or (one.path[0] in names) is (name == "KEEP")])
-        case "KEEP" | "UNSET" | "KEEP_PATHS" | "KEEP_RECURSIVE" | "UNSET_RECURSIVE", [of, *_]:
+        case "SLICE_PATH", [of, *_]:  # elements may change their position
+            return frozenset(
+                [one._replace(path=tuple([at if isinstance(at, str) else EACH for at in one.path])) for one in of]
+            )
+        case "KEEP" | "UNSET" | "KEEP_PATHS" | "UNSET_PATHS" | "KEEP_RECURSIVE" | "UNSET_RECURSIVE", [of, *_]:
             return without_member(of, "_id") | nested(select(of, "_id") | GIVEN, "_id")  # it may be gone
         case "PARSE_KEY", [of] if _is_id(of):
             return _PARSED_KEY
