@@ -14,7 +14,7 @@ BRIEF = [
     "FOR d IN people FILTER d._key == @key RETURN {name: d.name, first: d.tags[0], old: d.age > 30, a: d.no.thing}",
     "FOR d IN people FILTER d._key == @key && d.age > 100 RETURN d",
     "FOR d IN people FILTER d._key == 'nobody' RETURN d",
-    "FOR d IN people FILTER d._key IN ['cem', @key, 'nobody', 5] SORT d.age DESC RETURN d.name",
+    "FOR d IN people FILTER d._key IN ['cem', @key, 'nobody', 5.5] SORT d.age DESC RETURN d.name",
     "FOR d IN people FILTER d._key IN ['cem', 'alice', 'bob'] SORT d.name LIMIT 1, 1 RETURN d._rev",
     "FOR d IN people FILTER d._key == @key FOR c IN cities FILTER c._key == d.city RETURN MERGE(c, {of: d.name})",
     "LET d = DOCUMENT(people, @key) RETURN {name: d.name, id: d._id}",
