@@ -9,7 +9,7 @@ from typing import Any
 import msgspec
 import pytest
 
-from themis import BadRequest, ConfigurationError, QueryError, ThemisClient
+from themis import BadRequest, ConfigurationError, NotFound, QueryError, ThemisClient
 from themis.filters import matching_to_send
 
 TITLES = {"a": "Tea\n", "b": "tea", "c": "rum\ntea"}
@@ -69,3 +69,12 @@ def test_only_what_an_older_node_would_misread_names_the_default() -> None:
     assert matching_to_send(None, b'{"a":{"$ne":1}}', b'{"a":{"$each":[1]}}') is None
     assert matching_to_send(None, b'{"a":{"$nin":[{"$regex":"x"}]}}') == "checked"
     assert matching_to_send(None, None, b'{"a":{"n":{"$lt":1}}}') == "checked"
+
+
+@pytest.mark.parametrize("sort", [None, "title"])
+def test_paging_does_not_end_quietly_when_its_collection_is_renamed(db: ThemisClient, sort: str | None) -> None:
+    cursor = db.collection("posts").find(sort=sort, limit=1).next_cursor
+    db.collection("posts").rename("articles")
+    assert list(db.collection("posts").find(sort=sort, limit=1)) == []
+    with pytest.raises((NotFound, QueryError), match="posts"):
+        db.collection("posts").find(sort=sort, limit=1, after=cursor)

@@ -102,7 +102,7 @@ class DocumentRunner:
         return replace(first, body=_encode(result))
 
     async def _query(self, statement: DocumentStatement, request: QueryRequest, waiter: WorkerWaiter) -> FirstResponse:
-        """Run the query. A missing collection counts as empty."""
+        """Run the query. A missing collection counts as empty, unless an earlier page came from it."""
         shape, reads_storage = statement.result, request.transaction is None and not request.is_snapshot
         try:
             if isinstance(shape, PageShape) and shape.is_listing and reads_storage:
@@ -110,7 +110,8 @@ class DocumentRunner:
             return await self._forwarder.run(request, waiter)
         except ThemisServerError as error:
             is_missing = error.code in MISSING or error.fields.get("error_num") == Number.COLLECTION_NOT_FOUND
-            if not is_missing or "writes_executed" in error.fields:
+            is_later_page = isinstance(shape, PageShape) and shape.after is not None
+            if not is_missing or is_later_page or "writes_executed" in error.fields:
                 raise
             result = self._result([Raw(b"0")] if shape == "count" else [])
             if request.transaction is not None:
