@@ -10,6 +10,8 @@ import pytest
 from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from server.tests.unit.query.sharded_store import ShardedStore
+from themis_server.coordinator.documents import statements
+from themis_server.gateway.resolve import QualifiedName
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.store import TransactionLimits
 
@@ -31,6 +33,8 @@ WRONG = [
     f"{HIGH} FOR g IN fees FILTER g.name == f.name REMOVE g IN fees $options",
     f"{HIGH} && f.name == 'text' LET gone = ({REMOVE}) RETURN 1",
     f"{ALL} FILTER f.name == 'text' RETURN f.fee > 50 ? ({REMOVE}) : null",
+    f"{ALL} FILTER f.fee > '50' {REMOVE}",
+    f"{ALL} FILTER IN_RANGE(f.fee, '50', '99', true, true) {REMOVE}",
     f"{ALL} FILTER !(f.fee <= 50) {REMOVE}",
     f"{ALL} FILTER IS_NUMBER(f.fee) && f.fee < '50' {REMOVE}",
     f"{ALL} FILTER !IN_RANGE(f.fee, 0, 50, true, true) {REMOVE}",
@@ -99,6 +103,16 @@ def test_a_write_that_is_right_in_both_orders_is_made(store, text, removed):
     rows(text.replace("$options", ""), store)
 
     assert set(FEES) - set(rows(f"{ALL} RETURN f._key", store)) == removed
+
+
+def test_a_decimal_bound_that_is_sent_as_a_string_removes_no_smaller_decimal(store):
+    statement = statements.delete_where(statements.Selection(QualifiedName("default", "fees"), {"fee": {"$gt": "50"}}))
+    with pytest.raises(QueryError, match=r'"7.50" and "50" are strings'):
+        run_query(statement.text, store, statement.params)
+    assert len(rows(f"{ALL} RETURN 1", store)) == len(FEES)
+
+    rows("UPDATE 'text' WITH {fee: '7'} IN fees", store)  # such as a postal code
+    assert run_query(statement.text, store, statement.params).execution.stats.writes_executed == 2
 
 
 @pytest.mark.parametrize("scatters", [False, True])

@@ -263,7 +263,8 @@ class ExpressionWriter:
                 return f"force_deferred({self.value(outcome)})"
             case OrderingCheck(checked, inputs, checker):
                 check = self.once(f"LazyCheck({self.constant(checker)}, run, b)")
-                return f"({self.value(checked)}, run.mismatch and {check}({self._array(inputs, self.value)}))[0]"
+                is_due = f"(run.mismatch or {check}.has_decimal_bound)"
+                return f"({self.value(checked)}, {is_due} and {check}({self._array(inputs, self.value)}))[0]"
             case RowNumber():
                 return f"next({self.once('iter(range(1 << 62))')})"
             case IndexRange():

@@ -5,7 +5,9 @@ AQL orders by type first, so `"9.99" > 100` is true. That is correct AQL, but ra
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Mapping
+from decimal import Decimal
 from functools import partial
 from typing import Any, Final, NamedTuple
 
@@ -19,6 +21,7 @@ from themis_server.query.values.order import compare
 from themis_server.query.values.timestamps import check_timestamps, misordered_range
 
 _CHARACTERS_SHOWN: Final = 40
+_PLAIN_DECIMAL: Final = re.compile(r"-?(0|[1-9][0-9]*)(\.[0-9]+)?")
 _NUMERIC_STRINGS: Final = ("+", ":")
 """Bounds of the strings that begin with a sign, a point or a digit."""
 _ALL_NUMBERS: Final = (True, "")
@@ -55,6 +58,11 @@ def check_sorting(run: Run, values: Iterable[Any]) -> tuple[Any, Any]:
 
 def describe_mismatch(text: str, number: object) -> str:
     """Return the problem and its remedy."""
+    if isinstance(number, str):
+        return (
+            f'the decimals "{text[:_CHARACTERS_SHOWN]}" and "{number[:_CHARACTERS_SHOWN]}" are strings, and are '
+            "ordered as text; use TO_NUMBER() on both, or store decimals as numbers"
+        )
     return (
         f'the string "{text[:_CHARACTERS_SHOWN]}" is ordered against the number {number}, and every string is greater '
         "than every number; use TO_NUMBER() on the string, or store the value as a number"
@@ -65,6 +73,11 @@ def compare_operands(run: Run, left: Any, right: Any) -> int:
     """Like `compare`, for the operands of an ordering comparison. It records a numeric string that meets a number."""
     by_type = compare(left, right)
     text, number = (left, right) if left.__class__ is str else (right, left)
+    if run.orders_by_value and _are_decimal_strings(left, right):
+        order = int(Decimal(left).compare(Decimal(right)))
+        if order != by_type:
+            run.mismatch = left, right
+        return order
     if text.__class__ is not str or number.__class__ not in NUMBERS or not is_numeric_text(text):
         return by_type
     order = compare(to_number(left), to_number(right)) if run.orders_by_value else by_type
@@ -73,11 +86,19 @@ def compare_operands(run: Run, left: Any, right: Any) -> int:
     return order
 
 
+def _are_decimal_strings(left: Any, right: Any) -> bool:
+    """Without a decimal point, strings of digits are more likely keys or codes."""
+    are_plain = all([one.__class__ is str and _PLAIN_DECIMAL.fullmatch(one) for one in (left, right)])
+    return are_plain and ("." in left or "." in right)
+
+
 class LazyCheck:
     """An `OrderingCheck` in one evaluation of a plan, started on first use."""
 
     def __init__(self, checker: RowChecker, run: Run, params: Mapping[str, Any]) -> None:
         run.seeks_mismatch |= checker.has_scans
+        self.has_decimal_bound = checker.has_decimal_bound(params)
+        """Two strings are compared without setting `Run.mismatch`, so every row then needs the check."""
         self._start = partial(checker.start, run, params)
         self._check: Callable[[list[Any]], None] | None = None
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from typing import Any, Final
+from typing import Any, Final, cast
 
 import msgspec
 
@@ -11,11 +11,12 @@ from themis_server.query.codegen.compiler import compile_plan
 from themis_server.query.errors import MisorderedWriteError, Number, QueryError
 from themis_server.query.execution.numeric_strings import describe_mismatch
 from themis_server.query.optimizer import Optimizer
-from themis_server.query.planner.steps import Block, Parameter
+from themis_server.query.planner.steps import Block, Parameter, Scan
 from themis_server.query.run import Run
-from themis_server.query.tree import Binary, Call, Node, Quantified
+from themis_server.query.tree import Array, Binary, Call, Literal, Node, Quantified
+from themis_server.query.values.casts import is_numeric_text
 from themis_server.query.values.order import equal
-from themis_server.query.walk import map_children
+from themis_server.query.walk import map_children, nodes
 
 INPUTS: Final = Parameter("#inputs", "list")
 """The inputs of the `OrderingCheck` for the current row."""
@@ -38,6 +39,19 @@ class OrderingComparison(msgspec.Struct, frozen=True):
     block: Block
     is_inline: bool
     has_scans: bool
+    bounds: tuple[Literal | Parameter, ...]
+
+    @classmethod
+    def of(cls, block: Block, *, is_inline: bool) -> OrderingComparison:
+        """Return the checker for a block."""
+        operands = [one for node in filter(is_ordering, nodes(block)) for one in nodes(node)]
+        bounds = tuple([one for one in operands if isinstance(one, Literal | Parameter)])
+        return cls(block, is_inline, any(isinstance(one, Scan) for one in nodes(block)), bounds)
+
+    def has_decimal_bound(self, params: Mapping[str, Any]) -> bool:
+        """Whether a constant in a comparison is a numeric string."""
+        values = [one.value if isinstance(one, Literal) else params.get(one.name) for one in self.bounds]
+        return any([isinstance(value, str) and is_numeric_text(value) for value in values])
 
     def start(self, run: Run, params: Mapping[str, Any]) -> Callable[[list[Any]], None]:
         """Compile the block, which few executions need, and return the check of one row."""
@@ -65,6 +79,8 @@ class OrderingComparison(msgspec.Struct, frozen=True):
 def _hidden_from_indexes(node: Node) -> Node:
     """An index orders by type."""
     found = map_children(node, _hidden_from_indexes)
+    if isinstance(found, Binary) and is_ordering(found):  # its generated code would compare two strings directly
+        found = Quantified("ALL", None, cast(Any, found.operator), Array((found.left,)), found.right, at=node.at)
     return Call("NOEVAL", (found,), at=node.at) if is_ordering(node) else found
 
 
@@ -73,5 +89,5 @@ def _misordered_write(run: Run) -> QueryError:
     return MisorderedWriteError(
         Number.INVALID_ARITHMETIC_VALUE,
         f"a write depends on a comparison in which {describe_mismatch(*run.mismatch)}. "
-        "If you mean to order by type, give the write OPTIONS {compareByType: true}",
+        "If you mean that order, give the AQL write OPTIONS {compareByType: true}",
     )

@@ -32,7 +32,6 @@ from themis_server.query.planner.steps import (
     Modify,
     OrderingCheck,
     Result,
-    Scan,
     Sort,
     Step,
     Subplan,
@@ -226,8 +225,7 @@ class _CheckInserter:
         per_row = [step for step in steps if not self._invariant & defined_variables(step)]
         block = Block((*once, Unnest(self._variables.variable("row"), _FOREVER), *per_row))
         values = [Current() if variable == self._current else used for variable, used in inputs.items()]
-        checker = OrderingComparison(block, self._is_inline, any(isinstance(one, Scan) for one in nodes(block)))
-        return OrderingCheck(value, tuple(values), checker)
+        return OrderingCheck(value, tuple(values), OrderingComparison.of(block, is_inline=self._is_inline))
 
 
 def _inputs(steps: Sequence[Step]) -> Iterator[tuple[Variable, Node]]:

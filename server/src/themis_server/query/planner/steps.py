@@ -87,6 +87,10 @@ class RowChecker(Protocol):
         """Whether a document that a scan leaves out may cause the write, as in a test for absence."""
         ...
 
+    def has_decimal_bound(self, params: Mapping[str, Any]) -> bool:
+        """Whether a comparison has a numeric string for a bound, as an SDK sends a decimal."""
+        ...
+
     def start(self, run: Run, params: Mapping[str, Any]) -> Callable[[list[Any]], None]:
         """Return a function that takes the inputs of a row, and may raise `QueryError`."""
         ...
