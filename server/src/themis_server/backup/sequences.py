@@ -13,6 +13,7 @@ from typing import Final
 import orjson
 
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
+from themis_server.gateway import sequence_suspension
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
@@ -43,12 +44,15 @@ async def merge(gateway: Gateway, staged: Sequence[Collection]) -> None:
 async def _merge(gateway: Gateway, staged: Collection) -> None:
     source = CollectionHandle(BACKGROUND, staged.prefix.text, Action.READ, staged)
     live = await gateway.resolver.resolve(BACKGROUND, QualifiedName(staged.namespace, SEQUENCES), Action.WRITE)
+    if (suspension := await sequence_suspension.load(gateway, live)) is not None:
+        # The backup's values may be too low as well, so writing them must not count as setting a sequence.
+        await sequence_suspension.store(gateway, live, sequence_suspension.Suspension(suspension.plan))
     after: bytes | None = None
     while True:
         page = await gateway.scanner.page(source, after, PAGE_SEQUENCES)
         if page.dropped:
             raise collection_not_found(staged.namespace, staged.name)
-        rows = values.unpack_all(page.entities)
+        rows = [row for row in values.unpack_all(page.entities) if row[1] != sequence_suspension.KEY.name]
         if items := [Item(live, EntityWrite(WriteOp.PUT, uuid, document, None, name)) for uuid, name, document in rows]:
             await gateway.transaction_service.run_background(items[0].placement, partial(_advance, gateway, items))
         if (after := page.next_after) is None:

@@ -1,4 +1,4 @@
-"""Rebuilds unique indexes and reports violated constraints after a recovery from quorum loss.
+"""Rebuilds unique indexes, suspends sequences and reports violated constraints after a recovery from quorum loss.
 
 Recovered shards resume from different moments, or empty, so a document may have lost its claims, copies or parent.
 `themis-server recover apply` leaves a marker on every survivor. A node with that marker accepts no new unique value
@@ -13,10 +13,14 @@ from typing import Final
 import msgspec
 
 from themis_server.errors import ThemisServerError, namespace_converting
+from themis_server.gateway import sequence_suspension, shard_versions
+from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.resolve import Action
 from themis_server.metadata import change_logs, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Collection, stored_ids
 from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.collection import SEQUENCES
 from themis_server.metadata.local_cache import LocalCache
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
@@ -32,6 +36,8 @@ class _Marker(msgspec.Struct, frozen=True):
 
     plan_id: str
     is_scheduled: bool = False
+    kept: tuple[int, ...] = ()
+    """The Raft groups that have lost nothing."""
 
 
 class ConstraintReport(msgspec.Struct, frozen=True):
@@ -41,9 +47,9 @@ class ConstraintReport(msgspec.Struct, frozen=True):
     violations: tuple[str, ...] = ()
 
 
-def mark_recovered(local: LocalCache, plan_id: str) -> None:
+def mark_recovered(local: LocalCache, plan_id: str, kept: Sequence[int] = ()) -> None:
     """Make a stopped node rebuild and check the constraints when it starts."""
-    local.save(_MARKER, msgspec.json.encode(_Marker(plan_id)))
+    local.save(_MARKER, msgspec.json.encode(_Marker(plan_id, kept=tuple(kept))))
 
 
 class ConstraintRecovery:
@@ -82,6 +88,7 @@ class ConstraintRecovery:
         await self._catalog.confirm_all()
         if not marker.is_scheduled:
             await self._discard_restores()
+            await self._suspend_sequences(marker)
             for collection, index in list(self._indexes()):
                 if collection.namespace in self._catalog.converting:  # the conversion may yet refill it
                     raise namespace_converting(collection.namespace)
@@ -98,6 +105,23 @@ class ConstraintRecovery:
             if collection.record.staged_for:
                 await self._catalog.commit(*self._catalog.drop_operations([collection]), NO_EXTRAS)
                 await self._remove_dropped(stored_ids([collection]))
+
+    async def _suspend_sequences(self, marker: _Marker) -> None:
+        gateway, topology, version = self._gateway, self._gateway.routing.topology, 0
+        intact = set(marker.kept) - {move.target for move in topology.current.moves if move.source not in marker.kept}
+        for collection in [one for one in self._catalog.by_prefix.values() if one.name == SEQUENCES]:
+            shards = topology.shard_map.shards_of([collection.id])
+            is_intact = all([topology.groups[shard] in intact for shard in shards])
+            if is_intact and collection.record.converted is None:  # a copy may come from a recovered shard
+                continue
+            handle = await gateway.resolver.resolve(BACKGROUND, collection.prefix.text, Action.WRITE)
+            earlier = await sequence_suspension.load(gateway, handle)
+            if earlier is None or earlier.plan != marker.plan_id:  # else another survivor was first
+                if not version:  # resolving an intent must not count as setting a sequence
+                    await gateway.transaction_service.shards.await_intents()
+                    version = await shard_versions.advance(gateway.transaction_service.shards)
+                suspension = sequence_suspension.Suspension(marker.plan_id, collection.id, version)
+                await sequence_suspension.store(gateway, handle, suspension)
 
     async def _replace_change_logs(self, plan_id: str) -> None:
         """A log may disagree with its documents, so all positions in it must expire."""

@@ -211,7 +211,7 @@ def _apply(opened: _OpenDirectory, plan: Plan, local_groups: list[GroupPlan]) ->
     cache = DiskMetadataCache(state)
     if plan.topology is not None:
         cache.save(SEEN, topologies.encode(plan.topology))
-    mark_recovered(cache, plan.plan_id)
+    mark_recovered(cache, plan.plan_id, [group.group for group in plan.groups if group.action == "kept"])
     cache.save(_APPLIED, plan.plan_id.encode())
     ended.delete(keys.RECOVERY_KEY)
     log.write(ended)
