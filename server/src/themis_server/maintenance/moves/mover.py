@@ -10,7 +10,7 @@ replica of the source, and two movers may even run at once. The reasons are in d
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any, Final, NamedTuple, TypeAlias, TypeVar
 
@@ -35,6 +35,7 @@ from themis_server.statemachine.move_commands import (
     Phase,
     PurgeRows,
     ReleaseRanges,
+    ReportMove,
     Row,
     Seal,
     Tally,
@@ -393,12 +394,45 @@ class _Mover:
         if source.id == move.id:
             if not source.released_version:
                 raise Interrupted(f"{shard_id(move.source)} has lost the state of the committed move")
+            if self._target.record.id != move.id:  # a resumed move, as after every recovery from quorum loss
+                yield from self._complete_copy(source)
             adopt = AdoptRanges(move.id, move.committed_at, move.source, source.released_version)
             target = (yield from self._send(move.target, adopt, is_urgent=True)).record
-            if target.id < move.id or (target.id == move.id and target.step and target.cursor is not None):
-                yield Salvage()  # a recovery has emptied the target, or set it back to the middle of the copy
-                yield from self._send(move.target, AbortMove(move.id))  # an emptied one then knows the move
+            if target.id < move.id:
+                yield Salvage()  # a recovery has emptied the target
+                yield from self._send(move.target, AbortMove(move.id))  # it then knows the move
         yield from self._finish(move.source, source)
+
+    def _complete_copy(self, released: MoveRecord) -> Steps[None]:
+        """Copy the range again if the target has lost imports. The release has deleted the move log."""
+        move = self._move
+        self._target = yield from self._send(move.target, ReportMove(move.id), is_urgent=True)
+        target = self._target.record
+        is_behind = target.cursor is not None or target.logged < released.logged
+        if not is_behind or (target.id, target.phase, released.phase) != (move.id, Phase.IMPORTING, Phase.PURGING):
+            return
+        self._size = yield Rest(is_behind=True)
+        reader = yield ReadSource()
+        source = _Source(reader, move_rows.load_record(reader, move.source), released.released_version)
+        if source.record != released:
+            raise Interrupted(f"this replica of {shard_id(move.source)} is not current")
+        for rows in self._unpurged_rows(source):
+            if rows:
+                self._on_import((yield Send(move.target, self._import(source, rows, target.cursor, target.logged))))
+            self._size = yield Rest(move_rows.size_of(rows), is_behind=True)
+        self._on_import((yield Send(move.target, self._import(source, (), None, released.logged))))
+
+    def _unpurged_rows(self, source: _Source) -> Iterator[list[Row]]:
+        """Yield the rows that the source still has, and then the deletions that its manifest shows."""
+        reader, group = source.reader, self._move.source
+        cursor: bytes | None = b""
+        while cursor is not None:
+            rows, cursor, _ = self._scan.read(reader, move_rows.ALL, cursor, *self._size.halved())
+            yield rows
+        start = source.record.cursor or b""  # a row that is missing before this key may just have been purged
+        while listed := move_manifest.next_keys(reader, group, start, self._size.rows):
+            yield [(key, None) for key in listed if reader.get(keys.with_shard(key, group)) is None]
+            start = listed[-1] + b"\0"
 
     def _abort(self) -> Steps[None]:
         move = self._move
