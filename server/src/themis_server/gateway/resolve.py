@@ -104,6 +104,11 @@ class Resolver:
         return not self._catalog_sync.is_current
 
     @property
+    def revision(self) -> int:
+        """The revision of this node's catalog."""
+        return self._catalog.revision
+
+    @property
     def foreign_keys(self) -> ForeignKeys:
         """The foreign keys in this node's catalog."""
         return self._catalog.foreign_keys

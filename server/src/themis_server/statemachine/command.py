@@ -257,6 +257,8 @@ class WriteSet(msgspec.Struct, array_like=True, frozen=True):
     reads: ReadChecks | None = None
     reservation: bytes = b""
     """The id of the transaction's reservation, if it has one (see `intents.Intent.is_reservation`)."""
+    read_revisions: dict[int, int] = {}
+    """For each collection that was read, a catalog revision at which it had its name. A later fence rejects it."""
 
 
 class Prepare(msgspec.Struct, array_like=True, frozen=True, tag="P"):

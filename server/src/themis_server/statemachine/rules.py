@@ -36,6 +36,7 @@ need them.
    - indexes may have expressions, a predicate, and the field `_key`
 5  release 0.6
    - idempotency records belong to pools, each with its own limit (see `record_pools`)
+   - write fences also apply to the collections that a transaction has read
 """
 
 from __future__ import annotations
@@ -59,6 +60,7 @@ INDEX_DEPENDENCIES: Final = 4
 COMPUTED_INDEXES: Final = 4
 MOVE_MANIFESTS: Final = 4
 RECORD_POOLS: Final = 5
+FENCED_READS: Final = 5
 NEWEST: Final = 5
 SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5", 5: "0.6"}
 """The release that all nodes must run before each rules version is activated."""

@@ -305,6 +305,10 @@ class Participant:
             return Fenced(Phase.DRAINING)
         if (required := self._schemas.required_catalog(writes)) > write_set.catalog_revision:
             return StaleSchema(required)
+        if self._state.rules >= rules.FENCED_READS:
+            for collection, revision in write_set.read_revisions.items():
+                if (fence := self._schemas.fences.get(collection, 0)) > revision:
+                    return StaleSchema(fence)
         return self.lock_conflict(command, overlay)
 
     def _has_intent(self, transaction: bytes) -> bool:

@@ -32,6 +32,7 @@ class ReadSet:
     def __init__(self, resolver: Resolver, context: RequestContext) -> None:
         self._resolver = resolver
         self._context = context
+        self._first_revision = resolver.revision
         self.versions: dict[bytes, int] = {}
         """By entity key."""
         self.ranges: dict[tuple[int, RangeRead], None] = {}
@@ -97,6 +98,14 @@ class ReadSet:
         for read in reads.ranges if reads.id else [EMPTY_COLLECTION]:
             self.ranges[collection.id, replace(read, spans=disjoint(read.spans))] = None
         self.extents += [(collection.id, RangeRead(Measure.DOCUMENTS, 0, 0, spans)) for spans in reads.extents]
+
+    def confirm_names(self) -> dict[int, int]:
+        """Return `WriteSet.read_revisions`, and set `changed` if a collection has lost its name."""
+        revision = self._resolver.revision
+        for collection in self.collections.values():
+            if revision != self._first_revision and not self._resolver.is_current(collection):
+                self.changed = collection.name
+        return {collection.id: revision for collection in self.collections.values()}
 
     @property
     def has_unlocked(self) -> bool:

@@ -22,7 +22,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.commands import CommandBuilder, digest, fingerprint, key_in_collection, rules_too_old
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.features import Feature
-from themis_server.gateway.former_keys import FormerKeys
+from themis_server.gateway.former_keys import FormerKeys, has_former_ids
 from themis_server.gateway.idempotency_keys import SERVER_POOL, origin_of, pool_id
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas
@@ -255,7 +255,7 @@ class TransactionService:
         attempts = Attempts(first, self.driver, self._now_s, _RETRY_S, locks_ranges=locks_ranges)
 
         async def attempt(_: Transaction) -> Report:
-            if (key := options.idempotency_key) and any([one.collection.record.converted for one, _ in request.items]):
+            if (key := options.idempotency_key) and any([has_former_ids(one.collection) for one, _ in request.items]):
                 entities = [(handle.collection, write.uuid) for handle, write in request.items]
                 await self._former_keys.require_unused(key, entities, self._now_ms(), options.part)
             if (report := await self._attempt(attempts, request, provenance)) is None:
@@ -303,6 +303,10 @@ class TransactionService:
         is_failed = bool(request.failures) and not options.independent
         positions = [] if is_failed else [at for at in range(len(items)) if at not in request.failures]
         transaction.reads, transaction.reservation = None if is_failed else options.reads, options.reservation
+        checked = [items[at].handle for at in positions if items[at].write.op == WriteOp.CHECK]
+        transaction.read_revisions = {handle.collection.id: handle.catalog_revision for handle in checked}
+        if transaction.reads is not None:
+            transaction.read_revisions = transaction.reads.confirm_names() | transaction.read_revisions
         if transaction.reads is not None and transaction.reads.changed:
             transaction.reject(0, read_conflict(transaction.reads.changed))
         elif positions:

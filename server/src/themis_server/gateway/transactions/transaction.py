@@ -190,6 +190,8 @@ class Transaction:
         self.placeholders: Placeholders | None = None
         self.reads: ReadSet | None = None
         """What its queries have read. If that has changed, the first item fails with transaction_conflict."""
+        self.read_revisions: dict[int, int] = {}
+        """See `WriteSet.read_revisions`."""
         self.reservation = b""
         self.is_cascade_step = False
         """See `Options.is_cascade_step`."""
@@ -464,6 +466,7 @@ class Transaction:
             revision,
             reads,
             self.reservation,
+            self.read_revisions,
         )
 
     def _check_replies(self, sent: Mapping[int, WriteSet], replies: Mapping[int, Reply]) -> dict[int, StepResult]:
