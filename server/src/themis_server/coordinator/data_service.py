@@ -300,7 +300,7 @@ class QueryDataService:
             found = found._replace(name=request.name)  # it may have been renamed since the query bound it
             if self._is_fragment:  # it must get the coordinator's plan, which had no primary key lookups
                 return query_collection(found, finds_rows=False)
-            await self._services.gateway.schemas.check_primary_key(found, asyncio.get_running_loop().time())
+            await self._services.gateway.schemas.check_conformance(found, asyncio.get_running_loop().time())
             return query_collection(found)
         except ThemisServerError as error:
             if error.code not in _ABSENT or name in self.reads.bindings.ids:

@@ -177,9 +177,9 @@ class InlineStore:
         found = self._reads.find_cached(namespace or self.namespace, name, finds_rows=not is_fragment)
         if found is None or (is_fragment and slot_of(found.id) is not None):
             raise NeedsWorker
-        if found.has_schema and not found.row_key:  # no worker may ever run a query of this tenant
+        if found.key_fields:  # no worker may ever run a query of this tenant
             gateway = self._sources.gateway
-            gateway.schemas.check_primary_key_soon(gateway.catalog_sync.catalog.by_id[found.id])
+            gateway.schemas.check_conformance_soon(gateway.catalog_sync.catalog.by_id[found.id])
         return found
 
     def graph(self, name: str) -> Graph | None:
@@ -327,9 +327,10 @@ class InlineStore:
             return None
         if self._routed_lookups > ROUTED_LOOKUPS_MAX and self._reads.has_local_replicas:
             self._view_of(collection)
-        if self._view is not None and (not lookup.route.is_unique or self._shows_whole_transactions(self._view)):
+        is_claim = lookup.route.is_unique and not lookup.is_union
+        if self._view is not None and (not is_claim or self._shows_whole_transactions(self._view)):
             return None
-        if lookup.route.is_unique:
+        if is_claim:
             read = partial(self._fetch_now, collection)
             if found := follow_claim(lookup, hidden, collection.id, collection.namespace, read):
                 return found

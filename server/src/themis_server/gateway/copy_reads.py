@@ -8,17 +8,19 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Sequence
+from itertools import compress
 from typing import Final
 
 from msgspec.structs import replace
 
 from themis_server.gateway.read_session import ReadSession
-from themis_server.indexes.secondary.entries import Span
+from themis_server.indexes.secondary.entries import ScanOrder
 from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED
+from themis_server.indexes.secondary.ordered import position_of
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.indexing.claims import value_digests
 from themis_server.query.indexing.copies import original_of
-from themis_server.query.scatter.probes import IndexProbe, Matches, Status
+from themis_server.query.scatter.probes import IndexProbe, Matches, Status, merge_matches
 from themis_server.query.store import Collection
 from themis_server.storage.placement import placement_key
 
@@ -29,6 +31,18 @@ _LONG_LOOKUPS_MAX: Final = 4
 _YIELD_EVERY: Final = 500
 
 _Results = dict[RoutedLookup, RoutedMatches | None]
+
+
+def _first_matches(found: Matches, order: ScanOrder | None) -> Matches:
+    """Keep the wanted matches of several shards, and none that an unread entry of one of them could precede."""
+    if order is None:
+        return found
+    positions, horizon = [position_of(key, order) for key in found.keys], found.horizon
+    if 0 < order.wanted < len(positions) and (last := sorted(positions)[order.wanted - 1]) < max(positions):
+        horizon = last if horizon is None else min(horizon, last)
+    kept = [horizon is None or position <= horizon for position in positions]
+    keys, values = list(compress(found.keys, kept)), list(compress(found.values, kept))
+    return replace(found, keys=keys, values=values, horizon=horizon)
 
 
 class CopyReader:
@@ -62,24 +76,28 @@ class CopyReader:
             parts = [next(answers[shard_id]) for shard_id, _ in probes]
             if any([part.status is Status.DEFERRED for part in parts]):
                 continue
-            if len(parts) == 1 and (parts[0].status is Status.TOO_LONG or not all(parts[0].values)):
+            long = [at for at, part in enumerate(parts) if part.status is Status.TOO_LONG or not all(part.values)]
+            if long and (len(parts) == 1 or lookup.is_one_key):
                 if (long_lookups := long_lookups + 1) > _LONG_LOOKUPS_MAX:
                     continue
-                parts = [await self._read_long(lookup, *probes[0])]
+                for at in long:
+                    parts[at] = await self._read_long(lookup, *probes[at])
             results[lookup] = await self._matches(lookup, parts)
         if self._partial:
             await self._add_documents(results)
         return results
 
     def _probes(self, lookup: RoutedLookup) -> list[tuple[str, IndexProbe]]:
-        by_shard: dict[str, list[Span]] = {}
-        for key, span in zip(lookup.keys, lookup.spans, strict=True):
-            by_shard.setdefault(self._reads.shard_map.owner(placement_key(self._copies, key)), []).append(span)
-        index, is_count = lookup.route.index.number, lookup.needs == "count"
-        return [
-            (shard_id, IndexProbe(self._copies, ((index, tuple(spans)),), lookup.order, is_count=is_count))
-            for shard_id, spans in by_shard.items()
-        ]
+        by_shard: dict[str, list[int]] = {}
+        for at, key in enumerate(lookup.keys):
+            by_shard.setdefault(self._reads.shard_map.owner(placement_key(self._copies, key)), []).append(at)
+        return [(shard_id, self._probe(lookup, positions)) for shard_id, positions in by_shard.items()]
+
+    def _probe(self, lookup: RoutedLookup, positions: Sequence[int]) -> IndexProbe:
+        ranges = ((lookup.route.index.number, tuple([lookup.spans[at] for at in positions])),)
+        if (order := lookup.order) is not None:
+            order = order._replace(fixed_bytes=tuple([order.fixed_bytes[at] for at in positions]))
+        return IndexProbe(self._copies, ranges, order, is_count=lookup.needs == "count")
 
     async def _read_long(self, lookup: RoutedLookup, shard_id: str, probe: IndexProbe) -> Matches:
         """Repeat a probe that is too long for the shard's event loop."""
@@ -97,7 +115,8 @@ class CopyReader:
         if any([part.status or not all(part.values) for part in parts]):
             return None
         shard_map, rows = self._reads.shard_map, []
-        for count, copy in enumerate([copy for part in parts for copy in part.values], 1):
+        found = parts[0] if len(parts) == 1 else _first_matches(merge_matches(parts), lookup.order)
+        for count, copy in enumerate(found.values, 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
             uuid, stored, version = original_of(copy)
@@ -105,7 +124,10 @@ class CopyReader:
             if not version:
                 self._partial.add(uuid)
         pairs = [(uuid, stored) for _, uuid, stored in sorted(rows)]
-        return RoutedMatches(pairs, parts[0].horizon is not None, parts[0].count if lookup.needs == "count" else 0)
+        is_merged = sum([bool(part.count or part.keys) for part in parts]) > 1
+        return RoutedMatches(
+            pairs, found.horizon is not None, found.count if lookup.needs == "count" else 0, is_merged=is_merged
+        )
 
     async def _add_documents(self, results: _Results) -> None:
         """Replace partial copies by their documents, in the lookups that need those."""

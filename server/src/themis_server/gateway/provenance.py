@@ -52,8 +52,8 @@ class Provenance:
         for other in served.others:
             self.add(other)
 
-    def add_dependencies(self, vector: VersionVector) -> None:
-        """Record versions of shards that were not read, but whose writes the response reflects."""
+    def add_dependencies(self, vector: VersionVector, shard_ids: tuple[str, ...] = ()) -> None:
+        """Record versions of unread shards whose writes the response reflects, as reported by `shard_ids`."""
         for group, version in vector:
             if version > self.session.get(shard_id := shard_name(group), 0):
                 self.session[shard_id] = version

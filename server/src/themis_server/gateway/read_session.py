@@ -402,7 +402,7 @@ class ReadSession:
         consistency = self.consistency(*shard_ids)
         read = ScatterRead(self.shard_map, shard_ids, consistency, self._is_strong, self.observe, self.trace)
         results = await self._scatter.probe(read, probes, bytes_max)
-        self.provenance.add_dependencies(tuple([one for found in results for one in found.dependencies]))
+        self.provenance.add_dependencies(tuple([one for found in results for one in found.dependencies]), shard_ids)
         return results
 
     async def index_lookup(

@@ -15,7 +15,7 @@ from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
-from themis_server.gateway.union_reads import read_union
+from themis_server.gateway.union_reads import read_unions
 from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
 from themis_server.metadata.catalog import Catalog
 from themis_server.query.store import Collection
@@ -53,13 +53,12 @@ class RoutedReader:
         """Serve lookups of one route together; fewer, if their documents are too large."""
         if not (hidden := self.hidden_id(reads, collection.id, lookups[0].route)):
             return dict.fromkeys(lookups)
-        if lookups[0].is_union and len(lookups) == 1:
-            look_up = partial(self._lookup_values, collection, hidden)
-            return {lookups[0]: await read_union(reads, collection.id, hidden, lookups[0], look_up)}
-        # The unions of a join have many values between them.
-        declined = dict.fromkeys([one for one in lookups if one.is_union])
+        look_up = partial(self._lookup_values, collection, hidden)
+        if not (unions := [one for one in lookups if one.is_union]):
+            return await look_up(reads, lookups)
+        found = await read_unions(reads, collection.id, hidden, unions, look_up)
         single = [one for one in lookups if not one.is_union]
-        return {**declined, **await self._lookup_values(collection, hidden, reads, single)} if single else declined
+        return {**found, **await look_up(reads, single)} if single else found
 
     async def _lookup_values(
         self, collection: Collection, hidden: int, reads: ReadSession, lookups: Sequence[RoutedLookup]

@@ -32,6 +32,8 @@ class SchemaStatus(NamedTuple):
     violations: int
     first: Sequence[str]
     """URNs of the first violations."""
+    has_parents: bool = False
+    """Whether all existing documents are known to satisfy the foreign keys."""
 
 
 class SchemaMonitor:
@@ -48,21 +50,22 @@ class SchemaMonitor:
             ThemisServerError: some shards are unreachable; it names them.
         """
         revision = revision_of(collection)
-        is_active, is_checked, violations = True, True, 0
+        is_active, is_checked, has_parents, violations = True, True, True, 0
         first: list[bytes] = []
         for _, counted in self._shards.responses(await self._shards.count([collection.id], STRONG, with_schemas=True)):
             ((enforced, found),) = counted.schemas or ((0, None),)
             is_active = is_active and enforced >= revision
+            has_parents &= any([one.revision == revision and not one.violations for one in counted.references])
             if found is None or found.revision != revision:
                 is_checked = False
             else:
                 violations += found.violations
                 first += found.first
         urns = [collection.prefix.text + uuid_from_bytes(uuid) for uuid in sorted(first)[:FIRST_MAX]]
-        return SchemaStatus(is_active, is_checked, violations, urns)
+        return SchemaStatus(is_active, is_checked, violations, urns, has_parents)
 
-    async def check_primary_key(self, collection: Collection, now_s: float) -> None:
-        """Find out whether every row is stored under its primary key, unless that is known or was just checked."""
+    async def check_conformance(self, collection: Collection, now_s: float) -> None:
+        """Find out whether every row satisfies the schema and its keys, unless that is known or was just checked."""
         schema = collection.schema
         if schema is None or not _is_check_due(schema, now_s):
             return
@@ -70,12 +73,13 @@ class SchemaMonitor:
         with untraced(), suppress(ThemisServerError):  # the read that follows reports the failure
             status = await self.status(collection)
             schema.all_conform = status.is_active and status.is_checked and not status.violations
+            schema.may_have_orphans &= not (status.is_active and status.has_parents)
 
-    def check_primary_key_soon(self, collection: Collection) -> None:
-        """Start `check_primary_key` in the background, for a caller that cannot wait."""
+    def check_conformance_soon(self, collection: Collection) -> None:
+        """Start `check_conformance` in the background, for a caller that cannot wait."""
         schema, now_s = collection.schema, asyncio.get_running_loop().time()
         if schema is not None and _is_check_due(schema, now_s) and collection.id not in self._checks:
-            task = self._checks[collection.id] = asyncio.create_task(self.check_primary_key(collection, now_s))
+            task = self._checks[collection.id] = asyncio.create_task(self.check_conformance(collection, now_s))
             task.add_done_callback(lambda _: self._checks.pop(collection.id))
 
     async def wait_until_active(self, collection: Collection) -> SchemaStatus:
@@ -90,5 +94,7 @@ class SchemaMonitor:
 
 
 def _is_check_due(schema: Schema, now_s: float) -> bool:
-    is_open = bool(schema.primary_key) and not schema.all_conform
+    is_open = schema.may_have_orphans or (
+        bool(schema.primary_key or schema.record.foreign_keys) and not schema.all_conform
+    )
     return is_open and now_s >= schema.conformance_checked_s + _KEY_CHECK_INTERVAL_S

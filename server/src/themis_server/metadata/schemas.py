@@ -119,6 +119,10 @@ def _key_fields(record: SchemaRecord) -> tuple[KeyField, ...]:
     return tuple(found)
 
 
+def _dangling(fields: tuple[KeyField, ...]) -> tuple[KeyField, ...]:
+    return tuple([one._replace(may_dangle=True) for one in fields])
+
+
 def _is_integer(schema: Any, path: tuple[str, ...]) -> bool:
     """Whether a JSON Schema admits only integers and null at a path. Older drafts ignore the siblings of `$ref`."""
     if not isinstance(schema, dict) or "$ref" in schema:
@@ -137,6 +141,8 @@ class Schema:
         """Whether the collection holds edges, whose endpoints need not be declared. Set by the catalog before use."""
         self.revision = revision
         """Sent with each write and compared by the shard."""
+        self.may_have_orphans = bool(record.foreign_keys)
+        """False once the shards have reported that every document has its parents."""
         self.all_conform = False
         """Whether every stored document is known to conform; once true, it stays true."""
         self.conformance_checked_s = -math.inf
@@ -149,7 +155,8 @@ class Schema:
 
     def key_fields(self, *, all_conform: bool) -> tuple[KeyField, ...]:
         """Return the attributes of the primary key and the foreign keys. Their types hold if all documents conform."""
-        return self._typed_key_fields if all_conform else self._key_fields
+        fields = self._typed_key_fields if all_conform else self._key_fields
+        return _dangling(fields) if self.may_have_orphans else fields
 
     @property
     def is_enforced(self) -> bool:

@@ -18,6 +18,7 @@ from themis_server.query.index_advisor import IndexSuggestion
 from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.conversions import FormLiteral
+from themis_server.query.planner.data_access import spelled_fields
 from themis_server.query.planner.steps import (
     AggregateCall,
     Block,
@@ -285,6 +286,7 @@ class _Explainer:
         if step.index_range is not None:
             index, ranges = step.index_range.index, (step.index_range, *step.index_range.union)
             route = _route_note(step.index_range.route, is_covered=step.index_range.is_covered)
+            route += " for each spelling of the key" if spelled_fields(step.index_range) else ""
             if step.index_range.limit is not None:
                 note = _ordered_note(step.index_range, f"{route}{columns}")
                 return rows * min(count, step.index_range.limit or count**0.5), note

@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Mapping
 from random import Random
+from types import SimpleNamespace
 from typing import Any, Final, TypeVar, cast
 
 from themis_server.query.codegen.compiler import compile_plan
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.size_checks import NeedsWorker
+from themis_server.query.planner.conversions import split_conversion
 from themis_server.query.planner.inline_checks import can_inline
 from themis_server.query.planner.parameters import Guard, Parameters
 from themis_server.query.planner.steps import Block, CollectionName, Parameter, Result, Variable
@@ -30,7 +32,8 @@ _FUNCTIONS: Final = frozenset(
 )
 """Functions that are cheap enough for every request, and need neither the store nor the time."""
 _GUARDS_MAX: Final = 256
-_RUN: Final = Run(cast(Store, None), now_ms=0, random=Random(), fails_on_warning=True)
+_STORE: Final = cast(Store, SimpleNamespace(namespace=""))
+_RUN: Final = Run(_STORE, now_ms=0, random=Random(), fails_on_warning=True)
 
 
 class ConstantEvaluator:
@@ -67,6 +70,8 @@ def constant_value(run: Run, params: Mapping[str, Any], block: Block, *, is_inli
 def _is_evaluable(node: Node) -> bool:
     if isinstance(node, Binary | Quantified):
         return node.operator not in ("=~", "!~")
+    if form := split_conversion(node)[1]:  # IDs depend on the namespace
+        return all([one.kind != "id" and not one.is_address for one in form])
     if isinstance(node, Call):
         return node.name in _FUNCTIONS
     return not isinstance(node, Variable | Block | CollectionName | Current | Element)

@@ -257,7 +257,8 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
     builder = PlanBuilder(
         parameters, run, partial(constant_value, run, statement.params, is_inline=statement.is_inline)
     )
-    block = (builder.block if statement.is_from_plan else builder.plan)(parse(statement.text))
+    query = parse(statement.text)
+    block = builder.block(query) if statement.is_from_plan else builder.plan(query, may_split=store.fragment_count > 1)
     parameters.check_all_used()
     if statement.full_count:
         block = with_full_count(block)

@@ -25,6 +25,8 @@ class KeyField(NamedTuple):
     """Whether the key has further attributes."""
     is_integer: bool = False
     """Whether it holds only integers and nulls, so that each key has one spelling."""
+    may_dangle: bool = False
+    """Whether a stored foreign key may lack its parent, because it is not known to be validated."""
 
 
 class InvalidPrimaryKey(ValueError):

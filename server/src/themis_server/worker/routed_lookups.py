@@ -28,7 +28,7 @@ class RoutedLookups:
         route, channel = lookup.route, self._channel
         if snapshot is not None:
             claims = self._claims.get((collection.id, route))
-            if not route.is_unique or claims == 0:
+            if not route.is_unique or lookup.is_union or claims == 0:
                 return None
             if claims and (local := follow_claim(lookup, claims, collection.id, collection.namespace, snapshot.fetch)):
                 return local

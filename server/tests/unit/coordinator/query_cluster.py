@@ -92,7 +92,7 @@ async def five_nodes(directory: Path) -> AsyncIterator[tuple[InProcessCluster, l
     workers = WorkerPool(directory, idle_max=8, keep_bytes_max=1 << 30)
     async with InProcessCluster(hosted=_is_hosted, racks=("rack",) * 5) as cluster:
         for group in range(1, SHARDS + 1):
-            await cluster.move(group, cluster.nodes[f"node-{group}"])
+            await cluster.move(group, cluster.nodes[f"node-{(group - 1) % 5 + 1}"])
         for node in cluster.nodes.values():
             await node.go_by_newest_rules()
         cluster.tick_s = 0.05  # waiting for a worker then costs few heartbeats

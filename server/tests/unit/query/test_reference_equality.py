@@ -7,11 +7,13 @@ from random import Random
 import pytest
 
 from server.tests.unit.query.helpers import rows, run_query, tight_space
+from server.tests.unit.query.indexing.test_expressions import defined
 from server.tests.unit.query.memory_store import MemoryStore
 from server.tests.unit.query.reference_queries import PARENTS, ROWS, family, generate
 from server.tests.unit.query.sharded_store import ShardedStore
 from themis_server.coordinator.document_filters import as_aql, as_predicate, parse, parse_restrictive, with_matching
 from themis_server.errors import ThemisServerError
+from themis_server.indexes.secondary.entries import Index
 from themis_server.schema.keys import KeyField
 from tools.matrices import sample, seeds
 
@@ -180,6 +182,61 @@ def test_a_page_and_a_count_of_children_read_only_their_index_range():
         found = run_query(f"FOR c IN children FILTER c.of == 0 {tail}", store)
         assert found.rows == expected
         assert _reads(found) < 20
+
+
+@pytest.mark.parametrize("key", ["OLD._key", "OLD.id", "RIGHT(URN(OLD), 36)"])
+@pytest.mark.parametrize(
+    "search",
+    [
+        "FOR c IN children FILTER c.of IN keys RETURN c.n",
+        "FOR k IN keys FOR c IN children FILTER c.of == k RETURN c.n",
+        "FOR c IN children FILTER c.of == keys[0] SORT c.n LIMIT 9 RETURN c.n",
+    ],
+)
+def test_an_index_finds_the_children_of_a_parent_that_the_statement_has_removed(key, search):
+    text = f"LET keys = (FOR p IN parents FILTER p.n == @n REMOVE p IN parents RETURN {key}) {search}"
+    store = _indexed_children("of", "n")
+    for at in range(len(PARENTS)):
+        assert sorted(rows(text, store, n=at)) == _children_of(at)
+
+
+def _indexed_children(*fields, **options):
+    store = MemoryStore()
+    for name in ("parents", "children"):
+        store.create(name, rows(f"FOR d IN {name} RETURN UNSET(d, '_id', '_rev')", _PLAIN))
+    store.key_fields = _PLAIN.key_fields
+    found = defined(*fields, **options)
+    store.indexes["children"] = (Index(1, found.fields, False, "i", where=found.where, inputs=found.inputs),)
+    return store
+
+
+def _children_of(parent):
+    return [n for n, (at, _) in enumerate(ROWS["children"]) if at == parent]
+
+
+@pytest.mark.parametrize("where", ["of != null", "of != 'ann'", "of NOT IN [null, 1]", "of == 'ann'"])
+def test_a_partial_index_serves_the_keys_of_which_it_has_every_spelling(where):
+    store = _indexed_children("of", where=where)
+    for at, parent in enumerate(PARENTS):
+        is_served = "==" not in where and repr(parent.values[0]) not in where
+        for key in parent.keys:
+            found = run_query("FOR c IN children FILTER c.of == @x RETURN c.n", store, {"x": key})
+            upserted = run_query("UPSERT {of: @x} INSERT {} UPDATE {} IN children RETURN OLD.n", store, {"x": key})
+            assert sorted(found.rows) == _children_of(at)
+            assert upserted.rows[0] in found.rows
+            assert [not one.execution.stats.documents_scanned for one in (found, upserted)] == [is_served] * 2
+
+
+@pytest.mark.parametrize(
+    ("field", "where", "loops"),
+    [
+        ("of", "of != null", "FOR k IN ['1', 'none'] FOR c IN children FILTER c.of == k"),
+        ("n", "of != 'ann'", "FOR c IN children FILTER c.of != 'ann' && c.n < 5"),
+    ],
+)
+def test_a_partial_index_on_a_foreign_key_serves_joins_and_inequalities(field, where, loops):
+    found = run_query(f"{loops} RETURN c.n", _indexed_children(field, where=where))
+    assert (sorted(found.rows), found.execution.stats.documents_scanned) == (_children_of(0), 0)
 
 
 def test_a_write_may_follow_groups_of_integers_and_numeric_strings():

@@ -72,6 +72,18 @@ class RoutedLookup(msgspec.Struct, frozen=True, array_like=True, cache_hash=True
     matches_max: int = MATCHES_MAX
     is_union: bool = False
     """Whether a document must be found even if it changes from one of the values to another."""
+    is_one_key: bool = False
+    """Whether the values of a union are the spellings of one foreign key."""
+
+    def by_value(self) -> list[RoutedLookup]:
+        """Split an unordered union into a lookup for each value."""
+        spans: dict[bytes, tuple[Span, ...]] = {}
+        for key, span in zip(self.keys, self.spans, strict=True):
+            spans[key] = (*spans.get(key, ()), span)
+        return [
+            RoutedLookup(self.route, (key,) * len(some), some, self.needs, matches_max=self.matches_max)
+            for key, some in spans.items()
+        ]
 
     @property
     def is_of_one_claim(self) -> bool:
@@ -87,6 +99,8 @@ class RoutedMatches(msgspec.Struct, frozen=True, array_like=True):
     count: int = 0
     claims: int = 0
     """The collection id of the claims that were read."""
+    is_merged: bool = False
+    """Whether several shards had matching copies."""
 
 
 _decode_holder: Final = msgspec.json.Decoder(Holder).decode

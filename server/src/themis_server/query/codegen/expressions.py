@@ -51,6 +51,7 @@ from themis_server.query.tree import (
     Ternary,
     Unary,
 )
+from themis_server.query.walk import nodes
 from themis_server.storage.exact_json import ExactFloat
 
 if TYPE_CHECKING:
@@ -140,7 +141,8 @@ class ExpressionWriter:
 
     def attempted(self, expression: str, fallback: str, *inputs: Node) -> str:
         """Guard the expression of an access path, which evaluates its inputs ahead of the filters that have them."""
-        return f"attempt(lambda: {expression}, {fallback})" if may_fail(*inputs) else expression
+        has_spellings = any(isinstance(node, Spellings) for one in inputs for node in nodes(one))
+        return f"attempt(lambda: {expression}, {fallback})" if has_spellings or may_fail(*inputs) else expression
 
     def truth(self, node: Node) -> str:
         """Return a Python expression with the AQL truthiness of a value."""

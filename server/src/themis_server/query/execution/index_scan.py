@@ -28,7 +28,7 @@ from themis_server.query.execution.numeric_strings import (
     excluded_mismatch,
     mismatches,
 )
-from themis_server.query.execution.routed_scan import routed, routed_union
+from themis_server.query.execution.routed_scan import claimed_spellings, routed, routed_spellings, routed_union
 from themis_server.query.execution.scan import Read, scan_pages
 from themis_server.query.execution.size_checks import NeedsWorker, check_value_size
 from themis_server.query.execution.tracking_store import TrackingStore
@@ -80,9 +80,11 @@ class IndexScanner:
         *,
         is_joined: bool,
         is_covered: bool = False,
+        is_union: bool = False,
     ) -> None:
         """`is_joined`: the caller's fallback is a hash table, which is built only once. See `IndexRange`."""
         self._route = route
+        self._routed = routed if is_union else routed_spellings
         self._needs: Needs = "covered" if is_covered else "documents"
         self.run = run
         self.collection = collection
@@ -200,12 +202,12 @@ class IndexScanner:
         return spans_by_index([(index, [[value] for value in values], low, high) for values in product(*equal)])
 
     def routed(self, union: Sequence[Lookup], ranges: Mapping[int, Sequence[Span]]) -> RoutedLookup | None:
-        """Return the routed read of some lookups, given their spans; None unless they select the same shard."""
+        """Return the routed read of some lookups, given their spans; None unless they have the same key."""
         if self._route is None or len(ranges) != 1:
             return None
         first, *others = [equal[: self._route.key_fields] for _, equal, _, _ in union if all(equal)] or [()]
         is_single = all([repr(other) == repr(first) for other in others])  # as text, because `[True] == [1]`
-        return routed(self._route, first, ranges.get(self._index.number), self._needs) if is_single else None
+        return self._routed(self._route, first, ranges.get(self._index.number), self._needs) if is_single else None
 
     def _scan_routed(self, candidates: Sequence[Sequence[Lookup]]) -> list[Pair] | None:
         union = candidates[0]
@@ -216,7 +218,11 @@ class IndexScanner:
             return None
         if len(candidates) > 1:
             lookup = replace(lookup, matches_max=_SELECTIVE_MATCHES_MAX)
-        found = self.run.store.routed_lookup(self.collection, lookup)
+        if lookup.is_one_key and lookup.route.is_unique and self.run.recorder is not None:
+            self.speculate(lambda other: claimed_spellings(other.run.store, self.collection, lookup))
+            found = claimed_spellings(self.run.store, self.collection, lookup)
+        else:
+            found = self.run.store.routed_lookup(self.collection, lookup)
         if found is None and lookup.route.is_unique:  # that does not depend on the value
             self._route = None
         if found is not None and found.pairs:  # the formats agree, so no other shard is asked
@@ -225,7 +231,7 @@ class IndexScanner:
 
     def count_entries(self, equal: Sequence[Sequence[Any]], ranges: Sequence[Span]) -> int | None:
         """Count the entries in spans with the given leading values; None if the index cannot be used."""
-        store, lookup = self.run.store, routed(self._route, equal, ranges, "count")
+        store, lookup = self.run.store, self._routed(self._route, equal, ranges, "count")
         found = None if lookup is None else store.routed_lookup(self.collection, lookup)
         if found is None:
             self.report_unrouted()
@@ -234,7 +240,8 @@ class IndexScanner:
     def _sample(
         self, index: Index, equal: Sequence[Sequence[Any]], ranges: list[Span]
     ) -> Iterable[Sequence[Pair]] | None:
-        store, lookup = self.run.store, routed(self._route, equal, ranges, "covered") if index == self._index else None
+        store = self.run.store
+        lookup = self._routed(self._route, equal, ranges, "covered") if index == self._index else None
         if lookup is not None and (found := store.routed_lookup(self.collection, lookup)) is not None:
             return [found.pairs]
         return store.index_scan(self.collection, index.number, ranges, SELECTIVITY_MAX)

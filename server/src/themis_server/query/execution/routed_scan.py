@@ -10,9 +10,11 @@ from typing import Any, Final
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import OVERFLOW_SPAN, Span
-from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup, routing_key
+from themis_server.indexes.secondary.key_encoding import encode_sortable
+from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup, RoutedMatches, routing_key
 from themis_server.query.execution.intervals import Lookup, spans_of
 from themis_server.query.store import Collection, Store
+from themis_server.storage.keys import after_prefix
 from themis_server.storage.pages import Pair
 
 _GROWTH: Final = 8
@@ -35,6 +37,37 @@ def routed(
     # A unique index admits no document that overflows.
     spans = tuple([span for span in ranges if span is not OVERFLOW_SPAN])
     return RoutedLookup(route, (key,) * len(spans), spans, needs)
+
+
+def routed_spellings(
+    route: IndexRoute | None, equal: Sequence[Sequence[Any]], ranges: Sequence[Span] | None, needs: Needs
+) -> RoutedLookup | None:
+    """Like `routed`, where several values of a field are the spellings of one foreign key."""
+    if route is None or not ranges or not 1 < prod(map(len, equal[: route.key_fields])) <= _VALUES_MAX:
+        return routed(route, equal, ranges, needs)
+    keys: dict[Span, bytes] = {}
+    for values in product(*equal[: route.key_fields]):
+        start = b"".join(map(encode_sortable, values))
+        end = after_prefix(start)
+        if own := [span for span in ranges if start <= span.start and span.end <= end]:
+            one = routed(route, list(zip(values)), own, needs)
+            if one is None or not keys.keys().isdisjoint(own):  # long strings may share their entries
+                return None
+            keys.update(zip(one.spans, one.keys, strict=True))
+    spans = tuple([span for span in ranges if span is not OVERFLOW_SPAN])
+    if not keys or keys.keys() != set(spans):
+        return None
+    is_union = len(set(keys.values())) > 1
+    return RoutedLookup(
+        route, tuple([keys[one] for one in spans]), spans, needs, is_union=is_union, is_one_key=is_union
+    )
+
+
+def claimed_spellings(store: Store, collection: Collection, union: RoutedLookup) -> RoutedMatches | None:
+    """Read the claims of a unique foreign key one by one, for a transaction: its commit validates each."""
+    found = [store.routed_lookup(collection, one) for one in union.by_value()]
+    pairs = [pair for one in found if one is not None for pair in one.pairs]
+    return None if None in found or len(pairs) > 1 else RoutedMatches(pairs)
 
 
 def routed_union(route: IndexRoute | None, union: Sequence[Lookup], needs: Needs) -> RoutedLookup | None:

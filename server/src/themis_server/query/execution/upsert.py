@@ -13,7 +13,7 @@ from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import nullcontext, suppress
 from functools import partial
-from itertools import islice
+from itertools import islice, product
 from operator import itemgetter
 from typing import Any, Final, NamedTuple
 
@@ -26,7 +26,7 @@ from themis_server.query.execution.index_scan import IndexScanner
 from themis_server.query.execution.remainder import Row
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.scan import as_stored, scan_collection, uuid_of, uuids_of
-from themis_server.query.execution.spellings import stored_spellings
+from themis_server.query.execution.spellings import UnknownSpellingsError, stored_spellings
 from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.execution.write_log import BATCH_MAX
 from themis_server.query.execution.writer import Conflict, Document, PendingWrite, Writer
@@ -36,6 +36,7 @@ from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.planner.upsert_index import UpsertIndex, upsert_index
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Refusal
+from themis_server.query.values.arrays import distinct
 from themis_server.query.values.canonical import Conversion, Form, converter, key_as_text, key_in
 from themis_server.query.values.casts import to_bool
 from themis_server.storage.pages import Pair
@@ -374,15 +375,37 @@ class _IndexLookup:
         """Return the candidates for an example; None if the index is unusable or not selective."""
         if not self._lists_spellings:
             return None
-        example = self._inputs(values) if self._is_computed else {}
-        if example is None:
+        try:
+            equal = self._leading_values(values)
+        except UnknownSpellingsError:
+            return None
+        if equal is None:
             return None if self._fallback is None else self._fallback.candidates(values)
-        equal = [
-            [field_value(one, example)] if one.expression else self._values(one.names, values) for one in self._fields
-        ]
         with self._untracked():
             pairs = self._scanner.scan([[(self._index, equal, None, None)]])
             return None if pairs is None else list(pairs)
+
+    def _leading_values(self, values: Sequence[Any]) -> list[list[Any]] | None:
+        """Return the values that a match may have in each field; None if a computed index may lack a match."""
+        examples = []
+        if self._is_computed:
+            spellings = [
+                self._values(path, values) if path[0] in self._index.inputs and self._is_key(path) else [value]
+                for path, value in zip(self._paths, values, strict=True)
+            ]
+            for spelled in product(*spellings):
+                if (example := self._inputs(spelled)) is None:
+                    return None
+                examples.append(example)
+        return [
+            distinct([field_value(one, example) for example in examples])
+            if one.expression
+            else self._values(one.names, values)
+            for one in self._fields
+        ]
+
+    def _is_key(self, path: Path) -> bool:
+        return all([not one.path and one.kind != "id" for one in self._forms[path]])
 
     def _inputs(self, values: Sequence[Any]) -> Document | None:
         """Return what the expressions see of every match; None if that varies, or fails the index's predicate."""
@@ -393,7 +416,7 @@ class _IndexLookup:
                 for name in path[:-1]:
                     if (parent := parent.setdefault(name, {})).__class__ is not dict:
                         return None
-                if self._forms[path] and value is not None:
+                if not self._is_key(path) and value is not None:
                     return None
                 if not is_exact_scalar(value):  # [1] equals [1, null], but has another length
                     return None

@@ -18,10 +18,11 @@ from themis_server.query.optimizer.predicates import MIRRORED, NEGATED, NULL, bi
 from themis_server.query.optimizer.satisfiability import TRUE, Atom, Formula, Junction, is_satisfiable
 from themis_server.query.optimizer.simplification import Constants
 from themis_server.query.planner.analysis import used_variables
-from themis_server.query.planner.conversions import FormLiteral, unconverted
+from themis_server.query.planner.conversions import FormLiteral, converted, unconverted
 from themis_server.query.planner.steps import Parameter, Variable
 from themis_server.query.tree import Array, Attribute, Binary, Call, Literal, Node, Ternary, Unary
 from themis_server.query.values.casts import to_bool
+from themis_server.query.walk import nodes
 
 _FALSY: Final = [None, False, 0, ""]
 _TYPES: Final[dict[str, Any]] = {
@@ -33,7 +34,8 @@ _FALSE: Final = Junction(False, ())
 
 def implies(premises: Sequence[Node], conclusion: Node, document: Variable, constants: Constants) -> bool:
     """Whether a document for which all premises are true makes the conclusion true."""
-    translator = _Translator(document, constants)
+    literals = [one for one in nodes(conclusion) if isinstance(one, Literal) and one.value.__class__ in (str, int)]
+    translator = _Translator(document, constants, literals)
     formulas = [*[translator.formula(one, True) for one in premises], translator.formula(conclusion, False)]
     refutes = _Refutation((*translator.axioms(), *formulas), repr(translator.known), translator.known)
     if not translator.unknown:
@@ -57,7 +59,9 @@ class _Refutation:
 class _Translator:
     """Turns conditions into formulas that they imply."""
 
-    def __init__(self, document: Variable, constants: Constants) -> None:
+    def __init__(self, document: Variable, constants: Constants, literals: Sequence[Node]) -> None:
+        """`literals` are the stored values that a comparison of references is tested with."""
+        self._literals = literals
         self._document = document
         self._constants = constants
         self._subjects: dict[str, None] = {}
@@ -91,9 +95,16 @@ class _Translator:
     def _comparison(self, node: Binary, holds: bool) -> Formula:
         subject, operator, value = node.left, node.operator, node.right
         match subject:
-            case Call("CANONICAL", (stored, FormLiteral())) if holds:  # only null has null as its canonical form
-                if_null = self.formula(binary(NULL, operator, unconverted(value)), True)
-                return _any(self.formula(binary(stored, "==", NULL), False), if_null)
+            case Call("CANONICAL", (stored, FormLiteral(form=form))):
+                # Only null has null as its canonical form.
+                tests: list[tuple[Node, Node]] = [(NULL, binary(NULL, operator, unconverted(value)))]
+                tests += [(one, binary(converted(one, form), operator, value)) for one in self._literals]
+                return _all(
+                    *[
+                        _any(self.formula(binary(stored, "==", one), False), self.formula(test, holds))
+                        for one, test in tests
+                    ]
+                )
             case Call("NOT_NULL", (Attribute() as first, default)):
                 cases = binary(first, operator, value), binary(default, operator, value)
                 return self._consequence(Ternary(binary(first, "!=", NULL), *cases), holds)

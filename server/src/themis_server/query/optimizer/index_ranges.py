@@ -63,8 +63,11 @@ def _partial_range(partial: PartialIndex, scan: Scan, conditions: Sequence[Node]
     index = partial.definition
     if partial.excluded is not None:
         found = range_of(index, scan, conditions)
-        if found is None or found.union or found.unless or not found.equal or found.is_list[0]:
+        if found is None or found.union or found.unless or not found.equal:
             return None
+        if found.is_list[0]:
+            spellings = found.equal[0]
+            return replace(found, unless=binary(partial.excluded, "IN", spellings)) if _is_one_key(spellings) else None
         return replace(found, unless=binary(found.equal[0], "==", partial.excluded))
     is_joined = any([len(used_variables(one)) > 1 for one in conditions if one not in partial.guaranteed])
     if is_joined or index.sparse or any([field.each for field in _fields(index)]):
@@ -267,7 +270,7 @@ def is_exact(within: IndexRange, conditions: Sequence[Node], scan: Scan) -> bool
 
 def route_of(scan: Scan, within: IndexRange) -> IndexRoute | None:
     """Return the route by which a range can be read with one value, if any."""
-    # Where a key has several spellings, the scan reads the shards of them all, or gives up the route.
+    # Where a key has several spellings, the scan reads the shards of them all.
     lists = [is_list and not _is_one_key(value) for value, is_list in zip(within.equal, within.is_list, strict=True)]
     single = within.equal[: (*lists, True).index(True)]
     shared = [len(list(takewhile(bool, map(eq, single, one.equal)))) for one in within.union]

@@ -86,9 +86,10 @@ class PlanBuilder:
         self._modifications = ModifyBuilder(self._scopes, self._resolve, self.collections, self._options)
         self._graphs = GraphSearchBuilder(self._scopes, self._resolve, self.collections, self._options, parameters)
 
-    def plan(self, query: Query) -> Block:
-        """Return the logical plan of a query."""
-        return ReferenceEquality(self._parameters, self.collections, self._scopes.new).rewrite(self.block(query))
+    def plan(self, query: Query, *, may_split: bool = False) -> Block:
+        """Return the logical plan of a query. `may_split`: parts of it may run as fragments."""
+        equality = ReferenceEquality(self._parameters, self.collections, self._scopes.new, may_split=may_split)
+        return equality.rewrite(self.block(query))
 
     def block(self, query: Query) -> Block:
         """Return the steps of a query or subquery, in which references are compared like any other values."""

@@ -24,6 +24,7 @@ from themis_server.query.tree import Attribute, Call, Expansion, Literal, Match,
 from themis_server.query.walk import children
 
 _READING_FUNCTIONS: Final = frozenset({"DOCUMENT", "COLLECTION_COUNT", "POINTS"})
+_SPELLINGS_MAX: Final = 4
 
 
 class AccessPattern(IntEnum):
@@ -99,8 +100,19 @@ def _finds_one(scan: Scan) -> bool:
 
 def _scan_shards(scan: Scan) -> int | None:
     if isinstance(within := scan.index_range, IndexRange) and within.route is not None:
-        return within.route.shards(is_covered=within.is_covered)
+        shards = within.route.shards(is_covered=within.is_covered)
+        return shards and shards + _spelling_shards(spelled_fields(within))
     return 1 if _finds_one(scan) else None
+
+
+def spelled_fields(within: IndexRange) -> int:
+    """Return how many of the fields that route a range are looked up in several spellings."""
+    return 0 if within.route is None else sum(within.is_list[: within.route.key_fields])
+
+
+def _spelling_shards(fields: int) -> int:
+    """Return how many shards the other spellings of some foreign keys may add, with those of their parents."""
+    return int(_SPELLINGS_MAX**fields) - 1 + fields
 
 
 def _write_shards(step: Modify, scanned: dict[int, Collection]) -> int | None:
@@ -109,7 +121,9 @@ def _write_shards(step: Modify, scanned: dict[int, Collection]) -> int | None:
             return 1
         chosen = upsert_index(step.collection, [example.path for example in step.examples])
         if chosen is not None and chosen.route is not None:
-            return 2 if chosen.route.shards(is_covered=False) else None
+            paths = [field.names for field in chosen.fields[: chosen.route.key_fields]]
+            spelled = [one for one in step.examples if one.path in paths and one.form and one.form[0].kind != "id"]
+            return 2 + _spelling_shards(len(spelled)) if chosen.route.shards(is_covered=False) else None
         # The inserted document may have another key than the example.
         return 2 if any(example.path == ("_key",) for example in step.examples) else None
     target = step.key.of if isinstance(step.key, Attribute) and step.key.name == "_key" else step.key

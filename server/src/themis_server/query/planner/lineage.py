@@ -41,6 +41,8 @@ class Origin(NamedTuple):
     collection: str = ""
     """For a key or ID, that of the document which it names."""
     is_integer: bool = False
+    child: str = ""
+    """For a foreign key, the collection that declares it."""
 
 
 Lineage = frozenset[Origin]
@@ -69,7 +71,8 @@ def of_document(collection: Collection | None) -> Lineage:
             source = Source.FOREIGN_PART if field.is_part else Source.FOREIGN_KEY
         else:
             source = Source.PRIMARY_PART if field.is_part else Source.PRIMARY_KEY
-        found.append(Origin(field.path, source, "" if field.is_part else field.parent or name, field.is_integer))
+        named = "" if field.is_part else field.parent or name
+        found.append(Origin(field.path, source, named, field.is_integer, name if field.parent else ""))
     return frozenset([*found, *STORED])
 
 
@@ -140,7 +143,10 @@ def _conversion(path: Path, kind: Kind, ours: list[Origin], theirs: list[Origin]
     match list({(one.source, one.collection) for one in ours + theirs if one.source > Source.UNKNOWN}):
         case [(Source.KEY | Source.ID, collection)] if collection:
             return Conversion(path, kind, collection, is_address=True)
-    return Conversion(path, kind, min([one.collection for one in ours if one.collection and kind == "key"], default=""))
+    named = [one for one in ours if one.collection and kind == "key"]
+    if (origin := min(named, key=lambda one: (not one.child, one.collection, one.child), default=None)) is None:
+        return Conversion(path, kind)
+    return Conversion(path, kind, origin.collection, child=origin.child)
 
 
 def _are_documents(path: Path, *sides: Lineage) -> bool:

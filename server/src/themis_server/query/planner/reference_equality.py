@@ -97,8 +97,16 @@ _Traced = tuple[Node, Lineage]
 class ReferenceEquality:
     """Rewrites the plan of one query."""
 
-    def __init__(self, parameters: Parameters, collections: CollectionResolver, new: Callable[[str], Variable]) -> None:
-        """`new` allocates a variable."""
+    def __init__(
+        self,
+        parameters: Parameters,
+        collections: CollectionResolver,
+        new: Callable[[str], Variable],
+        *,
+        may_split: bool,
+    ) -> None:
+        """`new` allocates a variable. `may_split`: parts of the plan may run as fragments."""
+        self._may_split = may_split
         self._parameters = parameters
         self._collections = collections
         self._new = new
@@ -182,7 +190,7 @@ class ReferenceEquality:
             value, lineage = self._trace(group.value)
             self._variables[group.variable.id] = lineage
             groups.append(replace(group, value=value))
-            forms.append(comparison_form(lineage, lineage))
+            forms.append(self._grouping_form(lineage))
         aggregates, after = self._aggregates(step.aggregates)
         projection, member = None, union([nested(self._trace(one.value)[1], one.name) for one in step.members])
         if step.projection is not None:
@@ -191,6 +199,12 @@ class ReferenceEquality:
             self._variables[step.into.id] = nested(member)
         step = replace(step, groups=tuple(groups), aggregates=aggregates, projection=projection)
         return [*(self._group_by_document(step, forms) if any(forms) else [step]), *after]
+
+    def _grouping_form(self, lineage: Lineage) -> Form:
+        """Fragments do not rely on the types of a schema, and their coordinator must group as they do."""
+        if self._may_split:
+            lineage = frozenset([one._replace(is_integer=False) for one in lineage])
+        return comparison_form(lineage, lineage)
 
     def _group_by_document(self, step: Collect, forms: Sequence[Form]) -> Iterator[Step]:
         """Group by canonical forms. A group is represented, and ordered, by the least of its spellings."""
@@ -222,7 +236,7 @@ class ReferenceEquality:
             value, lineage = (None, NO_REFERENCE) if call.value is None else self._trace(call.value)
             variable = call.variable
             self._variables[variable.id] = result_lineage(call.aggregate, (), [nested(lineage)])
-            if value is not None and call.aggregate in sets.ALL and (form := comparison_form(lineage, lineage)):
+            if value is not None and call.aggregate in sets.ALL and (form := self._grouping_form(lineage)):
                 if call.aggregate in sets.COUNTING:
                     value = converted(value, form)
                 else:

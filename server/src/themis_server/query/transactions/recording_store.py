@@ -227,6 +227,10 @@ class RecordingStore:
         """Like `fetch`, but may read from the snapshot that scans use."""
         return self._recorded_fetch(collection, uuids, self._store.fetch_as_scanned)
 
+    def fetch_unrecorded(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
+        """Read committed entities, to learn something that no write can change."""
+        return self._store.fetch(collection, uuids)
+
     def _recorded_fetch(self, collection: Collection, uuids: Sequence[bytes], fetch: _Fetch) -> Sequence[bytes | None]:
         if collection.id in self._escalated:
             return fetch(collection, uuids)

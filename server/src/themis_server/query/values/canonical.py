@@ -36,6 +36,8 @@ class Conversion(NamedTuple):
     collection: str = ""
     is_address: bool = False
     """Whether it has the spellings that `get` accepts: these include an `_id` or URN in place of a key."""
+    child: str = ""
+    """For a foreign key, the collection that declares it."""
 
 
 Form = tuple[Conversion, ...]
