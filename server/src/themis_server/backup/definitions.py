@@ -136,7 +136,6 @@ def _describe(catalog: Catalog, namespaces: list[str], collections: Iterable[Col
                 change_log=None,
                 is_truncated=False,
                 pending_fence=None,
-                key_scopes=(),
                 cascades=tuple([delete.for_backup() for delete in one.record.cascades if delete.is_decided]),
             ),
             catalog.indexes[one.id].record if one.id in catalog.indexes else IndexesRecord(),

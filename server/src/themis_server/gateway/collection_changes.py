@@ -53,13 +53,7 @@ class CollectionChanges:
             def extras_of(record: CollectionRecord) -> TransactionExtras:
                 return extras(collection._replace(record=record)).joined(retention)
 
-            await collection_changes.truncate(
-                self._catalog,
-                collection,
-                extras_of,
-                is_retained=bool(retention.puts),
-                keys_until_ms=self._keys_until_ms(),
-            )
+            await collection_changes.truncate(self._catalog, collection, extras_of, is_retained=bool(retention.puts))
             return stored_ids([collection])
 
         if await self._changes.retains_replaced():
@@ -78,9 +72,7 @@ class CollectionChanges:
         for edges in list(self._catalog.collections[name.namespace].values()):
             if edges.record.model == "graph" or edges.name in declared:
                 await self._require_no_edge(edges, collection)
-        await collection_changes.rename(
-            self._catalog, collection, new, extras(collection._replace(name=new)), keys_until_ms=self._keys_until_ms()
-        )
+        await collection_changes.rename(self._catalog, collection, new, extras(collection._replace(name=new)))
 
     async def finish(self, name: QualifiedName, *, is_rename: bool) -> None:
         """Return once a committed change is in effect everywhere. Idempotent; raises outcome_unknown."""
@@ -98,10 +90,6 @@ class CollectionChanges:
                 await asyncio.sleep(_POLL_INTERVAL_S)
         except ThemisServerError as error:
             raise outcome_unknown(f"the change is committed, but may not be in effect yet: {error.detail}") from None
-
-    def _keys_until_ms(self) -> int:
-        commands = self._gateway.writes.commands
-        return commands.now_ms() + commands.limits.idempotency_retention_ms
 
     def _find(self, name: QualifiedName) -> Collection | None:
         return self._catalog.collections.get(name.namespace, {}).get(name.collection)

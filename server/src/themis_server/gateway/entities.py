@@ -12,7 +12,6 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import key_in_collection, outcome_error
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature
-from themis_server.gateway.former_keys import has_former_ids
 from themis_server.gateway.idempotency_keys import origin_of, pool_id
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
@@ -155,14 +154,10 @@ class Entities:
                 return await self._write_constrained(handle, target, mutation, key), None
             change_feed = collection.record.options.change_feed
             write = Write(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name)
-            if key is not None and has_former_ids(collection):
-                entities, now_ms = [(collection, write.uuid)], self._writes.commands.now_ms()
-                await self._writes.former_keys.require_unused(key, entities, now_ms, tried=first.collection.id)
             return await self._attempt(handle, target, write, key, table_epoch)
 
         action = Action.CREATE_OR_WRITE if op is WriteOp.PUT else Action.WRITE
-        first = await self._resolver.resolve(context, prefix, action)
-        result, _ = await self._writes.retrier.run(first, attempt)
+        result, _ = await self._writes.retrier.run(await self._resolver.resolve(context, prefix, action), attempt)
         if isinstance(result, ThemisServerError):
             raise result
         return result
@@ -182,6 +177,8 @@ class Entities:
         self, handle: CollectionHandle, uuid: str, write: Write, key: str | None, table_epoch: int
     ) -> _Result:
         collection, commands = handle.collection, self._writes.commands
+        if key is not None and collection.record.converted is not None:
+            await self._writes.former_keys.require_unused(key, [(collection, write.uuid)], commands.now_ms())
         shard_id, validation, violation = self._router.shard_of(placement_text(collection.id, uuid)), UNVALIDATED, None
         if collection.schema is not None and write.op != WriteOp.DELETE:
             try:

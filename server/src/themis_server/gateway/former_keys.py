@@ -1,4 +1,4 @@
-"""Keeps a retry from being applied a second time after a conversion, a truncate or a rename.
+"""Keeps a retry from being applied a second time after a conversion.
 
 Idempotency records are scoped to a collection id and stay in their shards, so the new id has none. Until they expire, a
 write with a key therefore first looks for a record under the former id.
@@ -11,12 +11,10 @@ from typing import Final
 
 from themis_server.errors import ThemisServerError, outcome_unknown
 from themis_server.gateway.commands import digest, key_in_collection
-from themis_server.gateway.idempotency_keys import origin_of
 from themis_server.gateway.retry import Retrier
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.statemachine.command import CompareAndSwap, KeyReused, Mutate, Write, WriteOp
-from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.storage.placement import PlacementKey, placement_key
 
 _NO_FINGERPRINT: Final = bytes(16)
@@ -24,29 +22,22 @@ _READ_ONLY: Final = CompareAndSwap(b"", b"")
 
 
 class FormerKeys:
-    """Looks up idempotency keys under the former ids of a collection's name. Event loop only."""
+    """Looks up idempotency keys from before a conversion. Event loop only."""
 
     def __init__(self, retrier: Retrier, shards: Shards) -> None:
         self._retrier = retrier
         self._shards = shards
 
     async def require_unused(
-        self, key: str, entities: Sequence[tuple[Collection, bytes]], now_ms: int, part: int = 0, *, tried: int = 0
+        self, key: str, entities: Sequence[tuple[Collection, bytes]], now_ms: int, part: int = 0
     ) -> None:
-        """Raise outcome_unknown if the key has a record from before. The first entity's collection scopes the key.
-
-        `tried` is an id that this request was already sent to, and where it may have left a record itself.
-        """
+        """Raise outcome_unknown if the key has a record from before. The first entity's collection scopes the key."""
         former = {collection.id: _former_ids(collection, now_ms) for collection, _ in entities}
-        first = entities[0][0]
-        if origin_of(key) == KeyOrigin.CALLER:  # every SDK write has a generated key, and would pay for the lookups
-            named = {one.id for one in first.record.key_scopes if one.name == first.name and now_ms < one.until_ms}
-            former[first.id] += named - {first.id, tried}
         if not any(former.values()):
             return
         ids = {number: earlier or [number] for number, earlier in former.items()}
         placed = {placement_key(number, uuid) for collection, uuid in entities for number in ids[collection.id]}
-        records = [digest(str(key_in_collection(key, number)), part) for number in ids[first.id]]
+        records = [digest(str(key_in_collection(key, number)), part) for number in ids[entities[0][0].id]]
 
         async def look_up(table_epoch: int) -> None:
             by_shard: dict[str, list[PlacementKey]] = {}
@@ -59,19 +50,13 @@ class FormerKeys:
                         raise result
                     if isinstance(result[0], KeyReused):
                         error = outcome_unknown(
-                            "a request with this Idempotency-Key was processed before its namespace was converted or "
-                            "its collection was truncated or renamed, and cannot be replayed; read the data, and "
-                            "send what is missing with a new key"
+                            "a request with this Idempotency-Key was processed before its namespace was converted, and "
+                            "cannot be replayed; read the data, and send what is missing with a new key"
                         )
                         error.replayed = True
                         raise error
 
         await self._retrier.follow_moves(look_up)
-
-
-def has_former_ids(collection: Collection) -> bool:
-    """Whether `require_unused` may have anything to look up."""
-    return collection.record.converted is not None or bool(collection.record.key_scopes)
 
 
 def _former_ids(collection: Collection, now_ms: int) -> list[int]:

@@ -14,7 +14,7 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
 from themis_server.gateway.features import Feature
-from themis_server.gateway.former_keys import FormerKeys, has_former_ids
+from themis_server.gateway.former_keys import FormerKeys
 from themis_server.gateway.idempotency_keys import origin_of, pool_id
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas
@@ -196,7 +196,6 @@ class WritePath:
             self._router.require(Feature.NAMES)
         results: dict[int, Applied | ThemisServerError] = {}
         pending = list(range(len(mutations)))
-        first_id = handle.collection.id
         is_keyed_batch = options.idempotency_key is not None and (len(mutations) > 1 or options.defers)
 
         async def attempt(handle: CollectionHandle, table_epoch: int) -> tuple[None, ThemisServerError | None]:
@@ -209,11 +208,9 @@ class WritePath:
                 written = await self.constrained.write(handle, [mutations[at] for at in pending], options, provenance)
                 results.update(zip(pending, written, strict=True))
                 return None, None
-            if options.idempotency_key is not None and mutations and has_former_ids(handle.collection):
+            if options.idempotency_key is not None and handle.collection.record.converted is not None:
                 entities = [(handle.collection, mutation.uuid) for mutation in mutations]
-                await self.former_keys.require_unused(
-                    options.idempotency_key, entities, self.commands.now_ms(), tried=first_id
-                )
+                await self.former_keys.require_unused(options.idempotency_key, entities, self.commands.now_ms())
             # With a key everything is sent again: chunks are numbered, and the applied ones are replayed.
             positions = pending if options.idempotency_key is None else range(len(mutations))
             batch = batch_fingerprint(mutations, atomic=options.atomic) if is_keyed_batch else b""

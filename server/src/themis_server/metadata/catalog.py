@@ -38,7 +38,6 @@ from themis_server.metadata.catalog_records import (
     NamespaceOptions,
     NamespaceRecord,
     Quota,
-    inherited_scopes,
 )
 from themis_server.metadata.collection import Collection as Collection
 from themis_server.metadata.collection_ids import COUNTERS, IdAllocator
@@ -422,9 +421,7 @@ class Catalog:
         slot = self.default_slot() if namespace is None else namespace.record.slot
         taken = self.ids.reserve(slot) if namespace is None and slot is not None else await self.ids.take(slot)
         key, parent_key = f"{_COLLECTIONS}{prefix.namespace}/{prefix.collection}", _NAMESPACES + prefix.namespace
-        others = [one.record for one in self.collections.get(prefix.namespace, {}).values()]
-        scopes = inherited_scopes(others, prefix.collection)
-        record = CollectionRecord(taken.first, prefix.model, options, now_ms, staged_for=staged_for, key_scopes=scopes)
+        record = CollectionRecord(taken.first, prefix.model, options, now_ms, staged_for=staged_for)
         compares = {**taken.compares, key: 0, parent_key: 0 if namespace is None else namespace.revision}
         ops = [*taken.puts, Put(key, msgspec.json.encode(record))]
         if namespace is None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from enum import StrEnum
 from typing import Any, Literal, NamedTuple, TypeAlias
 
@@ -16,7 +15,6 @@ GEO = "geo"
 """The type name of a geospatial index."""
 VECTOR = "vector"
 FULLTEXT = "fulltext"
-_KEY_SCOPES_MAX = 32
 
 
 class NamespaceOptions(msgspec.Struct, frozen=True):
@@ -154,24 +152,6 @@ class PendingFence(msgspec.Struct, frozen=True, omit_defaults=True):
     """Whether their data waits for a backup. A restore that overwrites a collection then leaves a fence too."""
 
 
-class KeyScope(NamedTuple):
-    """An id that had a name before a truncate or rename, and until when idempotency keys are looked up under it."""
-
-    until_ms: int
-    name: str
-    id: int
-
-
-def latest_scopes(scopes: Iterable[KeyScope]) -> tuple[KeyScope, ...]:
-    """Return the scopes that a record keeps. Each costs a write with a caller's key one lookup."""
-    return tuple(sorted(set(scopes))[-_KEY_SCOPES_MAX:])
-
-
-def inherited_scopes(siblings: Iterable[CollectionRecord], name: str) -> tuple[KeyScope, ...]:
-    """Return the scopes that a collection takes over with a name."""
-    return latest_scopes([scope for record in siblings for scope in record.key_scopes if scope.name == name])
-
-
 class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """A collection as stored."""
 
@@ -191,8 +171,6 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     is_truncated: bool = False
     """Whether a truncate has ever changed its id."""
     pending_fence: PendingFence | None = None
-    key_scopes: tuple[KeyScope, ...] = ()
-    """Those of its name, and those that it keeps for the next holders of its earlier names."""
 
 
 class Uniqueness(StrEnum):

@@ -23,15 +23,7 @@ from themis_server.metadata.catalog import (
     schema_key,
     stored_ids,
 )
-from themis_server.metadata.catalog_records import (
-    ChangeLog,
-    CollectionRecord,
-    IndexesRecord,
-    KeyScope,
-    PendingFence,
-    inherited_scopes,
-    latest_scopes,
-)
+from themis_server.metadata.catalog_records import ChangeLog, CollectionRecord, IndexesRecord, PendingFence
 from themis_server.metadata.foreign_key_changes import check_rename, check_truncate
 from themis_server.metadata.store import FREES_SPACE, Delete, Put
 from themis_server.statemachine.change_log import ORIGIN
@@ -44,7 +36,6 @@ async def truncate(
     extras: Callable[[CollectionRecord], TransactionExtras],
     *,
     is_retained: bool = False,
-    keys_until_ms: int = 0,
 ) -> None:
     """Replace a collection by an empty one with the same definition. `extras` is called with its record.
 
@@ -61,7 +52,6 @@ async def truncate(
     ids = iter(range(taken.first, taken.first + count))
     fence = PendingFence(tuple(stored_ids([collection])), is_retained)
     record = CollectionRecord(next(ids), old.model, old.options, old.created_ms, is_truncated=True, pending_fence=fence)
-    record = replace(record, key_scopes=latest_scopes(_key_scopes(collection, keys_until_ms)))
     if old.options.change_images:  # active at once: nobody can write under the new id without knowing its log
         record = replace(record, change_log=ChangeLog(prefix_placed(next(ids)) if slot is None else next(ids), ORIGIN))
     empty, key = collection._replace(id=record.id), collection_key(collection)
@@ -84,9 +74,7 @@ def require_renamable(catalog: Catalog, collection: Collection, name: str) -> Tr
     return check_rename(catalog, collection)
 
 
-async def rename(
-    catalog: Catalog, collection: Collection, name: str, extras: TransactionExtras, *, keys_until_ms: int = 0
-) -> None:
+async def rename(catalog: Catalog, collection: Collection, name: str, extras: TransactionExtras) -> None:
     """Rename a collection, also in the foreign keys and graphs that name it.
 
     Raises:
@@ -96,8 +84,6 @@ async def rename(
     old_key, new_key = collection_key(collection), collection_key(collection._replace(name=name))
     compares = {old_key: collection.revision, new_key: 0}
     record = replace(collection.record, pending_fence=collection.record.pending_fence or PendingFence())
-    inherited = inherited_scopes([one.record for one in catalog.collections[collection.namespace].values()], name)
-    record = replace(record, key_scopes=latest_scopes([*inherited, *_key_scopes(collection, keys_until_ms)]))
     # The delete goes first, because it also removes the id from the cached catalog.
     operations: list[Put | Delete] = [Delete(old_key), _put(new_key, record)]
     for put, revision in _renamed_references(catalog, collection, name):
@@ -111,13 +97,6 @@ async def clear_fence(catalog: Catalog, collection: Collection) -> None:
     key, record = collection_key(collection), replace(collection.record, pending_fence=None)
     # Reads wait for this, so a conversion that has begun meanwhile must not refuse it.
     await catalog.commit({key: collection.revision}, [_put(key, record), FREES_SPACE], NO_EXTRAS, converts=True)
-
-
-def _key_scopes(collection: Collection, until_ms: int) -> list[KeyScope]:
-    """Return the scopes of a collection whose id loses its name. Its idempotency keys last until `until_ms`."""
-    record = collection.record
-    ids = [*(() if record.converted is None else record.converted.former), (collection.id, until_ms)]
-    return [*record.key_scopes, *[KeyScope(expiry_ms, collection.name, number) for number, expiry_ms in ids]]
 
 
 def _renamed_references(catalog: Catalog, collection: Collection, new: str) -> Iterator[tuple[Put, int]]:

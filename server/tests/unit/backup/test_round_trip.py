@@ -314,7 +314,7 @@ _COVERED = {
     "NamespaceOptions": "auto_create_collections",
     "CollectionRecord": (
         "id model options created_ms points_expired_ms staged_for replaces converted change_log cascades"
-        " is_truncated pending_fence key_scopes"
+        " is_truncated pending_fence"
     ),
     "PendingFence": "replaced is_retained",
     "CascadeRecord": "uuid id version started_ms expect owner is_decided documents delay renewals",

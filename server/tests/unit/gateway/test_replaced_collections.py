@@ -5,9 +5,8 @@ import pytest
 from server.tests.unit.gateway.references import address, shop_on_one_node
 from server.tests.unit.gateway.test_change_images import set_images
 from server.tests.unit.gateway.test_collection_changes import commit_truncate, rename, truncate
-from server.tests.unit.inprocess import RETENTION_MS, colocate, refused
+from server.tests.unit.inprocess import colocate
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.errors import ErrorCode
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.idempotency_keys import IdempotencyKey
 from themis_server.gateway.provenance import Provenance
@@ -21,7 +20,7 @@ from themis_server.query.transactions.reads import CollectionReads, StatementRea
 from themis_server.statemachine.command import WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
 
-FIRST, SECOND, THIRD = (IdempotencyKey(text, KeyOrigin.CALLER) for text in "abc")
+FIRST, SECOND = (IdempotencyKey(text, KeyOrigin.CALLER) for text in "ab")
 
 
 @pytest.fixture(params=["hashed", "colocated"])
@@ -72,19 +71,12 @@ def precede(owner, method, change):
 
 @pytest.mark.parametrize("is_constrained", [False, True])
 @pytest.mark.parametrize("change", [truncated, renamed, swapped])
-async def test_a_retry_is_not_applied_to_the_next_holder_of_the_name(shop, change, is_constrained):
+async def test_the_next_holder_of_the_name_can_be_loaded_under_the_same_key(shop, change, is_constrained):
     await set_images(shop, "orders", on=is_constrained)
-    batch = {"orders/b": {}, "orders/c": {}}
     await pay(shop, FIRST)
-    await shop.batch(batch, SECOND)
-    for step in (change, truncated):
-        await step(shop)
-        await refused(pay(shop, FIRST), ErrorCode.OUTCOME_UNKNOWN)
-        assert await shop.batch(batch, SECOND) == dict.fromkeys(batch, ErrorCode.OUTCOME_UNKNOWN)
-        assert await shop.rows("orders") == {}
-    assert [(await pay(shop, THIRD)).replayed for _ in range(2)] == [False, True]
-    shop.node.clock.advance(RETENTION_MS / 1000 + 1)
-    assert not (await pay(shop, FIRST)).replayed
+    await change(shop)
+    assert [(await pay(shop, FIRST)).replayed for _ in range(2)] == [False, True]
+    assert await shop.rows("orders") == {"a": {}}
 
 
 async def test_a_key_is_replayed_after_a_rename_is_undone_and_ends_with_a_drop(shop):

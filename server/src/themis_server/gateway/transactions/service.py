@@ -22,7 +22,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.commands import CommandBuilder, digest, fingerprint, key_in_collection, rules_too_old
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.features import Feature
-from themis_server.gateway.former_keys import FormerKeys, has_former_ids
+from themis_server.gateway.former_keys import FormerKeys
 from themis_server.gateway.idempotency_keys import SERVER_POOL, origin_of, pool_id
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas
@@ -255,7 +255,7 @@ class TransactionService:
         attempts = Attempts(first, self.driver, self._now_s, _RETRY_S, locks_ranges=locks_ranges)
 
         async def attempt(_: Transaction) -> Report:
-            if (key := options.idempotency_key) and any([has_former_ids(one.collection) for one, _ in request.items]):
+            if (key := options.idempotency_key) and any([one.collection.record.converted for one, _ in request.items]):
                 entities = [(handle.collection, write.uuid) for handle, write in request.items]
                 await self._former_keys.require_unused(key, entities, self._now_ms(), options.part)
             if (report := await self._attempt(attempts, request, provenance)) is None:
