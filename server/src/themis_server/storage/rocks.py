@@ -464,6 +464,7 @@ class RocksEngine:
         errors = self.property(_BACKGROUND_ERRORS)
         self._modify(lambda: self._db.compact_range(start, end, options), "a compaction failed", retries=False)
         if self.property(_BACKGROUND_ERRORS) != errors:  # rocksdict discards the status
+            self._modify(self._db.flush, "a compaction failed", retries=False)  # it reports damage
             input_bytes = sum([file.size_bytes for file in self.table_files().overlapping(start, end)])
             raise compaction_error(self.path, input_bytes)
 
