@@ -11,13 +11,19 @@ from tools import previous, sdks
 
 # The argument is `user` by position, and takes either keyword.
 ALIASED = [f"0.4: themis {name}ThemisClient remove_user name is no longer at position 1" for name in ("Async", "")]
+# Overloads are described together. This result belongs to a new one, for a mapping in `fields`, which 0.5 rejected.
+OVERLOADED = [
+    f"0.5: index {handle} type findOne () result <> {field} may be undefined now"
+    for handle in ("CollectionHandle", "TransactionCollection")
+    for field in ("_id", "_key", "_rev")
+]
 
 
 @pytest.mark.parametrize("sdk", sdks.SDKS)
 def test_no_released_signature_is_broken(sdk):
     today, released = snapshots.describe(sdk), {release: snapshots.load(release)[sdk] for release in previous.RELEASES}
     found = [f"{release}: {line}" for release, old in released.items() for line in breaks(old, today)]
-    assert found == (ALIASED if sdk == "python" else []), "\n".join(found)
+    assert found == {"python": ALIASED, "javascript": OVERLOADED, "java": []}[sdk], "\n".join(found)
     assert len(list(breaks(today, released[previous.FIRST]))) > 100, "going back must lose what was added since"
 
 
