@@ -13,8 +13,8 @@ from tools import matrices, node_keys
 from tools.runs import record
 from tools.runs.plugins import FileScheduler, Recorder, Sampler
 
-# No property is refuted by a machine that is busy with something else.
-settings.register_profile("repository", deadline=None, suppress_health_check=[HealthCheck.too_slow])
+# A busy machine refutes no property. In CI, Hypothesis would derandomize, and so ignore the rotation.
+settings.register_profile("repository", deadline=None, suppress_health_check=[HealthCheck.too_slow], derandomize=False)
 settings.load_profile("repository")
 
 # A shell starts what it sends to the background deaf to Ctrl-C, and so would be all that the tests start and interrupt.

@@ -114,7 +114,7 @@ def test_the_examples_of_a_property_follow_the_rotation(root):
     (root / "test_it.py").write_text(_PROPERTY)
 
     def examples(rotation):
-        done = _pytest(root, "-s", "-p", "_hypothesis_pytestplugin", TEST_ROTATION=rotation)
+        done = _pytest(root, "-s", "-p", "_hypothesis_pytestplugin", TEST_ROTATION=rotation, CI="true")
         return [line for line in done.stdout.splitlines() if line.startswith("example")]
 
     assert examples("1") == examples("1") != examples("2")
