@@ -127,9 +127,10 @@ export function hasFilledAttributes(document: unknown): boolean {
   if (!isObject(document) || hasToJson(document)) {
     return false;
   }
+  const rev = isVisible(document, "_rev") && document["_rev"];
   return isVisible(document, "_key")
     ? fetchedKey(document) !== undefined
-    : isVisible(document, "_rev") && !isVisible(document, "_id") && /^\d+$/.test(String(document["_rev"]));
+    : typeof rev === "string" && !isVisible(document, "_id") && /^\d+$/.test(rev);
 }
 
 /** A copy of a document without its system attributes. */

@@ -100,7 +100,8 @@ def stored_fields(encoded: bytes) -> bytes:
 
 def has_only_revision(document: Mapping[str, Any]) -> bool:
     """Whether a mapping looks like a TypedDict without a key, whose `_rev` a read has filled."""
-    return "_rev" in document and str(document["_rev"]).isdigit() and "_key" not in document and "_id" not in document
+    rev = document.get("_rev")
+    return isinstance(rev, str) and rev.isdigit() and document.keys().isdisjoint(("_key", "_id"))
 
 
 def _is_typed(document: Document) -> bool:
