@@ -14,7 +14,16 @@ from robustness.model_based.data import Collection
 from robustness.model_based.model import clauses, expressions
 from robustness.model_based.model.clauses import Clause, SortKey
 from robustness.model_based.model.database import Database
-from robustness.model_based.model.expressions import COMPARISONS, Expression, call, compare, field, literal, variable
+from robustness.model_based.model.expressions import (
+    COMPARISONS,
+    Expression,
+    Source,
+    call,
+    compare,
+    field,
+    literal,
+    variable,
+)
 from robustness.model_based.model.values import distinct, order_key
 from robustness.model_based.oracle import Expectation, Rows
 
@@ -56,7 +65,7 @@ class Builder:
         """Return a bind parameter."""
         name = f"p{len(self._params)}"
         self._params[name] = value
-        return Expression(f"@{name}", lambda _: value)
+        return Expression(f"@{name}", lambda _: value, Source.CONSTANT)
 
     def constant(self, draw: Callable[[Random], Any]) -> Expression:
         """Return a random value, as a parameter or in the text."""
@@ -76,9 +85,14 @@ class Builder:
         """Return the FOR over the collection of this query."""
         return clauses.scan(self.database, name, self.collection.name)
 
+    def _field(self, name: str, collection: Collection, path: str) -> Expression:
+        if any(key.collection == collection.name and path in key.fields for key in self.database.foreign_keys):
+            return field(name, path)._replace(source=Source.FOREIGN_KEY)
+        return field(name, path)
+
     def operand(self, name: str, collection: Collection) -> Expression:
         """Return an attribute of a document, or sometimes what is computed of it."""
-        value, other = (field(name, self.shape.choice(collection.fields)) for _ in range(2))
+        value, other = (self._field(name, collection, self.shape.choice(collection.fields)) for _ in range(2))
         if self.chance(0.75):
             return value
         if self.chance(0.2):
@@ -102,8 +116,10 @@ class Builder:
             array = field(name, path.removesuffix("[*]") if self.chance(0.5) else path)
             return expressions.member_of(self.comparand(collection, path), array)
         if operator.endswith("IN"):
-            return expressions.member_of(field(name, path), self.comparands(collection, path), negated=operator != "IN")
-        sides = [field(name, path), self.comparand(collection, path)]
+            return expressions.member_of(
+                self._field(name, collection, path), self.comparands(collection, path), negated=operator != "IN"
+            )
+        sides = [self._field(name, collection, path), self.comparand(collection, path)]
         left, right = sides if self.chance(0.8) else reversed(sides)
         return compare(left, operator, right)
 
@@ -203,9 +219,10 @@ class Builder:
 
     def select_distinct(self, body: Sequence[Clause], result: Expression) -> Query:
         """Return `body RETURN DISTINCT result`."""
+        key = expressions.equality_key(result, result)
         return self.aql(
             f"{clauses.text_of(body)} RETURN DISTINCT {result.text}",
-            lambda: Rows([distinct(map(result.evaluate, clauses.rows_of(body)))], is_exact=False),
+            lambda: Rows([distinct(map(result.evaluate, clauses.rows_of(body)), key)], is_exact=False, equality=key),
         )
 
 

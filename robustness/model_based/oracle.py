@@ -6,7 +6,7 @@ import json
 import math
 import unicodedata
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final, Protocol
 
@@ -72,11 +72,13 @@ class Rows:
         ties: All rows in order, those that sort as equal together. Rows without any order are one such group.
         window: What a LIMIT leaves of them.
         is_exact: False if a row may hold any of several equal values, such as `[]` and `[null]`.
+        equality: Tells which values are equal in that case.
     """
 
     ties: Sequence[Sequence[Any]]
     window: slice | None = None
     is_exact: bool = True
+    equality: Callable[[Any], Key] = order_key
 
     @property
     def total(self) -> int:
@@ -89,7 +91,7 @@ class Rows:
 
     def objection(self, rows: Sequence[Any]) -> str | None:
         """Say what is wrong with an answer; None if it is right."""
-        key = identity if self.is_exact else order_key
+        key = identity if self.is_exact else self.equality
         groups = [at for at, group in enumerate(self.ties) for _ in group][self.window or slice(None)]
         counts = f"{len(rows)} rows instead of {len(groups)}; " if len(rows) != len(groups) else ""
         unused: dict[int, Counter[Key]] = {}

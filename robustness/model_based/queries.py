@@ -57,7 +57,8 @@ def by_keys(build: Builder) -> Query:
     if kind == 1:
         body = [build.scan(), where(member_of(field("d", "_key"), wanted))]
     else:
-        joined = clauses.join(database, "d", collection.name, [(field("d", "_key"), variable("k"))])
+        each = variable("k")._replace(source=wanted.source)
+        joined = clauses.join(database, "d", collection.name, [(field("d", "_key"), each)])
         body = [clauses.each("k", wanted), joined]
     return _finished(build, [*body, *build.filters("d", collection, 1)])
 

@@ -264,10 +264,11 @@ class Writes:
         if "mixed" in self._collection.attributes:
             members["mixed"] = build.operand("d", self._collection)
         patch = object_of(members)
-        options = f"OPTIONS {{keepNull: {str(keep_null).lower()}, mergeObjects: {str(deep).lower()}}}"
+        options = f"keepNull: {str(keep_null).lower()}", f"mergeObjects: {str(deep).lower()}"
         return self._for_chosen(
-            f"UPDATE d WITH {patch.text} IN {self._name} {options}",
+            f"UPDATE d WITH {patch.text} IN {self._name}",
             lambda old: merged(content(old), patch.evaluate({"d": old}), keep_null=keep_null, deep=deep),
+            *options,
         )
 
     def aql_replace(self) -> Write:
@@ -315,7 +316,7 @@ class Writes:
         request = Request("POST", AQL, self._build.body(f"{text} RETURN FAIL(n)"))
         return Write(self._collection, request, [], HTTPStatus.BAD_REQUEST)
 
-    def _for_chosen(self, change: str, make: Callable[[Document], Document | None]) -> Write:
+    def _for_chosen(self, change: str, make: Callable[[Document], Document | None], *options: str) -> Write:
         build = self._build
         body: list[Clause] = [build.scan(), build.few("d", self._collection, min(12, self._collection.size // 6))]
         body += build.filters("d", self._collection, 1)
@@ -325,6 +326,8 @@ class Writes:
             self._change(old["_key"], new)
             rows.append([old, self._queried(old["_key"], new)])
         new_text = "null" if change.startswith("REMOVE") else "NEW"
+        # The filters order numbers against numeric strings on purpose.
+        change += f" OPTIONS {{{', '.join([*options, 'compareByType: true'])}}}"
         return self._aql(f"{clauses.text_of(body)} {change} RETURN [OLD, {new_text}]", rows)
 
     def _aql(self, text: str, rows: Sequence[Any] = ()) -> Write:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from robustness.model_based.model.database import Database
-from robustness.model_based.model.expressions import Expression, Row
+from robustness.model_based.model.expressions import Expression, Row, equality_key
 from robustness.model_based.model.values import AGGREGATES, Document, Key, distinct, is_true, order_key
 
 
@@ -51,15 +51,16 @@ def scan(database: Database, name: str, collection: str) -> Clause:
 def join(database: Database, name: str, collection: str, on: Sequence[tuple[Expression, Expression]]) -> Clause:
     """`FOR name IN collection FILTER inner == outer`, for pairs of inner and outer; grouped to keep the model quick."""
     tables: dict[int, dict[Key, list[Document]]] = {}
+    pairs = [(inner, outer, equality_key(inner, outer)) for inner, outer in on]
 
     def apply(rows: Iterable[Row]) -> Iterator[Row]:
         if database.version not in tables:
             tables.clear()
             table = tables[database.version] = defaultdict(list)
             for one in database.documents(collection).values():
-                table[tuple(order_key(inner.evaluate({name: one})) for inner, _ in on)].append(one)
+                table[tuple(key(inner.evaluate({name: one})) for inner, _, key in pairs)].append(one)
         for row in rows:
-            for one in tables[database.version].get(tuple(order_key(outer.evaluate(row)) for _, outer in on), ()):
+            for one in tables[database.version].get(tuple(key(outer.evaluate(row)) for _, outer, key in pairs), ()):
                 yield {**row, name: one}
 
     conditions = " && ".join(f"{inner.text} == {outer.text}" for inner, outer in on)
@@ -111,15 +112,19 @@ def collect(
     into: tuple[str, Expression | None] | None = None,
 ) -> Clause:
     """`COLLECT groups AGGREGATE aggregates INTO name [= value]`, or `COLLECT groups WITH COUNT INTO name`."""
+    keys = [(value, equality_key(value, value)) for value in groups.values()]
 
     def apply(rows: Iterable[Row]) -> Iterator[Row]:
         grouped: defaultdict[Key, list[Row]] = defaultdict(list, {} if groups else {(): []})
         for row in rows:
-            grouped[tuple(order_key(value.evaluate(row)) for value in groups.values())].append(row)
+            grouped[tuple(key(value.evaluate(row)) for value, key in keys)].append(row)
         for _, members in sorted(grouped.items()):
-            made = {name: value.evaluate(members[0]) for name, value in groups.items()}
+            made = {name: min(map(value.evaluate, members), key=order_key) for name, value in groups.items()}
             for name, (function, value) in aggregates.items():
-                made[name] = AGGREGATES[function]([value.evaluate(row) for row in members])
+                values = [value.evaluate(row) for row in members]
+                if function in ("COUNT_DISTINCT", "SORTED_UNIQUE"):
+                    values = distinct(values, equality_key(value, value))
+                made[name] = AGGREGATES[function](values)
             if count_into:
                 made[count_into] = len(members)
             if into:

@@ -6,9 +6,10 @@ import json
 import operator
 import re
 from collections.abc import Callable, Mapping, Sequence
+from enum import Flag, auto
 from typing import Any, Final, NamedTuple
 
-from robustness.model_based.model.values import calculated, is_true, order_key, type_name
+from robustness.model_based.model.values import Key, calculated, is_true, order_key, reference_key, type_name
 
 Row = Mapping[str, Any]
 """The values of the variables, by name."""
@@ -43,16 +44,42 @@ _FUNCTIONS: Final[Mapping[str, Callable[..., Any]]] = {
 }
 
 
+class Source(Flag):
+    """Where a value may come from, which decides whether it is compared as a reference."""
+
+    ORDINARY = 0
+    CONSTANT = auto()
+    KEY = auto()
+    FOREIGN_KEY = auto()
+
+
 class Expression(NamedTuple):
     """An expression: its text, and its value in a row."""
 
     text: str
     evaluate: Callable[[Row], Any]
+    source: Source = Source.ORDINARY
+    member_sources: tuple[Source, ...] = ()
+    """For an array that the text builds."""
+
+
+def equality_key(left: Expression, right: Expression) -> Callable[[Any], Key]:
+    """Return a function whose results are the same for the values of two expressions that count as equal."""
+    keys = list(map(_key_for, left.member_sources, right.member_sources))
+    if reference_key in keys:
+        return lambda array: tuple(key(member) for key, member in zip(keys, array, strict=True))
+    return _key_for(left.source, right.source)
+
+
+def _key_for(left: Source, right: Source) -> Callable[[Any], Key]:
+    return reference_key if left and right and left | right != Source.CONSTANT else order_key
 
 
 def literal(value: Any) -> Expression:
     """A value that is written into the text."""
-    return Expression(json.dumps(value, ensure_ascii=False), lambda _: value)
+    return Expression(
+        json.dumps(value, ensure_ascii=False), lambda _: value, Source.ORDINARY if value is None else Source.CONSTANT
+    )
 
 
 def variable(name: str) -> Expression:
@@ -62,7 +89,9 @@ def variable(name: str) -> Expression:
 
 def attribute(of: Expression, path: str) -> Expression:
     """`of.a.b`; a step such as `tags[*]` applies the rest of the path to each member."""
-    return Expression(f"{of.text}.{path}", _follower(of.evaluate, path))
+    return Expression(
+        f"{of.text}.{path}", _follower(of.evaluate, path), Source.KEY if path == "_key" else Source.ORDINARY
+    )
 
 
 def _follower(start: Callable[[Any], Any], path: str) -> Callable[[Any], Any]:
@@ -100,7 +129,8 @@ def compare(left: Expression, comparison: str, right: Expression) -> Expression:
     """`left < right` and the like."""
     holds, one, other = COMPARISONS[comparison], left.evaluate, right.evaluate
     text = f"({left.text} {comparison} {right.text})"
-    return Expression(text, lambda row: holds(order_key(one(row)), order_key(other(row))))
+    key = equality_key(left, right) if comparison in ("==", "!=") else order_key
+    return Expression(text, lambda row: holds(key(one(row)), key(other(row))))
 
 
 def arithmetic(left: Expression, sign: str, right: Expression) -> Expression:
@@ -112,10 +142,11 @@ def arithmetic(left: Expression, sign: str, right: Expression) -> Expression:
 
 def member_of(value: Expression, array: Expression, *, negated: bool = False) -> Expression:
     """`value IN array`, or NOT IN."""
+    key = _key_for(value.source, array.source)
 
     def evaluate(row: Row) -> bool:
         members = array.evaluate(row)
-        return (isinstance(members, list) and order_key(value.evaluate(row)) in map(order_key, members)) != negated
+        return (isinstance(members, list) and key(value.evaluate(row)) in map(key, members)) != negated
 
     return Expression(f"({value.text} {'NOT IN' if negated else 'IN'} {array.text})", evaluate)
 
@@ -145,6 +176,7 @@ def either(left: Expression, right: Expression) -> Expression:
     return Expression(
         f"({left.text} || {right.text})",
         lambda row: first if is_true(first := left.evaluate(row)) else right.evaluate(row),
+        left.source | right.source,
     )
 
 
@@ -158,6 +190,7 @@ def ternary(condition: Expression, then: Expression, otherwise: Expression) -> E
     return Expression(
         f"({condition.text} ? {then.text} : {otherwise.text})",
         lambda row: (then if is_true(condition.evaluate(row)) else otherwise).evaluate(row),
+        then.source | otherwise.source,
     )
 
 
@@ -165,13 +198,15 @@ def call(name: str, *arguments: Expression, function: Callable[..., Any] | None 
     """A call of one of the functions above, or of the one that is given."""
     apply = function or _FUNCTIONS[name]
     text = f"{name}({', '.join(argument.text for argument in arguments)})"
-    return Expression(text, lambda row: apply(*[argument.evaluate(row) for argument in arguments]))
+    source = arguments[0].source | arguments[1].source if name == "NOT_NULL" else Source.ORDINARY
+    return Expression(text, lambda row: apply(*[argument.evaluate(row) for argument in arguments]), source)
 
 
 def array_of(members: Sequence[Expression]) -> Expression:
     """`[a, b]`."""
     text = f"[{', '.join(member.text for member in members)}]"
-    return Expression(text, lambda row: [member.evaluate(row) for member in members])
+    sources = tuple(member.source for member in members)
+    return Expression(text, lambda row: [member.evaluate(row) for member in members], member_sources=sources)
 
 
 def object_of(members: Mapping[str, Expression]) -> Expression:

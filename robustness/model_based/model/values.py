@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import unicodedata
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from fractions import Fraction
 from typing import Any, Final
@@ -31,6 +32,13 @@ def order_key(value: Any) -> Key:
     return (5, *[((*[-ord(letter) for letter in name], 1), order_key(value[name])) for name in present])
 
 
+def reference_key(value: Any) -> Key:
+    """Like `order_key`, but the same for the spellings of one key: 7 and "7", or a name in any Unicode form."""
+    if is_number(value) and value % 1 == 0:
+        value = str(int(value))
+    return order_key(unicodedata.normalize("NFC", value) if isinstance(value, str) else value)
+
+
 def identity(value: Any) -> Key:
     """Return a hashable key that also tells null from absent. `_rev` is ignored: the model has no versions."""
     if isinstance(value, list):
@@ -55,10 +63,10 @@ def type_name(value: Any) -> str:
     return ("null", "bool", "number", "string", "array", "object")[int(order_key(value)[0])]
 
 
-def distinct(values: Iterable[Any]) -> list[Any]:
-    """Return one of each set of equal values, in order."""
-    found = {order_key(value): value for value in values}
-    return [found[key] for key in sorted(found)]
+def distinct(values: Iterable[Any], key: Callable[[Any], Key] = order_key) -> list[Any]:
+    """Return the least of each set of equal values, in order."""
+    found = {key(value): value for value in sorted(values, key=order_key, reverse=True)}
+    return sorted(found.values(), key=order_key)
 
 
 def merged(old: Mapping[str, Any], patch: Mapping[str, Any], *, keep_null: bool, deep: bool = True) -> Document:
