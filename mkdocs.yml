@@ -173,6 +173,7 @@ nav:
       - Access control: internals/access.md
       - Encryption at rest: internals/encryption.md
       - Transactions: internals/transactions.md
+      - Write path: internals/write-path.md
       - Placement: internals/placement.md
       - Range moves: internals/moves.md
       - Change images: internals/change-images.md
