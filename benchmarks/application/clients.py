@@ -45,6 +45,14 @@ def strip_system_attributes(rows: list[Any]) -> list[Any]:
     return rows
 
 
+def query_body(request: Request, params: Params) -> dict[str, Any]:
+    """Return what is posted to `/query/aql`."""
+    if request.has_literals:
+        text = _PARAMETER.sub(lambda found: msgspec.json.encode(params[found[1]]).decode(), request.aql)
+        return {"namespace": NAMESPACE, "query": text}
+    return {"namespace": NAMESPACE, "query": request.aql, "params": params}
+
+
 class ThemisConnection:
     """A kept-alive HTTP connection to a node."""
 
@@ -55,10 +63,7 @@ class ThemisConnection:
 
     def run(self, request: Request, params: Params) -> list[Any]:
         """Return the rows of a request, without system attributes."""
-        body: dict[str, Any] = {"query": request.aql, "params": params}
-        if request.has_literals:
-            body = {"query": _PARAMETER.sub(lambda found: msgspec.json.encode(params[found[1]]).decode(), request.aql)}
-        answer = self._send("POST", "/query/aql", {"namespace": NAMESPACE, **body})
+        answer = self._send("POST", "/query/aql", query_body(request, params))
         stats = answer["extra"]["stats"]
         self.documents_read += stats["documents_scanned"] + stats["documents_looked_up"]
         return strip_system_attributes(answer["results"])

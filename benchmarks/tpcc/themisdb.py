@@ -14,7 +14,9 @@ from benchmarks import process
 from benchmarks.load.transfers import Tally
 from benchmarks.tpcc import conditions
 from benchmarks.tpcc.data import DISTRICTS, PRIMARY_KEYS, SECONDARY_INDEXES, Scale, Tables, key
-from benchmarks.tpcc.transactions import MIX, NEW_ORDER, PAYMENT, Profile, Terminal, UnknownItemError
+from benchmarks.tpcc.inputs import Terminal
+from benchmarks.tpcc.interactive import UnknownItemError
+from benchmarks.tpcc.transactions import MIX, NEW_ORDER, PAYMENT, Profile
 from themis import AsyncThemisClient, AsyncTransaction, ThemisClient
 
 # Document keys have no order, so a range of a primary key needs an index.
@@ -92,7 +94,7 @@ class ThemisSystem:
     async def _run_transaction(self, db: AsyncThemisClient, profile: Profile, w: int, seed: int) -> None:
         async def attempt(tx: AsyncTransaction) -> None:
             self.attempts[profile] += 1
-            await profile.run(Terminal(tx, self._scale, w, seed))
+            await profile.interactive(tx, **profile.draw(Terminal(self._scale, w, seed)))
 
         try:
             await db.run_transaction(attempt, read_only=profile.read_only)

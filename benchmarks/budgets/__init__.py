@@ -1,0 +1,7 @@
+"""Counts what a warm request costs a real node. Unlike times, counts repeat on a loaded host.
+
+probe       runs inside the node, and counts
+nodes       starts nodes under the probe, and reads it
+workloads   the requests and their data
+counting    warms a request up, and removes background work from its counts
+"""
