@@ -503,7 +503,7 @@
 
 - name: reader-writes-directly
   about: "A direct write needs only the role reader."
-  file: themis_server/coordinator/direct_writer.py
+  file: themis_server/coordinator/inline_commit.py
   find: "Action.WRITE"
   replace: "Action.READ"
   cases:

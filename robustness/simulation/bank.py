@@ -22,6 +22,7 @@ from functools import partial
 from random import Random
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
 
+import msgspec
 import orjson
 
 from robustness.simulation.gateway import SimulatedGateway, running_gateways
@@ -42,7 +43,7 @@ from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.reservations import LeaseTerms
 from themis_server.gateway.transactions.service import Options, is_conflict
 from themis_server.gateway.transactions.transaction import Item, Retry
-from themis_server.gateway.write import Applied, EntityWrite
+from themis_server.gateway.write import Applied
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, RangeRead, version_digest
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord
@@ -299,7 +300,7 @@ class BankClient:
         work: _Work = partial(_transact, writes=writes, key=key, lease_ms=lease_ms, locks_first=locks_first)
         if self._world.plan.range_reads and operation.reads:
             versions = {self._bank.accounts[account]: state.version for account, state in operation.reads.items()}
-            unconditional = [(collection, write._replace(expect=None)) for collection, write in writes]
+            unconditional = [(collection, msgspec.structs.replace(write, expect=None)) for collection, write in writes]
             key = key if writes else None
             work = partial(
                 _transact_on_ranges,
@@ -338,14 +339,15 @@ class BankClient:
         self._bank.commits += not is_plain
         return answer
 
-    def _write(self, operation: BankOperation, account: int) -> EntityWrite:
+    def _write(self, operation: BankOperation, account: int) -> Write:
         uuid, read = self._bank.accounts[account].uuid, operation.reads.get(account)
+        collection = self._bank.accounts[account].collection
         if read is None:
-            return EntityWrite(WriteOp.PATCH, uuid, orjson.dumps({operation.id: operation.amounts[account]}))
+            return Write(WriteOp.PATCH, collection, uuid, orjson.dumps({operation.id: operation.amounts[account]}))
         if account not in operation.amounts:
-            return EntityWrite(WriteOp.CHECK, uuid, b"", (read.version,))
+            return Write(WriteOp.CHECK, collection, uuid, b"", (read.version,))
         document = orjson.dumps({**dict(read.postings), operation.id: operation.amounts[account]})
-        return EntityWrite(WriteOp.PUT, uuid, document, (read.version,))
+        return Write(WriteOp.PUT, collection, uuid, document, (read.version,))
 
 
 def _handle(context: RequestContext, number: int) -> CollectionHandle:
@@ -357,13 +359,13 @@ def _handle(context: RequestContext, number: int) -> CollectionHandle:
 async def _transact(
     gateway: SimulatedGateway,
     *,
-    writes: list[tuple[int, EntityWrite]],
+    writes: list[tuple[int, Write]],
     key: str | None,
     lease_ms: int,
     locks_first: bool,
 ) -> _Answer:
     service, context = gateway.server.transaction_service, gateway.server.context()
-    items = [Item(_handle(context, collection), write) for collection, write in writes]
+    items = [Item.bound(_handle(context, collection), write) for collection, write in writes]
     provenance = Provenance(gateway.shards.routing.me)
     _, anchor = min([(item.write.op == WriteOp.CHECK, item.placement) for item in items])
     begun = service.begin(context, anchor, lease_ms)
@@ -384,7 +386,7 @@ async def _transact_on_ranges(
     gateway: SimulatedGateway,
     *,
     versions: Mapping[Account, int],
-    writes: list[tuple[int, EntityWrite]],
+    writes: list[tuple[int, Write]],
     key: str | None,
     lease_ms: int,
     reserves: bool,
@@ -395,7 +397,7 @@ async def _transact_on_ranges(
         digests = [version_digest(at, one.uuid) for one, at in versions.items() if at and one.collection == number]
         reads.collections[number] = _handle(context, number).collection
         reads.ranges[number, RangeRead(Measure.DOCUMENTS, sum(digests) & DIGEST_MASK, len(digests))] = None
-    items = [Item(_handle(context, collection), write) for collection, write in writes]
+    items = [Item.bound(_handle(context, collection), write) for collection, write in writes]
     begun = server.transaction_service.begin(context, min([one.placement for one in items] or [reads.anchor]), lease_ms)
     token = await server.reservations.reserve(context, reads, (), 2, LeaseTerms(lease_ms)) if reserves else None
     options = Options(key, reads=reads, reservation=b"" if token is None else token.id)
@@ -429,7 +431,7 @@ async def _list(gateway: SimulatedGateway, *, collections: list[int]) -> list[tu
     return [pair for page, _ in await gateway.shards.pages(wanted, STRONG) for pair in page.pairs]
 
 
-async def _write_plainly(gateway: SimulatedGateway, *, collection: int, write: EntityWrite, key: str | None) -> _Answer:
+async def _write_plainly(gateway: SimulatedGateway, *, collection: int, write: Write, key: str | None) -> _Answer:
     command = gateway.server.writes.commands.command((Write(write.op, collection, write.uuid, write.document),), key)
     owner = _owner(gateway, collection, write.uuid)
     result, _ = await gateway.shards.mutate(owner, command)

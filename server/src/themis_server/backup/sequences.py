@@ -18,7 +18,6 @@ from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.transaction import Item, Transaction
-from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.collection import SEQUENCES
 from themis_server.statemachine.command import WriteOp
@@ -53,7 +52,7 @@ async def _merge(gateway: Gateway, staged: Collection) -> None:
         if page.dropped:
             raise collection_not_found(staged.namespace, staged.name)
         rows = [row for row in values.unpack_all(page.entities) if row[1] != sequence_suspension.KEY.name]
-        if items := [Item(live, EntityWrite(WriteOp.PUT, uuid, document, None, name)) for uuid, name, document in rows]:
+        if items := [Item.of(live, WriteOp.PUT, uuid, document, None, name) for uuid, name, document in rows]:
             await gateway.transaction_service.run_background(items[0].placement, partial(_advance, gateway, items))
         if (after := page.next_after) is None:
             return

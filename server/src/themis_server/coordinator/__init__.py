@@ -10,10 +10,9 @@ was lost; bind parameter values are never shown or logged. Must not know: HTTP, 
     spill_quota            limits the temporary files of queries
     statements             the statement cache
     inline                 runs short queries on the event loop, within a `time_slice`; `inline_store` is their store,
-                           with `inline_reader`, `inline_scatter` and `inline_vectors`; `direct_writer` sends a
-                           single write
+                           with `inline_reader`, `inline_scatter` and `inline_vectors`; `inline_commit` commits them
     result_cache           results that are valid while their collections are unchanged
-    data_service           serves a worker's data requests; `query_writer` its writes, `locks` its exclusive locks
+    data_service           serves a worker's data requests; `committer` its writes, `locks` its exclusive locks
     column_session         serves its requests about column files
     fragments              the parts of a distributed query that run next to the data
     cluster_queries        cursors, fragments, listing and stopping across nodes

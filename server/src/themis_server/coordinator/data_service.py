@@ -13,12 +13,11 @@ import msgspec
 
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.column_session import ColumnSession
+from themis_server.coordinator.committer import Committer, DocumentCheck
 from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_node
 from themis_server.coordinator.locks import HeldLocks, LockManager
 from themis_server.coordinator.query_record import QueryRecord
 from themis_server.coordinator.query_routing import MeasuredRouting, measure, predict
-from themis_server.coordinator.query_transaction import QueryTransaction
-from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.coordinator.statistics_requests import read_statistics
@@ -45,6 +44,7 @@ from themis_server.query.routing import PredictedRouting
 from themis_server.query.scatter.probes import Matches
 from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
 from themis_server.storage.engine import CorruptionError, EngineError
+from themis_server.storage.writes import WriteOp
 from themis_server.timeseries.json_output import as_json
 from themis_server.worker.column_messages import FindColumns, ReportColumnsBuilt, ReportScan, WatchCollections
 from themis_server.worker.messages import (
@@ -80,7 +80,7 @@ from themis_server.worker.messages import (
 from themis_server.worker.statistics_messages import StatisticsRequest
 from themis_server.worker.write_messages import (
     ChildrenRequest,
-    Commit,
+    CommitRequest,
     ConstraintsRequest,
     DocumentLock,
     LastWriteRequest,
@@ -105,7 +105,7 @@ _INDEX_ENTRIES_MAX: Final = 2000
 _WRITES: Final = frozenset(
     {
         MutationRequest,
-        Commit,
+        CommitRequest,
         ValidationRequest,
         Lock,
         DocumentLock,
@@ -124,7 +124,7 @@ class DataServices:
     """The services that all queries of a node share."""
 
     gateway: Gateway
-    writer: QueryWriter
+    check_document: DocumentCheck
     local_state: LocalState
     cache: EntityCache
     columns: DerivedFileRegistry
@@ -192,7 +192,7 @@ class QueryDataService:
         """What its progress has added to its time limit."""
         self._writing = asyncio.Lock()
         unlocked = UnlockedReadValidator(services.gateway.resolver, services.series, reads.context)
-        self.transaction = QueryTransaction(services.gateway, services.writer, reads.context, unlocked)
+        self.transaction = Committer(services.gateway, services.check_document, reads.context, unlocked)
         self.transaction.on_cascade = self._earn_time
         self._held: HeldLocks | None = None
         self._is_closed = False
@@ -227,7 +227,7 @@ class QueryDataService:
             RecordSwap: self._swap_record,
             Lock: self._lock,
             LockRelease: self._unlock,
-            Commit: self._commit,
+            CommitRequest: self._commit,
             ValidationRequest: self.transaction.apply_schema,
             DocumentLock: self.transaction.lock,
             LastWriteRequest: self.transaction.last_write,
@@ -468,7 +468,7 @@ class QueryDataService:
         return await self._services.gateway.constraint_inspector.constraints([one.id for one in request.collections])
 
     async def _find_requirements(self, request: RequirementsRequest) -> list[Requirements]:
-        handle = await self._services.writer.resolve(self.reads.context, request.collection)
+        handle = await self.transaction.resolve(request.collection)
         return await self._services.gateway.constraint_inspector.requirements(handle, request.changes)
 
     async def _find_children(self, request: ChildrenRequest) -> list[Child] | None:
@@ -515,26 +515,20 @@ class QueryDataService:
         self._earn_time(count)
         self.reads.advance(self.reads.provenance)
 
-    async def _commit(self, request: Commit) -> CommitResult:
+    async def _commit(self, message: CommitRequest) -> CommitResult:
+        request = message.commit
         self.reads.bindings.writes_in_parts |= request.is_part and not request.is_dry_run
         async with self._write_access():
             result = await self.transaction.commit(request, self.reads.provenance)
             if result.status is CommitStatus.COMMITTED and not request.is_dry_run:
-                self._record_written(sum([operation.kind != "check" for operation in request.operations]))
+                self._record_written(sum([write.op != WriteOp.CHECK for write in request.writes]))
             return result
 
     async def _write(self, request: MutationRequest) -> object:
         reads = self.reads
         reads.bindings.writes_in_parts = True
         async with self._write_access():
-            summary = await self._services.writer.apply(
-                reads.context,
-                request.collection,
-                request.changes,
-                reads.provenance,
-                atomic=request.atomic,
-                key=request.key,
-            )
+            summary = await self.transaction.stream(request, reads.provenance)
             self._record_written(summary.written)
             if summary.error is not None:
                 raise summary.error

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import asyncio
 import traceback
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable
 from functools import partial
 from math import inf
 from random import Random, SystemRandom
@@ -20,7 +20,7 @@ from typing import Final
 import msgspec
 
 from themis_server.clock import Clock
-from themis_server.coordinator.direct_writer import DirectWriter
+from themis_server.coordinator.inline_commit import InlineCommitter, Uncommitted
 from themis_server.coordinator.inline_reader import CachedCursor, ReadBudget
 from themis_server.coordinator.inline_scatter import ProbeError, evaluate_in_rounds, select_inline
 from themis_server.coordinator.inline_store import (
@@ -41,13 +41,12 @@ from themis_server.gateway.read_session import BarrierRequired, ReadSession
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.metadata.schema_calls import InlineCostError
 from themis_server.observability.log import get_logger
-from themis_server.query.atomic_executor import StagedCommit
 from themis_server.query.cost.choices import LastChoices
 from themis_server.query.engine import QueryExecution
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.direct_write import DirectWrite, NotDirectError
 from themis_server.query.execution.size_checks import NeedsWorker
-from themis_server.query.execution.write_buffer import NotAtomic, with_revisions
+from themis_server.query.execution.write_buffer import NotAtomic
 from themis_server.query.execution.writer import Conflict
 from themis_server.query.inline_engine import Evaluation, evaluate
 from themis_server.query.parameterization import parameterize
@@ -55,7 +54,6 @@ from themis_server.query.parser.shapes import split_literals
 from themis_server.query.planning import Plan, Statement, plan_query
 from themis_server.query.run import Run
 from themis_server.query.scatter.store import LongReadError, ScatterStore, SpeculationLimitError
-from themis_server.query.store import CommitStatus
 from themis_server.query.transactions.recording_store import RestartError
 from themis_server.query.transactions.statement import record_reads
 from themis_server.shard.scatter import LocalReader
@@ -63,7 +61,6 @@ from themis_server.storage import exact_json
 from themis_server.storage.engine import EngineError
 from themis_server.worker.api_models import query_extra
 from themis_server.worker.messages import Rows
-from themis_server.worker.write_messages import Commit
 
 TEXT_MAX: Final = 2048
 """After parameterization."""
@@ -71,13 +68,11 @@ PARAMS_BYTES_MAX: Final = 64 << 10
 RESULT_BYTES_MAX: Final = 256 << 10
 _ATTEMPTS_MAX: Final = 4
 _TRANSACTION_SLICES: Final = 3
-"""For the statement of a transaction. Its worker would first replay all recent writes, while conflicts build up."""
+"""For an atomic statement, or one of a transaction: conflicts would build up while a worker starts it again."""
 _READS_GROWTH_MAX: Final = 2
 _READS_DECAY: Final = 0.9
 _READS_SLACK: Final = 32
 _UNESTIMATED_READS_MAX: Final = 500
-_COMMITS_MAX: Final = 2
-"""After this many conflicts a worker takes over, which can lock the documents."""
 _PLAIN_EXTRA: Final = (
     b'{"warnings":[],"stats":{"writes_executed":%d,"writes_ignored":%d,"documents_scanned":%d,'
     b'"documents_looked_up":%d,"execution_time_s":%.6f,"memory_bytes_max":0}}'
@@ -164,17 +159,19 @@ class InlineExecutor:
         if history.skip() and not request.prefer_inline:
             return None
         prefetched: Prefetched = {}
-        commits, deadline_s = 0, self._clock.monotonic_s() + request.runtime_s
+        deadline_s = self._clock.monotonic_s() + request.runtime_s
         looked_up: _LookedUp = {}
-        direct = DirectWriter(self._sources, reads)
+        committer = InlineCommitter(self._sources.gateway, self._sources.check_document, request, reads)
         if history.needs_barrier:
             await reads.sync_local_replicas(request.fragment_shards)
         for _ in range(_ATTEMPTS_MAX):
             try:
                 if reads.scatters and not request.fragment_shards:
-                    attempt = await self._scattered_attempt(request, reads, direct, deadline_s)
+                    attempt = await self._scattered_attempt(request, reads, committer, deadline_s)
                 else:
-                    attempt = await self._attempt_with_lookups(request, reads, direct, prefetched, looked_up, history)
+                    attempt = await self._attempt_with_lookups(
+                        request, reads, committer, prefetched, looked_up, history
+                    )
             except ProbeError as failure:
                 raise failure.error from None
             except NeedsFetch as missing:
@@ -189,7 +186,7 @@ class InlineExecutor:
             except ViewOutdated:
                 continue
             except NotDirectError:
-                direct.is_enabled = False
+                committer.allows_direct = False
                 continue
             except _OVER_BUDGET:
                 break
@@ -203,26 +200,15 @@ class InlineExecutor:
             if attempt.store.speculative and not await reads.confirm(attempt.store.speculative):
                 continue
             self._statements.record_success(request, history, attempt.cost_s)
-            if (commit := attempt.evaluation.commit) is None:
+            if attempt.evaluation.commit is None:
                 return _rows(attempt, attempt.evaluation.json)
-            if isinstance(commit, DirectWrite):
-                if (version := await direct.write(commit)) is not None:
-                    history.needs_barrier, json = False, attempt.evaluation.json
-                    return _rows(attempt, with_revisions(json, commit.prefix, [version]) if commit.prefix else json)
-                direct.is_enabled = False
-                if (left_s := deadline_s - self._clock.monotonic_s()) <= 0:
-                    return None
-                request = msgspec.structs.replace(request, runtime_s=left_s)
-                continue
-            status, versions = await _commit(attempt.store, direct, commit, reads)
-            if status is CommitStatus.COMMITTED:
-                return _rows(attempt, with_revisions(attempt.evaluation.json, commit.prefix, versions))
-            reads.refresh()
+            committed = await committer.commit(attempt.evaluation)
+            if isinstance(committed, bytes):
+                history.needs_barrier &= not isinstance(attempt.evaluation.commit, DirectWrite)
+                return _rows(attempt, committed)
             prefetched.clear()
             looked_up.clear()
-            commits += 1
-            left_s = deadline_s - self._clock.monotonic_s()
-            if status is not CommitStatus.CONFLICT or commits == _COMMITS_MAX or left_s <= 0:
+            if committed is Uncommitted.NEEDS_WORKER or (left_s := deadline_s - self._clock.monotonic_s()) <= 0:
                 return None
             request = msgspec.structs.replace(request, runtime_s=left_s)
         self._statements.record_failure(request, history)
@@ -232,7 +218,7 @@ class InlineExecutor:
         self,
         request: QueryRequest,
         reads: ReadSession,
-        direct: DirectWriter,
+        committer: InlineCommitter,
         prefetched: Prefetched,
         looked_up: _LookedUp,
         history: InlineHistory,
@@ -240,7 +226,7 @@ class InlineExecutor:
         """Make an attempt, again after each routed lookup that it has to wait for."""
         while True:
             try:
-                return self._attempt(request, reads, direct, prefetched, looked_up, history)
+                return self._attempt(request, reads, committer, prefetched, looked_up, history)
             except LookupRequiredError as required:
                 collection, lookup = required.collection, required.lookup
             # With local replicas, one barrier for the node costs less than a request each for claim and holder.
@@ -256,7 +242,7 @@ class InlineExecutor:
         self,
         request: QueryRequest,
         reads: ReadSession,
-        direct: DirectWriter,
+        committer: InlineCommitter,
         prefetched: Prefetched,
         looked_up: _LookedUp,
         history: InlineHistory,
@@ -277,9 +263,10 @@ class InlineExecutor:
                 budget,
                 prefers_barrier=history.needs_barrier,
                 looked_up=looked_up,
+                committer=committer,
             )
             try:
-                attempt = self._evaluate(request, store, direct, request.now_ms or self._clock.unix_ms(), last)
+                attempt = self._evaluate(request, store, committer, request.now_ms or self._clock.unix_ms(), last)
             except NeedsWorker:
                 last.space = None
                 if not is_repeated:
@@ -291,14 +278,21 @@ class InlineExecutor:
                 return attempt
 
     async def _scattered_attempt(
-        self, request: QueryRequest, reads: ReadSession, direct: DirectWriter, deadline_s: float
+        self, request: QueryRequest, reads: ReadSession, committer: InlineCommitter, deadline_s: float
     ) -> _Attempt:
         """Every evaluation gets the same time and random numbers, so that it asks for what the last one lacked."""
         base = InlineStore(
-            self._sources, request, reads, {}, ReadBudget(self._time_slice), prefers_barrier=False, looked_up={}
+            self._sources,
+            request,
+            reads,
+            {},
+            ReadBudget(self._time_slice),
+            prefers_barrier=False,
+            looked_up={},
+            committer=committer,
         )
         now_ms, seed = self._clock.unix_ms(), _RANDOM.getrandbits(_SEED_BITS)
-        evaluate_on = partial(self._evaluate, request, base, direct, now_ms, LastChoices(), seed=seed)
+        evaluate_on = partial(self._evaluate, request, base, committer, now_ms, LastChoices(), seed=seed)
         try:
             async with asyncio.timeout(deadline_s - self._clock.monotonic_s()):
                 return await evaluate_in_rounds(evaluate_on, base, reads, self._sources.gateway.routed)
@@ -309,7 +303,7 @@ class InlineExecutor:
         self,
         request: QueryRequest,
         store: InlineStore,
-        direct: DirectWriter,
+        committer: InlineCommitter,
         now_ms: int,
         last: LastChoices,
         scatter: ScatterStore | None = None,
@@ -325,7 +319,7 @@ class InlineExecutor:
             statistics=store.statistics,
         )
         try:
-            with time_slice.times(1 if request.transaction is None else _TRANSACTION_SLICES):
+            with time_slice.times(_TRANSACTION_SLICES if request.validates_reads else 1):
                 statement = _statement(request, scatters=scatter is not None)
                 if request.validates_reads:
                     record_reads(run, store, request.transaction)
@@ -342,7 +336,7 @@ class InlineExecutor:
                     statement.params,
                     rows_max=request.rows_max,
                     bytes_max=self._bytes_max,
-                    admits_direct=direct.admits,
+                    admits_direct=committer.admits,
                     transaction=request.transaction,
                 )
         finally:
@@ -377,16 +371,6 @@ async def _prefetch(missing: NeedsFetch, reads: ReadSession, prefetched: Prefetc
     found = await reads.fetch(collection, b"".join(uuids))
     prefetched.update({(collection.id, uuid): stored for uuid, stored in zip(uuids, found, strict=False)})
     return len(found) == len(uuids)
-
-
-async def _commit(
-    store: InlineStore, direct: DirectWriter, commit: StagedCommit, reads: ReadSession
-) -> tuple[CommitStatus, Sequence[int]]:
-    request = Commit(
-        0, tuple(commit.collections), tuple(commit.operations), None, commit.is_observed, reads=commit.reads
-    )
-    result = await direct.commit(commit) or await store.transaction.commit(request, reads.provenance)
-    return result.status, result.versions
 
 
 def _rows(attempt: _Attempt, json: bytes) -> Rows:

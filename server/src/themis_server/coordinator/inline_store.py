@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import cached_property, partial
+from functools import partial
 from itertools import chain, islice
 from typing import Final, NamedTuple, NoReturn
 
 import msgspec
 
 from themis_server.cache.entities import EntityCache
+from themis_server.coordinator.committer import DocumentCheck
+from themis_server.coordinator.inline_commit import InlineCommitter
 from themis_server.coordinator.inline_reader import InlineReader, ReadBudget
 from themis_server.coordinator.inline_vectors import InlineVectorSearch
-from themis_server.coordinator.query_transaction import QueryTransaction
-from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.derived.search_indexes import SearchIndexes
 from themis_server.gateway.facade import Gateway
@@ -88,7 +88,7 @@ class InlineSources(NamedTuple):
     """What all inline queries of a node use."""
 
     gateway: Gateway
-    writer: QueryWriter
+    check_document: DocumentCheck
     cache: EntityCache
     vectors: InlineVectorSearch
     search_indexes: SearchIndexes
@@ -127,11 +127,13 @@ class InlineStore:
         budget: ReadBudget,
         *,
         prefers_barrier: bool,
+        committer: InlineCommitter,
         looked_up: Mapping[tuple[int, RoutedLookup], RoutedMatches | None] = {},
     ) -> None:
         self.namespace = request.namespace
         self.statistics = sources.gateway.statistics.for_query(reads.shard_map)
         self._sources = sources
+        self._committer = committer
         self._request = request
         self._reads = reads
         self.speculative: list[SpeculativeRead] = []
@@ -404,19 +406,10 @@ class InlineStore:
 
     # Writing
 
-    @cached_property
-    def transaction(self) -> QueryTransaction:
-        """What commits the query's writes; raises `NeedsWorker` if its caller may not write."""
-        gateway, request = self._sources.gateway, self._request
-        if not gateway.access.allows(request.principal, "writer", self.namespace):
-            raise NeedsWorker
-        context = msgspec.structs.replace(self._reads.context, deadline_s=gateway.deadline_in(request.runtime_s))
-        return QueryTransaction(gateway, self._sources.writer, context)
-
     @property
     def transaction_limits(self) -> TransactionLimits | None:
         """What the query may write atomically."""
-        return self.transaction.limits(self._sources.limits.row_bytes_max)
+        return self._committer.transaction.limits(self._sources.limits.row_bytes_max)
 
     def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
         """Validate documents, and return them with their defaults."""
@@ -427,7 +420,7 @@ class InlineStore:
         documents = []
         for put in puts:
             self._budget.values([put.document])
-            documents.append(self.transaction.with_defaults(handle.collection, put))
+            documents.append(self._committer.transaction.with_defaults(handle.collection, put))
         return documents
 
     def _needs_worker(self, *args: object, **kwargs: object) -> NoReturn:

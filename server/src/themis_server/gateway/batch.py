@@ -23,12 +23,12 @@ from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.foreign_keys.write_order import prerequisites
-from themis_server.gateway.write import Applied, EntityWrite
+from themis_server.gateway.write import Applied
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.errors import Rejected
 from themis_server.shard.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
 from themis_server.shard.replica import Replica, owned_rows
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage.engine import CorruptionError
 from themis_server.storage.ownership import ShardOwnership
 from themis_server.storage.pages import values_within
@@ -438,7 +438,9 @@ class Batches:
                 continue
             urns[position] = prefix + uuid
             group.positions.append(position)
-            group.mutations.append(EntityWrite(op, uuid_to_bytes(uuid), item.document, item.expect, item.name))
+            group.mutations.append(
+                Write(op, group.handle.collection.id, uuid_to_bytes(uuid), item.document, item.expect, name=item.name)
+            )
         return [group for group in groups.values() if isinstance(group, WriteGroup)]
 
 

@@ -23,8 +23,8 @@ from themis_server.gateway.routing.router import Router
 from themis_server.gateway.transactions.foreign_keys.write_order import Stages, in_stages
 from themis_server.gateway.transactions.service import TransactionService, not_attempted
 from themis_server.gateway.transactions.transaction import Item
-from themis_server.gateway.write import Applied, EntityWrite, WriteOptions, WritePath
-from themis_server.statemachine.command import Status, WriteOp
+from themis_server.gateway.write import Applied, WriteOptions, WritePath
+from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.storage.placement import slot_of
 
 INVALID_DOCUMENT: Final = (ErrorCode.SCHEMA_VIOLATION, ErrorCode.DOCUMENT_TOO_LARGE)
@@ -40,7 +40,7 @@ class WriteGroup(NamedTuple):
 
     handle: CollectionHandle
     positions: list[int]
-    mutations: list[EntityWrite]
+    mutations: list[Write]
 
 
 class _Batch(NamedTuple):
@@ -53,7 +53,7 @@ class _Batch(NamedTuple):
     def deferred(self, component: Sequence[int]) -> dict[int, Item]:
         """Return the items of some collections that wait for a transaction, in the order of the batch."""
         items = {
-            at: Item(group.handle, mutation)
+            at: Item.bound(group.handle, mutation)
             for group in filter(None, map(self.groups.get, component))
             for at, mutation in zip(group.positions, group.mutations, strict=True)
             if isinstance(result := self.results[at], Applied) and result.outcome.status == Status.CHECKED
@@ -165,7 +165,7 @@ class BatchWriter:
             batch.results.update(zip(items, written, strict=True))
 
 
-def _explain_failure(result: Applied, mutation: EntityWrite) -> Applied | ThemisServerError:
+def _explain_failure(result: Applied, mutation: Write) -> Applied | ThemisServerError:
     """Tell a failed precondition from the record of an invalid document, whose own precondition may have held."""
     write = msgspec.structs.replace(result.write, expect=mutation.expect, name=result.write.name or mutation.name)
     if not write.accepts(result.outcome.version):

@@ -155,8 +155,9 @@ def fingerprint(writes: tuple[Write, ...], *, atomic: bool = False) -> bytes:
     return blake2b(_encode(fields), digest_size=_DIGEST_BYTES).digest()
 
 
-def batch_fingerprint(items: Sequence[tuple[object, ...]], *, atomic: bool) -> bytes:
+def batch_fingerprint(writes: Sequence[Write], *, atomic: bool) -> bytes:
     """Return the fingerprint of all items of a batch, as the client sent them. It is stored, as `fingerprint` is."""
+    items = [(write.op, write.uuid, write.document, write.expect, write.name) for write in writes]
     return blake2b(_encode((atomic, items)), digest_size=_DIGEST_BYTES).digest()
 
 

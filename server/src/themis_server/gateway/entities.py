@@ -7,7 +7,7 @@ from typing import Final
 
 import msgspec
 
-from themis_server._generated.urn import uuid_to_bytes
+from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import key_in_collection, outcome_error
 from themis_server.gateway.context import RequestContext
@@ -26,7 +26,7 @@ from themis_server.gateway.validation import (
     validate_patch,
     validate_put,
 )
-from themis_server.gateway.write import EntityWrite, WriteOptions, WritePath
+from themis_server.gateway.write import WriteOptions, WritePath, bound_to
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import ROLES, STRONG, Consistency, ReadRequirement
 from themis_server.statemachine.command import SUCCEEDED, Status, Write, WriteOp
@@ -149,11 +149,10 @@ class Entities:
             collection, target = handle.collection, uuid
             if is_new and collection.schema is not None and (own := collection.schema.key(document)) is not None:
                 target = own.uuid
-            if self._writes.constrained.covers(collection):
-                mutation = EntityWrite(op, uuid_to_bytes(target), document, expect, name)
-                return await self._write_constrained(handle, target, mutation, key), None
             change_feed = collection.record.options.change_feed
             write = Write(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name)
+            if self._writes.constrained.covers(collection):
+                return await self._write_constrained(handle, target, write, key), None
             return await self._attempt(handle, target, write, key, table_epoch)
 
         action = Action.CREATE_OR_WRITE if op is WriteOp.PUT else Action.WRITE
@@ -162,15 +161,12 @@ class Entities:
             raise result
         return result
 
-    async def write_once(
-        self, handle: CollectionHandle, uuid: str, mutation: EntityWrite
-    ) -> Written | ThemisServerError:
+    async def write_once(self, handle: CollectionHandle, write: Write) -> Written | ThemisServerError:
         """Make one attempt at a write to a collection without constraints; raises if the document is invalid.
 
         If the handle is stale, the result is a rejection (see `gateway.retry`).
         """
-        collection, (op, target, document, expect, name) = handle.collection, mutation
-        write = Write(op, collection.id, target, document, expect, collection.record.options.change_feed, name)
+        uuid, write = uuid_from_bytes(write.uuid), bound_to(handle.collection, write)
         return (await self._attempt(handle, uuid, write, None, self._router.table_epoch))[0]
 
     async def _attempt(
@@ -212,7 +208,7 @@ class Entities:
         return NotWritten(failure, served, replayed=result.replayed), failure if is_rejection(failure) else None
 
     async def _write_constrained(
-        self, handle: CollectionHandle, uuid: str, mutation: EntityWrite, key: str | None
+        self, handle: CollectionHandle, uuid: str, mutation: Write, key: str | None
     ) -> Written | ThemisServerError:
         provenance = Provenance(self._shards.routing.me)
         (result,) = await self._writes.constrained.write(handle, [mutation], WriteOptions(key), provenance)

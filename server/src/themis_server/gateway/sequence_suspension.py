@@ -16,7 +16,6 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.transactions.transaction import Item, Transaction
-from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.collection import SEQUENCES
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -44,8 +43,7 @@ async def load(gateway: Gateway, sequences: CollectionHandle) -> Suspension | No
 
 async def store(gateway: Gateway, sequences: CollectionHandle, suspension: Suspension) -> None:
     """Write a suspension. No quota, schema or constraint may prevent that."""
-    put = EntityWrite(WriteOp.PUT, uuid_to_bytes(KEY.uuid), msgspec.json.encode(suspension), None, KEY.name)
-    item = Item(sequences, put)
+    item = Item.of(sequences, WriteOp.PUT, uuid_to_bytes(KEY.uuid), msgspec.json.encode(suspension), None, KEY.name)
 
     async def write(transaction: Transaction) -> None:
         await transaction.write([item], [0], is_evaluated=True)

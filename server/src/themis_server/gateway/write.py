@@ -49,16 +49,12 @@ Proposed = tuple[MutateResult, str] | ThemisServerError
 """The outcomes of a command and the node that led the shard, or why there are none."""
 
 
-class EntityWrite(NamedTuple):
-    """A write to one entity; in a transaction it may be a check. Its fields make up `batch_fingerprint`."""
-
-    op: WriteOp
-    uuid: bytes
-    document: bytes = b""
-    expect: tuple[int, ...] | None = None
-    """The precondition (see `statemachine.command.Write`)."""
-    name: str = ""
-    """The name to store with the entity; if empty, it keeps the one it has."""
+def bound_to(collection: Collection, write: Write) -> Write:
+    """Return a write for what its collection's name has been resolved to: usually the same object."""
+    change_feed = collection.record.options.change_feed
+    if write.collection == collection.id and write.emit_event == change_feed:
+        return write
+    return msgspec.structs.replace(write, collection=collection.id, emit_event=change_feed)
 
 
 class Applied(msgspec.Struct, frozen=True, gc=False):
@@ -95,7 +91,7 @@ class ConstrainedWrites(Protocol):
         ...
 
     async def write(
-        self, handle: CollectionHandle, mutations: Sequence[EntityWrite], options: WriteOptions, provenance: Provenance
+        self, handle: CollectionHandle, mutations: Sequence[Write], options: WriteOptions, provenance: Provenance
     ) -> list[Applied | ThemisServerError]:
         """Apply mutations as `WritePath.write` does. Their errors are final."""
         ...
@@ -183,7 +179,7 @@ class WritePath:
         return [next(from_local if here else from_remote) for here in is_local]
 
     async def write(
-        self, handle: CollectionHandle, mutations: Sequence[EntityWrite], options: WriteOptions, provenance: Provenance
+        self, handle: CollectionHandle, mutations: Sequence[Write], options: WriteOptions, provenance: Provenance
     ) -> list[Applied | ThemisServerError]:
         """Apply mutations, those of one entity in order; return a result for each.
 
@@ -249,7 +245,7 @@ class WritePath:
     async def _partition(
         self,
         collection: Collection,
-        mutations: Sequence[EntityWrite],
+        mutations: Sequence[Write],
         positions: Sequence[int],
         options: WriteOptions,
         results: dict[int, Applied | ThemisServerError],
@@ -258,7 +254,7 @@ class WritePath:
 
         What is too large for one log entry goes in successive waves, because concurrent commands could be reordered.
         """
-        limits, change_feed = self.commands.limits, collection.record.options.change_feed
+        limits = self.commands.limits
         waves: list[list[_Chunk]] = []
         last: dict[str, tuple[int, _Chunk, int]] = {}
         records_all = options.defers and options.idempotency_key is not None
@@ -266,10 +262,9 @@ class WritePath:
         for count, position in enumerate(positions, 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
-            op, uuid, document, expect, name = mutations[position]
-            requested = write = Write(op, collection.id, uuid, document, expect, change_feed, name)
+            requested = write = bound_to(collection, mutations[position])
             if is_deferred:
-                requested = write = Write(WriteOp.CHECK, collection.id, uuid, b"")
+                requested = write = Write(WriteOp.CHECK, collection.id, write.uuid, b"")
             elif collection.schema is not None:
                 try:
                     write = await validate_put(collection, requested, self.commands.now_ms(), limits.document_bytes_max)
@@ -279,7 +274,7 @@ class WritePath:
                     results[position] = error
                     if not records_all:
                         continue
-                    requested = write = Write(WriteOp.CHECK, collection.id, uuid, b"", _NEVER)
+                    requested = write = Write(WriteOp.CHECK, collection.id, write.uuid, b"", _NEVER)
             shard_id, size = self._router.owner(write.placement), len(write.document) + _ENTRY_BYTES
             wave, chunk, total = last.get(shard_id, (-1, None, 0))
             if options.atomic and total + size > limits.atomic_bytes_max:
@@ -376,7 +371,7 @@ def _proposed(result: tuple[MutateResult | KeyReused, str] | ThemisServerError) 
     return key_reused() if isinstance(mutated, KeyReused) else (mutated, node_id)
 
 
-def _deferred(collection: Collection, mutation: EntityWrite) -> Applied:
+def _deferred(collection: Collection, mutation: Write) -> Applied:
     return Applied(
         Outcome(Status.CHECKED, 0), Write(WriteOp.CHECK, collection.id, mutation.uuid, b""), collection, False
     )

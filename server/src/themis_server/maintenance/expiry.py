@@ -12,12 +12,12 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action
 from themis_server.gateway.transactions.cascades.manager import CascadeError
-from themis_server.gateway.write import EntityWrite, WriteOptions
+from themis_server.gateway.write import WriteOptions
 from themis_server.metadata.catalog import Collection
 from themis_server.observability.log import get_logger
 from themis_server.observability.metrics import Counter
 from themis_server.security.rights import SYSTEM
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.command import Write, WriteOp
 
 _OVERSIZED_PAUSE_S: Final = 300.0
 """A delete with a large cascade is refused only after much work, so it is not tried in every sweep."""
@@ -47,7 +47,7 @@ class ExpiryWriter:
         now_s = self._now_s()
         self._oversized = {entity: until_s for entity, until_s in self._oversized.items() if until_s > now_s}
         due = [uuid for uuid in versions if (collection.id, uuid) not in self._oversized]
-        deletes = [EntityWrite(WriteOp.DELETE, uuid, expect=(versions[uuid],)) for uuid in due]
+        deletes = [Write(WriteOp.DELETE, handle.collection.id, uuid, b"", (versions[uuid],)) for uuid in due]
         options = WriteOptions(independent=True)
         results = await gateway.writes.write(handle, deletes, options, Provenance(gateway.routing.me))
         for uuid, result in zip(due, results, strict=True):

@@ -63,7 +63,6 @@ from themis_server.coordinator.graph_search import GraphSearch
 from themis_server.coordinator.index_verifier import IndexVerifier
 from themis_server.coordinator.locks import LockManager
 from themis_server.coordinator.query_manager import QueryManager
-from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryLimits
 from themis_server.coordinator.search_index_status import DeclaredIndexes, SearchIndexStatus
 from themis_server.coordinator.spill_quota import SpillQuota
@@ -502,7 +501,7 @@ def _build_query_data(
     )
     return DataServices(
         gateway,
-        QueryWriter(gateway, lambda document: check_document(document, rules)),
+        lambda document: check_document(document, rules),
         local_state,
         components.cache,
         DerivedFileRegistry(

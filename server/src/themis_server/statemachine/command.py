@@ -17,58 +17,17 @@ from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveRe
 from themis_server.statemachine.read_checks import ReadChecks
 from themis_server.statemachine.record_pools import Pool, PoolFull
 from themis_server.storage.ownership import Ownership
-from themis_server.storage.placement import PlacementKey, placement_key
+from themis_server.storage.placement import PlacementKey
+from themis_server.storage.writes import Write as Write
+from themis_server.storage.writes import WriteOp as WriteOp
 
 FORMAT = b"\x01"
 VIOLATED: Final = -1
 """Sentinel for `Mutate.schema`: the documents violate the schema."""
 
 
-class WriteOp(IntEnum):
-    """What a write does to one entity."""
-
-    PUT = 0
-    PATCH = 1
-    DELETE = 2
-    CHECK = 3
-    """Only evaluate `expect`. For atomic commands that depend on entities they do not write."""
-
-
 APPEND: Final = 4
 """A further `Write.op`, only in transactions: a put into a change log, which the shard completes (see `change_log`)."""
-
-
-class Write(msgspec.Struct, array_like=True, frozen=True, gc=False):
-    """One write to one entity.
-
-    `expect` is the precondition on the current version: None for none; otherwise the current version must be among
-    the numbers, where 0 stands for "does not exist" and -1 for "exists, in whatever version". `document` is JSON: the
-    new document of a put, the merge patch (RFC 7396) of a patch, empty for a delete. `name` is the name by which the
-    entity was addressed, and is stored beside the document; a write without one keeps the name that is there.
-    """
-
-    op: int
-    collection: int
-    uuid: bytes
-    document: bytes
-    expect: tuple[int, ...] | None = None
-    emit_event: bool = True
-    name: str = ""
-
-    @property
-    def entity_key(self) -> bytes:
-        """4 bytes of collection id and 16 of uuid."""
-        return self.collection.to_bytes(4) + self.uuid
-
-    @property
-    def placement(self) -> PlacementKey:
-        """The placement key of its entity."""
-        return placement_key(self.collection, self.uuid)
-
-    def accepts(self, version: int) -> bool:
-        """Whether the precondition holds for an entity in this version; 0 if it does not exist."""
-        expect = self.expect
-        return expect is None or version in expect or (version != 0 and -1 in expect)
 
 
 class PointRow(msgspec.Struct, array_like=True, frozen=True, gc=False):

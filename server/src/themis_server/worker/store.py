@@ -15,6 +15,7 @@ from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.vector_segment import vector_name
+from themis_server.query.commit import commit_of
 from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting, Target
@@ -71,7 +72,7 @@ from themis_server.worker.snapshot import Snapshot
 from themis_server.worker.statistics import WorkerStatistics
 from themis_server.worker.write_messages import (
     ChildrenRequest,
-    Commit,
+    CommitRequest,
     ConstraintsRequest,
     DocumentLock,
     LastWriteRequest,
@@ -475,10 +476,8 @@ class NodeStore:
         reads: StatementReads | None = None,
     ) -> CommitResult:
         """Commit a transaction."""
-        request = Commit(
-            self._channel.next_number(), tuple(collections), tuple(operations), receipt, is_observed, reads=reads
-        )
-        return replies.COMMIT_RESULT.decode(self._call(request))
+        request = commit_of(collections, operations, receipt=receipt, is_observed=is_observed, reads=reads)
+        return replies.COMMIT_RESULT.decode(self._call(CommitRequest(self._channel.next_number(), request)))
 
     def commit_part(
         self,
@@ -489,17 +488,10 @@ class NodeStore:
         cascades_max: int | None = None,
     ) -> CommitResult:
         """Commit one of several transactions."""
-        number = self._channel.next_number()
-        request = Commit(
-            number,
-            tuple(collections),
-            tuple(operations),
-            is_observed=True,
-            is_part=True,
-            is_dry_run=is_dry_run,
-            cascades_max=cascades_max,
+        request = commit_of(
+            collections, operations, is_observed=True, is_part=True, is_dry_run=is_dry_run, cascades_max=cascades_max
         )
-        result = replies.COMMIT_RESULT.decode(self._call(request))
+        result = replies.COMMIT_RESULT.decode(self._call(CommitRequest(self._channel.next_number(), request)))
         if result.status is CommitStatus.COMMITTED and not is_dry_run:
             self._backoff.reset(len(operations) * self._runtime_per_write_s)
         return result

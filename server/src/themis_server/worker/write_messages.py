@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import msgspec
 
-from themis_server.query.store import Collection, Mutation, Operation, Receipt
+from themis_server.query.commit import Commit
+from themis_server.query.store import Collection, Mutation
 from themis_server.query.transactions.reads import StatementReads
 
 
@@ -48,19 +49,11 @@ class LockRelease(msgspec.Struct, array_like=True, frozen=True, tag=53):
     number: int
 
 
-class Commit(msgspec.Struct, array_like=True, frozen=True, tag=54):
+class CommitRequest(msgspec.Struct, array_like=True, frozen=True, tag=54):
     """Commit a transaction: `query.store.CommitResult`."""
 
     number: int
-    collections: tuple[Collection, ...]
-    operations: tuple[Operation, ...]
-    receipt: Receipt | None = None
-    is_observed: bool = False
-    is_part: bool = False
-    """Whether the query goes on after it."""
-    is_dry_run: bool = False
-    cascades_max: int | None = None
-    reads: StatementReads | None = None
+    commit: Commit
 
 
 class ValidationRequest(msgspec.Struct, array_like=True, frozen=True, tag=55):
@@ -139,7 +132,7 @@ WriteRequest = (
     | RecordSwap
     | Lock
     | LockRelease
-    | Commit
+    | CommitRequest
     | ValidationRequest
     | DocumentLock
     | LastWriteRequest

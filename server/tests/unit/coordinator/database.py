@@ -17,7 +17,6 @@ from server.tests.unit.query.helpers import QueryOutput, run_query
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.data_service import DataServices, QueryDataService
 from themis_server.coordinator.locks import LockManager
-from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.derived.registry import DerivedFileRegistry
@@ -41,7 +40,7 @@ from themis_server.worker.messages import (
     Request,
 )
 from themis_server.worker.store import NodeStore
-from themis_server.worker.write_messages import Commit, MutationRequest
+from themis_server.worker.write_messages import CommitRequest, MutationRequest
 
 
 class ServedState(MemoryEngine):
@@ -73,7 +72,7 @@ def data_services(node: InProcess, gateway: Gateway) -> DataServices:
     here = LocalState("node-1", state)
     return DataServices(
         gateway,
-        QueryWriter(gateway, _check),
+        _check,
         here,
         EntityCache(node.state, 0),
         nothing,
@@ -149,4 +148,6 @@ class Database(Shop):
 
 
 def is_commit(request: Request) -> bool:
-    return isinstance(request, MutationRequest) or (isinstance(request, Commit) and not request.is_dry_run)
+    return isinstance(request, MutationRequest) or (
+        isinstance(request, CommitRequest) and not request.commit.is_dry_run
+    )

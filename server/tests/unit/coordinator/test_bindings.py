@@ -8,13 +8,13 @@ from server.tests.unit.coordinator.query_cluster import five_nodes
 from server.tests.unit.gateway.references import Shop
 from server.tests.unit.gateway.test_collection_changes import commit_truncate
 from server.tests.unit.inprocess import refused
-from themis_server.coordinator import query_transaction
+from themis_server.coordinator import committer
 from themis_server.coordinator.data_service import QueryDataService
 from themis_server.errors import ErrorCode
 from themis_server.metadata import collection_changes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.worker.messages import Gather
-from themis_server.worker.write_messages import Commit, MutationRequest
+from themis_server.worker.write_messages import CommitRequest, MutationRequest
 
 pytestmark = pytest.mark.slow
 LIVE = {f"k{n}": {"n": n} for n in range(12)}
@@ -60,14 +60,14 @@ async def race(tmp_path, monkeypatch):
 
 
 async def test_an_atomic_write_starts_again(race):
-    race.before(Commit, race.swap)
+    race.before(CommitRequest, race.swap)
     await race.run(INCREMENT)
     assert (await race.rows("previous"), await race.rows("live")) == (LIVE, {"k0": {"n": 101}})
 
 
 async def test_a_write_in_parts_follows_a_rename_and_ends_at_a_truncate(race, monkeypatch):
-    monkeypatch.setattr(query_transaction, "WRITES_MAX", 8)
-    between_parts = partial(race.before, Commit | MutationRequest, has_written=True)
+    monkeypatch.setattr(committer, "WRITES_MAX", 8)
+    between_parts = partial(race.before, CommitRequest | MutationRequest, has_written=True)
     between_parts(race.swap)
     await race.run(FILL)
     assert await race.results("RETURN [LENGTH(previous), LENGTH(live)]") == [[2512, 1]]
@@ -78,9 +78,9 @@ async def test_a_write_in_parts_follows_a_rename_and_ends_at_a_truncate(race, mo
 
 
 async def test_an_update_in_parts_changes_each_document_of_a_renamed_collection_once(race, monkeypatch):
-    monkeypatch.setattr(query_transaction, "WRITES_MAX", 1000)
+    monkeypatch.setattr(committer, "WRITES_MAX", 1000)
     await race.run(FILL)
-    race.before(Commit | MutationRequest, race.swap, has_written=True)
+    race.before(CommitRequest | MutationRequest, race.swap, has_written=True)
     await race.run(
         "FOR d IN live UPDATE d WITH {n: d.n + 1} IN live INSERT {of: d._id} INTO log", idempotency_key="key"
     )

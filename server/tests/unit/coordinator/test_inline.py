@@ -16,7 +16,6 @@ from themis_server._generated.names import uuid_of_name
 from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.coordinator.inline import InlineExecutor
 from themis_server.coordinator.inline_store import InlineSources, InlineStore
-from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.coordinator.statements import StatementCache
 from themis_server.coordinator.time_slice import TimeSlice
@@ -62,8 +61,8 @@ class _Node:
         # Without capacity: the driver's writes do not invalidate it.
         self.cache = EntityCache(server.state, 0)
         limits = replace(_LIMITS, inline_s=inline_s)
-        writer, unused = QueryWriter(server.gateway, lambda _: None), cast(Any, None)
-        sources = InlineSources(server.gateway, writer, self.cache, unused, unused, limits)
+        unused = cast(Any, None)
+        sources = InlineSources(server.gateway, lambda _: None, self.cache, unused, unused, limits)
         self.executor = InlineExecutor(StatementCache(), sources, self._barrier, TimeSlice(inline_s), server.clock)
         self.session = ""
         self.shards: set[str] = set()

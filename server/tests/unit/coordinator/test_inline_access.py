@@ -7,7 +7,7 @@ from unittest.mock import Mock
 import pytest
 
 from server.tests.unit.inprocess import InProcess
-from themis_server.coordinator.inline_store import InlineStore, NeedsWorker
+from themis_server.coordinator.inline_commit import InlineCommitter, NeedsWorker
 from themis_server.metadata.access import UserRecord
 from themis_server.security.rights import Grant, Principal
 
@@ -18,10 +18,10 @@ async def test_the_write_of_a_reader_is_left_to_a_worker() -> None:
         records.mode = "enforced"
         records.users["ann"] = UserRecord("1", 0, grants=(Grant("shop", "reader"), Grant("bank", "writer")))
 
-        def store(namespace: str) -> InlineStore:
+        def committer(namespace: str) -> InlineCommitter:
             request, reads = Mock(principal=ann, namespace=namespace, runtime_s=1), Mock(context=node.gateway.context())
-            return InlineStore(Mock(gateway=node.gateway), request, reads, {}, Mock(), prefers_barrier=False)
+            return InlineCommitter(node.gateway, Mock(), request, reads)
 
-        assert store("bank").transaction is not None
+        assert committer("bank").transaction is not None
         with pytest.raises(NeedsWorker):
-            _ = store("shop").transaction
+            _ = committer("shop").transaction

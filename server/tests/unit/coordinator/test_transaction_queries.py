@@ -16,7 +16,7 @@ from server.tests.unit.coordinator.open_transaction import Tx
 from server.tests.unit.coordinator.query_cluster import five_nodes
 from server.tests.unit.inprocess import prefix, refused
 from server.tests.unit.moving import moving
-from themis_server.coordinator.query_transaction import QueryTransaction
+from themis_server.coordinator.committer import Committer
 from themis_server.errors import ErrorCode
 from themis_server.gateway import retry
 from themis_server.gateway.shards import Shards
@@ -344,13 +344,13 @@ async def test_an_uncommitted_revision_is_null_in_every_test(app):
 
 
 async def test_an_atomic_statement_validates_the_list_of_collections(app, monkeypatch):
-    commit, before = QueryTransaction.commit, await app.plain("FOR c IN COLLECTIONS() RETURN c.name")
+    commit, before = Committer.commit, await app.plain("FOR c IN COLLECTIONS() RETURN c.name")
 
     async def after_a_create(*arguments):
         await app.put("meanwhile/a")
         return await commit(*arguments)
 
-    monkeypatch.setattr(QueryTransaction, "commit", after_a_create)
+    monkeypatch.setattr(Committer, "commit", after_a_create)
     (names,) = await app.plain("INSERT {names: COLLECTIONS()[*].name} INTO items RETURN NEW.names", atomic=True)
     assert names == sorted([*before, "meanwhile"])
     assert await app.plain("INSERT {names: COLLECTIONS()[*].name} INTO own RETURN NEW.names", atomic=True) == [names]

@@ -23,8 +23,8 @@ from server.tests.unit.inprocess import SHARDS, colocate, prefix, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
+from themis_server.coordinator.committer import Committer
 from themis_server.coordinator.documents.updater import DocumentUpdate, DocumentUpdater
-from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.bindings import is_collection_replaced
@@ -45,7 +45,6 @@ from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.service import Identity, Options
 from themis_server.gateway.transactions.transaction import Item
-from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.collection_ids import IdAllocator
 from themis_server.observability import definitions
@@ -55,11 +54,12 @@ from themis_server.query.store import Mutation
 from themis_server.query.update_operators import parse_changes
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.scatter import LocalReader
-from themis_server.statemachine.command import SetOwnership, WriteOp, encode_command
+from themis_server.statemachine.command import SetOwnership, Write, WriteOp, encode_command
 from themis_server.storage import keys, values
 from themis_server.storage.ownership import Ownership
 from themis_server.storage.placement import placement_key, prefix_placed
 from themis_server.timeseries.json_input import parse_points
+from themis_server.worker.write_messages import MutationRequest
 
 USERS = prefix().text
 KEY = uuid_to_bytes(uuid(1))
@@ -239,9 +239,8 @@ async def batch_put(node, n, numbers=(1,)):
 
 async def query_write(node, n):
     _, collection = await session_of(node)
-    summary = await QueryWriter(node.gateway, lambda document: None).apply(
-        BACKGROUND, collection, [Mutation(KEY, "", b'{"n":%d}' % n)], Provenance(node.me.node_id), atomic=True
-    )
+    request = MutationRequest(0, collection, (Mutation(KEY, "", b'{"n":%d}' % n),), atomic=True)
+    summary = await Committer(node.gateway, lambda _: None, BACKGROUND).stream(request, Provenance(node.me.node_id))
     if summary.error is not None:
         raise summary.error
     assert summary.written == 1
@@ -249,7 +248,7 @@ async def query_write(node, n):
 
 async def direct_write(node, n):
     handle = await node.gateway.resolver.resolve(BACKGROUND, USERS, Action.WRITE)
-    result = await node.entities.write_once(handle, uuid(1), EntityWrite(WriteOp.PUT, KEY, b'{"n":%d}' % n))
+    result = await node.entities.write_once(handle, Write(WriteOp.PUT, handle.collection.id, KEY, b'{"n":%d}' % n))
     if isinstance(result, ThemisServerError):
         if not is_rejection(result):
             raise result
@@ -495,9 +494,7 @@ async def test_a_read_sees_an_acknowledged_transaction_whose_intents_are_not_res
     home = next(number for number in range(41, 99) if cluster.group_of(number) != group)
     monkeypatch.setattr(Driver, "release", lambda *_: asyncio.sleep(0))  # the coordinator dies after it has answered
     service, handle = other.gateway.transaction_service, await other.gateway.resolve(USERS, Action.WRITE)
-    items = [
-        Item(handle, EntityWrite(WriteOp.PUT, uuid_to_bytes(uuid(n)), b'{"n":9,"number":%d}' % n)) for n in range(1, 10)
-    ]
+    items = [Item.of(handle, WriteOp.PUT, uuid_to_bytes(uuid(n)), b'{"n":9,"number":%d}' % n) for n in range(1, 10)]
     options = Options(identity=Identity(KEY, KEY, uuid_to_bytes(uuid(home))))
     await service.run(BACKGROUND, items, options, Provenance(other.me.node_id))
     assert node.replicas.by_group[group].view.intents

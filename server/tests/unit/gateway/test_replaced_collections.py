@@ -14,7 +14,6 @@ from themis_server.gateway.resolve import Action
 from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.service import Options
 from themis_server.gateway.transactions.transaction import Item
-from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.query.transactions.reads import CollectionReads, StatementReads
 from themis_server.statemachine.command import WriteOp
@@ -105,7 +104,7 @@ async def test_a_commit_in_flight_validates_its_reads_in_what_has_the_name(shop,
     async def item(op, entity, document, expect):
         prefix, uuid, _ = address(entity)
         handle = await gateway.resolver.resolve(BACKGROUND, prefix, Action.CREATE_OR_WRITE)
-        return Item(handle, EntityWrite(op, uuid_to_bytes(uuid), document, expect))
+        return Item.of(handle, op, uuid_to_bytes(uuid), document, expect)
 
     put, check = await item(WriteOp.PUT, "bills/b", b"{}", None), await item(WriteOp.CHECK, "orders/a", b"", (version,))
     read = CollectionReads("app", "orders", check.handle.collection.id, {check.write.uuid: version})

@@ -9,7 +9,7 @@ import msgspec
 import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn, uuid
-from themis_server.coordinator.query_writer import QueryWriter
+from themis_server.coordinator.committer import Committer
 from themis_server.errors import ErrorCode
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
@@ -20,6 +20,7 @@ from themis_server.metadata.schemas import SchemaRecord
 from themis_server.metadata.store import Put
 from themis_server.query.store import Mutation
 from themis_server.statemachine.command import SetSchema, WriteOp, encode_command
+from themis_server.worker.write_messages import MutationRequest
 
 Write = Callable[[InProcess, bytes], Coroutine[object, object, None]]
 
@@ -52,10 +53,10 @@ async def _batch(node: InProcess, document: bytes) -> None:
 
 
 async def _query(node: InProcess, document: bytes) -> None:
-    changes = QueryWriter(node.gateway, lambda document: None)
+    committer = Committer(node.gateway, lambda document: None, BACKGROUND)
     collection = query_collection(node.catalog.by_prefix[prefix().text])
     change = Mutation(bytes.fromhex(uuid(4).replace("-", "")), "", document)
-    made = await changes.apply(BACKGROUND, collection, [change], Provenance(node.me.node_id), atomic=True)
+    made = await committer.stream(MutationRequest(0, collection, (change,), atomic=True), Provenance(node.me.node_id))
     if made.error is not None:
         raise made.error
 

@@ -23,7 +23,7 @@ from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action
 from themis_server.gateway.transactions.service import Options
 from themis_server.gateway.transactions.transaction import Item
-from themis_server.gateway.write import Applied, EntityWrite, WriteOptions
+from themis_server.gateway.write import Applied, WriteOptions
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
@@ -35,7 +35,7 @@ MODES = {"independent": {"independent": True}, "ordered": {}, "atomic": {"atomic
 
 
 def put(number, value, expect=None):
-    return EntityWrite(WriteOp.PUT, uuid_to_bytes(uuid(number)), b'{"n":%d}' % value, expect)
+    return Write(WriteOp.PUT, 0, uuid_to_bytes(uuid(number)), b'{"n":%d}' % value, expect)
 
 
 async def write(gateway, writes, key=None, **mode):
@@ -188,7 +188,7 @@ async def _points(node, _number):
 
 async def _locks(node, number):
     handle = await node.gateway.resolve(prefix().text, Action.CREATE_OR_WRITE)
-    item, service = Item(handle, put(number, 7)), node.gateway.transaction_service
+    item, service = Item.bound(handle, put(number, 7)), node.gateway.transaction_service
     locked = await service.begin_locked(BACKGROUND, item.write.uuid, [item.entity_key], 1000)
     assert locked is not None
     await service.run(BACKGROUND, [item], Options(), Provenance("test"), locked)
@@ -228,7 +228,7 @@ async def test_a_transaction_that_began_before_a_move_commits_after_it():
     async with InProcess() as node, moving(node) as control:
         handle = await node.gateway.resolve(prefix().text, Action.CREATE_OR_WRITE)
         number, service = owned_by(node, "shard_001")[0], node.gateway.transaction_service
-        item = Item(handle, put(number, 7))
+        item = Item.bound(handle, put(number, 7))
         begun = service.begin(BACKGROUND, item.write.uuid)
         await control.move(1, 2)
         (result,) = (await service.run(BACKGROUND, [item], Options("key"), Provenance("test"), begun)).results
@@ -302,6 +302,6 @@ async def test_a_transaction_is_not_replayed_from_the_copy_that_a_former_owner_h
         begun = service.begin(BACKGROUND, identity.anchor)
         await control.move(begun.coordinator.home, begun.coordinator.home % 4 + 1)
         await node.gateway.records.swap("journal", identity.fingerprint, b"old", b"new")
-        items = [Item(handle, put(1, 1))]
+        items = [Item.bound(handle, put(1, 1))]
         report = await service.run(BACKGROUND, items, Options(identity=identity), Provenance("test"), begun)
         assert (report.replayed, report.value) == (True, b"new")

@@ -30,7 +30,6 @@ from themis_server.gateway.transactions.attempts import LEASE_MS
 from themis_server.gateway.transactions.read_set import MISSING
 from themis_server.gateway.transactions.service import Identity, Options, Report
 from themis_server.gateway.transactions.transaction import Item, Transaction
-from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.catalog import Collection
 from themis_server.query.update_operators import FieldChange, UpdateOperatorError, apply_changes
 from themis_server.shard.wire import Failure
@@ -92,7 +91,7 @@ class DocumentUpdater:
             resolver, is_contended = self._gateway.resolver, False
             while self._gateway.deadline_in(0) < context.deadline_s:
                 handle = await self.resolve(context, update) or await self._create_collection(context, update)
-                check = Item(handle, EntityWrite(WriteOp.CHECK, uuid_to_bytes(update.key.uuid)))
+                check = Item.of(handle, WriteOp.CHECK, uuid_to_bytes(update.key.uuid))
                 options = _options(check, update, idempotency_key)
                 try:
                     if updated := await self._attempt(check, update, options, provenance, locks=is_contended):
@@ -182,7 +181,7 @@ class DocumentUpdater:
             return error
         if options.identity is not None:
             options = options._replace(value=_encode(_RecordedDocument(name or key.uuid, zlib.compress(document, 1))))
-        put = Item(handle, EntityWrite(WriteOp.PUT, check.write.uuid, document, (version,), name))
+        put = Item.of(handle, WriteOp.PUT, check.write.uuid, document, (version,), name)
         report = await self._service.run(handle.context, [put], options, provenance, locked)
         if report.replayed:
             return _replay(report)

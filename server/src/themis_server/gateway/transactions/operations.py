@@ -22,7 +22,7 @@ from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKe
 from themis_server.gateway.transactions.read_set import MISSING, ReadSet
 from themis_server.gateway.transactions.service import Options, Report, TransactionService, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction, too_large
-from themis_server.gateway.write import Applied, EntityWrite
+from themis_server.gateway.write import Applied
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.statemachine.command import Status, WriteOp
 
@@ -214,7 +214,7 @@ class Transactions:
 
 def _items(parsed: _Parsed, handles: _Handles) -> list[Item]:
     return [
-        Item(handles[prefix], EntityWrite(op, uuid_to_bytes(uuid), document, expect, name))
+        Item.of(handles[prefix], op, uuid_to_bytes(uuid), document, expect, name)
         for (prefix, uuid), (op, _, document, expect, name, _) in parsed
         if prefix in handles
     ]

@@ -28,7 +28,6 @@ from themis_server.gateway.transactions.read_set import MISSING, read_conflict
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.transaction import Item, Retry, Transaction, too_large
 from themis_server.gateway.validation import document_after, may_complete, validate_patch, validate_put
-from themis_server.gateway.write import EntityWrite
 from themis_server.query.execution.overlay import Overlay
 from themis_server.query.execution.write_buffer import unassigned_revision
 from themis_server.query.transactions.pending import OpenTransaction, PendingCollection
@@ -155,7 +154,7 @@ class PendingWrites:
                 raise too_large("rewrites too many bytes in its steps", WORK_BYTES_MAX)
             if (handle := written.handle) is not None and foreign_keys.covers(handle.collection):
                 document = after if step.op == WriteOp.PUT else step.document
-                self._related.append(Item(handle, EntityWrite(step.op, uuid, document, None, written.names[uuid])))
+                self._related.append(Item.of(handle, step.op, uuid, document, None, written.names[uuid]))
                 deletes_parent |= step.op == WriteOp.DELETE and foreign_keys.has_children(handle.collection)
         if deletes_parent:
             await self._cascade(context)

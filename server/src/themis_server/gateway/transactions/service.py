@@ -43,7 +43,7 @@ from themis_server.gateway.transactions.transaction import (
     Retry,
     Transaction,
 )
-from themis_server.gateway.write import Applied, EntityWrite, WriteOptions
+from themis_server.gateway.write import Applied, WriteOptions
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.wire import Failure
 from themis_server.statemachine.command import Outcome, Receipt, SetWriteFence, Status, StepStatus, Write, WriteOp
@@ -383,7 +383,7 @@ class TransactionService:
             found = await transaction.read([item.entity_key for item in expected.values()])
             for (at, item), stored in zip(expected.items(), found, strict=True):
                 version = 0 if stored is None else values.version_of(stored)
-                if not _requested(item).accepts(version):
+                if not item.write.accepts(version):
                     request.failures[at] = Outcome(Status.PRECONDITION_FAILED, version)
             await self._join_read_conflict(transaction.context, request, provenance)
         provenance.merge(transaction.provenance)
@@ -407,13 +407,13 @@ class TransactionService:
         if recovered is None or (request.options.keeps_schemas and rejection.code == ErrorCode.SCHEMA_CHANGED):
             raise request.doubt or rejection from None
         current = dict(zip(handles, recovered, strict=True))
-        request.items = [Item(current[handle.name, handle.action], write) for handle, write in request.items]
+        request.items = [Item.bound(current[handle.name, handle.action], write) for handle, write in request.items]
 
     async def write(
-        self, handle: CollectionHandle, mutations: Sequence[EntityWrite], options: WriteOptions, provenance: Provenance
+        self, handle: CollectionHandle, mutations: Sequence[Write], options: WriteOptions, provenance: Provenance
     ) -> list[Applied | ThemisServerError]:
         """Apply the mutations of `WritePath.write` to a collection with constraints."""
-        return await self.write_items([Item(handle, mutation) for mutation in mutations], options, provenance)
+        return await self.write_items([Item.bound(handle, mutation) for mutation in mutations], options, provenance)
 
     async def write_items(
         self, items: Sequence[Item], options: WriteOptions, provenance: Provenance
@@ -536,11 +536,6 @@ def is_conflict(failure: ItemFailure) -> bool:
     return failure.status == Status.PRECONDITION_FAILED
 
 
-def _requested(item: Item) -> Write:
-    op, uuid, document, expect, name = item.write
-    return Write(op, item.handle.collection.id, uuid, document, expect, True, name)
-
-
 def _identity(request: _Request, anchor: PlacementKey) -> Identity | None:
     """Return where a request is recorded. For one write that is where a plain write records it."""
     options, items = request.options, request.items
@@ -548,7 +543,7 @@ def _identity(request: _Request, anchor: PlacementKey) -> Identity | None:
         return options.identity
     key = key_in_collection(options.idempotency_key, items[0].handle.collection.id)
     assert key is not None
-    writes = tuple(map(_requested, items))
+    writes = tuple([item.write for item in items])
     atomic = len(writes) > 1 and not options.independent
     return Identity(digest(key, options.part), fingerprint(writes, atomic=atomic), anchor)
 
@@ -563,7 +558,7 @@ def _results(
             error.replayed = replayed
             results.append(error)
             continue
-        write, buffered = _requested(item), transaction.writes.get(item.entity_key)
+        write, buffered = item.write, transaction.writes.get(item.entity_key)
         if buffered is not None and buffered.op == write.op:
             write = msgspec.structs.replace(buffered, expect=write.expect)
         results.append(Applied(outcome, write, item.handle.collection, replayed))

@@ -11,7 +11,6 @@ from themis_server.gateway.edge_endpoints import with_normalized_ends
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.transactions.transaction import Item, ItemFailure
 from themis_server.gateway.validation import document_after, validate_patch, validate_put
-from themis_server.gateway.write import EntityWrite
 from themis_server.statemachine.command import Outcome, Status, Write, WriteOp
 from themis_server.storage import values
 
@@ -42,17 +41,16 @@ class EntityState:
         """4 bytes of collection id and 16 of uuid."""
         return self.handle.collection.id.to_bytes(4) + self.uuid
 
-    async def apply(self, step: EntityWrite, origin: int, now_ms: int, bytes_max: int) -> ItemFailure | None:
+    async def apply(self, write: Write, origin: int, now_ms: int, bytes_max: int) -> ItemFailure | None:
         """Apply a step, or return why that is impossible. Its precondition refers to the committed version."""
-        write = Write(step.op, self.handle.collection.id, self.uuid, step.document, step.expect, name=step.name)
         if not write.accepts(self.version):
             return Outcome(Status.PRECONDITION_FAILED, self.version)
-        if step.op == WriteOp.CHECK:
+        if write.op == WriteOp.CHECK:
             return None
-        if step.op == WriteOp.PATCH and self.document is None:
+        if write.op == WriteOp.PATCH and self.document is None:
             return Outcome(Status.NOT_FOUND, 0) if self.origin is None else self._patched_after_delete()
         self.origin, self.violation = origin, None
-        if step.op == WriteOp.DELETE:
+        if write.op == WriteOp.DELETE:
             self.document = None
             return None
         try:
@@ -70,10 +68,10 @@ class EntityState:
     def net_write(self) -> Item:
         """Return the write that has the effect of all steps so far; a check if they have none."""
         if self.origin is None or (self.document is None and not self.version):
-            return Item(self.handle, EntityWrite(WriteOp.CHECK, self.uuid))
+            return Item.of(self.handle, WriteOp.CHECK, self.uuid)
         if self.document is None:
-            return Item(self.handle, EntityWrite(WriteOp.DELETE, self.uuid))
-        return Item(self.handle, EntityWrite(WriteOp.PUT, self.uuid, self.document, None, self.name))
+            return Item.of(self.handle, WriteOp.DELETE, self.uuid)
+        return Item.of(self.handle, WriteOp.PUT, self.uuid, self.document, None, self.name)
 
     async def _with_defaults(self, write: Write, now_ms: int, bytes_max: int, *, enforce: bool) -> Write:
         if write.op == WriteOp.PUT:

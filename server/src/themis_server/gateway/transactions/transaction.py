@@ -28,7 +28,7 @@ from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, ReadValidation, read_conflict
 from themis_server.gateway.validation import document_after, validate_patch, validate_put
-from themis_server.gateway.write import EntityWrite
+from themis_server.gateway.write import bound_to
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import (
@@ -63,7 +63,27 @@ class Item(NamedTuple):
     """A write or a check in a collection."""
 
     handle: CollectionHandle
-    write: EntityWrite
+    write: Write
+
+    @staticmethod
+    def of(
+        handle: CollectionHandle,
+        op: int,
+        uuid: bytes,
+        document: bytes = b"",
+        expect: tuple[int, ...] | None = None,
+        name: str = "",
+    ) -> Item:
+        """Return an item with a new write."""
+        collection = handle.collection
+        return Item(
+            handle, Write(op, collection.id, uuid, document, expect, collection.record.options.change_feed, name)
+        )
+
+    @staticmethod
+    def bound(handle: CollectionHandle, write: Write) -> Item:
+        """Return an item with a write that was made before its collection was resolved."""
+        return Item(handle, bound_to(handle.collection, write))
 
     @property
     def entity_key(self) -> bytes:
@@ -278,8 +298,8 @@ class Transaction:
             raise too_large(f"writes {size} bytes", self._limits.atomic_bytes_max)
 
     async def _buffer(self, item: Item, origin: int, *, is_read: bool, is_valid: bool, is_covered: bool) -> None:
-        collection, (op, uuid, document, expect, name), key = item.handle.collection, item.write, item.entity_key
-        write = Write(op, collection.id, uuid, document, expect, collection.record.options.change_feed, name)
+        collection, write, key = item.handle.collection, item.write, item.entity_key
+        op, uuid = write.op, write.uuid
         now_ms, bytes_max = self.commands.now_ms(), self._limits.document_bytes_max
         if not is_valid:
             write = await validate_put(collection, write, now_ms, bytes_max, is_update=key in self.updates)

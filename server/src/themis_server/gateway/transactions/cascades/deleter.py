@@ -14,7 +14,6 @@ from themis_server.gateway.transactions.cascades.ancestry import collection_of
 from themis_server.gateway.transactions.cascades.traversal import Traversal
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.transaction import Item, Transaction
-from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.foreign_keys import ForeignKey
 from themis_server.metadata.schemas import OnDelete
 from themis_server.statemachine.command import WriteOp
@@ -82,9 +81,7 @@ class CascadeDeleter:
             due = await self.traversal.referrers_among(key, entity_keys, transaction.read)
         await self.confirm()  # the writes are conditional on what has been read by now
         handles = {one: self.handle(one) for one in set(map(collection_of, entity_keys))}
-        items = [
-            Item(handles[collection_of(one)], EntityWrite(op, one[4:], document)) for one in entity_keys if one in due
-        ]
+        items = [Item.of(handles[collection_of(one)], op, one[4:], document) for one in entity_keys if one in due]
         transaction.is_cascade_step = True
         await transaction.write(items, range(len(items)))
         await self.service.enforce(transaction)

@@ -27,7 +27,6 @@ from themis_server.gateway.transactions.constraint_inspector import ConstraintIn
 from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady
 from themis_server.gateway.transactions.service import Options, TransactionService
 from themis_server.gateway.transactions.transaction import Item
-from themis_server.gateway.write import EntityWrite
 from themis_server.lru import LruCache
 from themis_server.metadata.cascades import CascadeRecords
 from themis_server.metadata.catalog_records import CascadeRecord
@@ -178,7 +177,7 @@ class CascadeJob:
         due = await traversal.descendants_among(last, traversal.read)
         await confirm()
         items = [
-            Item(context.handle(collection_of(one)), EntityWrite(WriteOp.DELETE, one[4:], expect=(version,)))
+            Item.of(context.handle(collection_of(one)), WriteOp.DELETE, one[4:], expect=(version,))
             for one, current in found
             if one in due and current is not None and (version := values.version_of(current))
         ]

@@ -35,7 +35,6 @@ from themis_server.gateway.transactions.foreign_keys.sequential import Sequentia
 from themis_server.gateway.transactions.steps import EntityState
 from themis_server.gateway.transactions.transaction import Item, Retry, RowChange, Transaction
 from themis_server.gateway.validation import validate_patch
-from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, InvalidReference, Reference
 from themis_server.metadata.schemas import OnDelete
@@ -262,7 +261,7 @@ class _Enforcement:
     async def _write(self, key: ForeignKey, children: list[_Child], op: WriteOp, document: bytes) -> None:
         self._has_cascaded = True
         handle = self._handle(key)
-        items = [Item(handle, EntityWrite(op, child.entity_key[4:], document)) for child in children]
+        items = [Item.of(handle, op, child.entity_key[4:], document) for child in children]
         await self._transaction.write(items, [child.parent.origin for child in children])
 
     # Writing children

@@ -31,7 +31,6 @@ from themis_server.gateway.transactions.transaction import (
     Transaction,
     too_large,
 )
-from themis_server.gateway.write import EntityWrite
 from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, Reference
 from themis_server.metadata.schemas import OnDelete
 from themis_server.statemachine.command import Write, WriteOp
@@ -276,7 +275,7 @@ class StepReplay:
                 return state.origin or 0, violations.orphan(key, state.id, reference.id, violations.DELETED)
         return None
 
-    async def _apply_level(self, level: Mapping[bytes, EntityWrite], origin: int) -> dict[bytes, EntityWrite]:
+    async def _apply_level(self, level: Mapping[bytes, Write], origin: int) -> dict[bytes, Write]:
         """Apply writes and the actions of their foreign keys, except for the cascaded deletes, which are returned."""
         affected: list[tuple[ForeignKey, bytes, RowChange]] = []
         for entity_key, write in level.items():
@@ -293,16 +292,17 @@ class StepReplay:
             if key.on_delete != OnDelete.RESTRICT:
                 self._actions.setdefault(child, {})[key] = parent
             if key.on_delete == OnDelete.CASCADE:
-                cascaded[child] = EntityWrite(WriteOp.DELETE, state.uuid)
+                cascaded[child] = Write(WriteOp.DELETE, state.handle.collection.id, state.uuid, b"")
             elif key.on_delete == OnDelete.SET_NULL:
-                await self._apply(child, EntityWrite(WriteOp.PATCH, state.uuid, key.removal_patch()), origin)
+                patch = Write(WriteOp.PATCH, state.handle.collection.id, state.uuid, key.removal_patch())
+                await self._apply(child, patch, origin)
                 if state.violation is not None:
                     state.violation = violations.undeletable(key, state.id, _id(parent), state.violation)
             elif (key, child) in self._references:
                 self._restricting[key, child] = parent
         return cascaded
 
-    async def _apply(self, entity_key: bytes, write: EntityWrite, origin: int) -> None:
+    async def _apply(self, entity_key: bytes, write: Write, origin: int) -> None:
         commands = self._commands
         self.changed[entity_key] = None
         failure = await self.states[entity_key].apply(

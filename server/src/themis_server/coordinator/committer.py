@@ -1,25 +1,28 @@
-"""Commits the buffered writes of one query through the gateway's transactions, and holds its document locks."""
+"""Commits the writes of one query through the gateway, as transactions or streamed, and holds its document locks."""
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Container, Sequence
+import secrets
+from collections.abc import Callable, Container, Mapping, Sequence
 from functools import partial
-from typing import Final
+from typing import Final, NamedTuple
 
 import msgspec
 
+from themis_server._generated.urn import UrnPrefix
 from themis_server.coordinator.query_record import QueryRecord
-from themis_server.coordinator.query_writer import QueryWriter, refusal_of
 from themis_server.coordinator.unlocked_reads import UnlockedReadValidator
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
+from themis_server.gateway.idempotency_keys import IdempotencyKey
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.quotas.growth import size_of_write
 from themis_server.gateway.records import identity_of
-from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet
@@ -27,16 +30,39 @@ from themis_server.gateway.transactions.reservations import LeaseTerms
 from themis_server.gateway.transactions.service import Options, Report, is_conflict
 from themis_server.gateway.transactions.tokens import ReservationToken
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction
-from themis_server.gateway.write import Applied, EntityWrite
-from themis_server.metadata.catalog import Collection
+from themis_server.gateway.write import Applied, WriteOptions
+from themis_server.metadata import catalog
+from themis_server.query.commit import Commit
 from themis_server.query.constraint_values import constrained_values, constraint_fields
-from themis_server.query.store import CommitResult, CommitStatus, Mutation, Operation, TransactionLimits
+from themis_server.query.errors import Number
+from themis_server.query.store import (
+    Collection,
+    CommitResult,
+    CommitStatus,
+    Mutation,
+    Refusal,
+    TransactionLimits,
+    WriteOutcome,
+    WriteStatus,
+)
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
+from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.storage.placement import entity_placement
-from themis_server.worker.write_messages import Commit, DocumentLock, LastWriteRequest, ValidationRequest
+from themis_server.worker.write_messages import DocumentLock, LastWriteRequest, MutationRequest, ValidationRequest
 
-_OPS: Final = {"put": WriteOp.PUT, "delete": WriteOp.DELETE, "check": WriteOp.CHECK}
+_STATUSES: Final = {
+    Status.PRECONDITION_FAILED: WriteStatus.CONFLICT,
+    Status.NOT_FOUND: WriteStatus.MISSING,
+    Status.DOCUMENT_TOO_LARGE: WriteStatus.TOO_LARGE,
+    Status.ABORTED: WriteStatus.UNDONE,
+}
+_VIOLATIONS: Final[dict[ErrorCode, dict[str, int]]] = {
+    ErrorCode.UNIQUE_VIOLATION: {"error_num": int(Number.UNIQUE_CONSTRAINT_VIOLATED)},
+    ErrorCode.FOREIGN_KEY_VIOLATION: {},
+}
+_TOO_LARGE: Final = (ErrorCode.TRANSACTION_TOO_LARGE, ErrorCode.QUERY_LIMIT)
+"""The errors of a batch that is too large to be atomic, with and without constraints."""
 _RETRIED: Final = {
     ErrorCode.LOCK_TIMEOUT: CommitStatus.CONFLICT,
     ErrorCode.TRANSACTION_CONFLICT: CommitStatus.CONFLICT,
@@ -47,14 +73,25 @@ _RETRIED: Final = {
 _LEASE_MS_PER_S: Final = 4000
 """Locks last four times as long as the previous evaluation took."""
 
+DocumentCheck = Callable[[bytes], None]
+"""Raises `ThemisServerError` for JSON that may not be stored."""
 
-class QueryTransaction:
-    """The node's side of `query.atomic_executor`. Event loop only."""
+
+class WriteSummary(NamedTuple):
+    """The outcome of each change, how many documents were written, and the error if outcomes are missing."""
+
+    outcomes: list[WriteOutcome]
+    written: int
+    error: ThemisServerError | None = None
+
+
+class Committer:
+    """The node's side of a query that writes. Event loop only."""
 
     def __init__(
         self,
         gateway: Gateway,
-        writer: QueryWriter,
+        check_document: DocumentCheck,
         context: RequestContext,
         unlocked: UnlockedReadValidator | None = None,
     ) -> None:
@@ -62,7 +99,7 @@ class QueryTransaction:
         self._unlocked = unlocked
         self._gateway = gateway
         self._service = gateway.transaction_service
-        self._writer = writer
+        self._check_document = check_document
         self._context = context
         self.record: QueryRecord | None = None
         """That of the query's idempotency key, which is read before anything is locked or committed."""
@@ -109,7 +146,7 @@ class QueryTransaction:
 
     async def apply_schema(self, request: ValidationRequest) -> list[bytes]:
         """Validate documents, and return each with its defaults; empty if it has none."""
-        collection = (await self._writer.resolve(self._context, request.collection)).collection
+        collection = (await self.resolve(request.collection)).collection
         documents, pacer = [], Pacer()
         for put in request.changes:
             if pacer.is_due(put.document):
@@ -119,16 +156,16 @@ class QueryTransaction:
             documents.append(b"" if completed == put.document else completed)
         return documents
 
-    def with_defaults(self, collection: Collection, put: Mutation) -> bytes:
+    def with_defaults(self, collection: catalog.Collection, put: Mutation) -> bytes:
         """Like `apply_schema` for one document of an inline query; also raises `schema_calls.InlineCostError`."""
         write = self._to_validate(collection, put)
         completed = self._gateway.writes.with_defaults_inline(collection, write, is_update=put.is_update)
         return b"" if completed == put.document else completed
 
-    def _to_validate(self, collection: Collection, put: Mutation) -> Write:
+    def _to_validate(self, collection: catalog.Collection, put: Mutation) -> Write:
         assert put.document is not None
         self._schemas.setdefault(collection.id, _enforced_revision(collection))
-        self._writer.validate(put.document)
+        self._check_document(put.document)
         return Write(WriteOp.PUT, collection.id, put.uuid, put.document)
 
     async def lock(self, request: DocumentLock) -> None:
@@ -151,7 +188,7 @@ class QueryTransaction:
 
     async def last_write(self, request: LastWriteRequest) -> int:
         """Return the digest of a collection's last writes."""
-        handle = await self._writer.resolve(self._context, request.collection, Action.READ)
+        handle = await self.resolve(request.collection, Action.READ)
         return await self._gateway.scanner.last_write(handle.collection.id)
 
     async def _read_set(self, reads: StatementReads) -> ReadSet:
@@ -163,15 +200,15 @@ class QueryTransaction:
         return read_set
 
     async def commit(self, request: Commit, provenance: Provenance) -> CommitResult:
-        """Commit operations, and release the locks.
+        """Commit a transaction, and release the locks.
 
         Raises:
             ThemisServerError: nothing was written, unless it is outcome_unknown.
         """
         try:
-            await self._validate(request)
-            used = [request.collections[number] for number in {one.collection for one in request.operations}]
-            creates = any([not self._writer.exists(self._context, collection) for collection in used])
+            await self._check_documents(request.writes)
+            missing = {write.collection for write in request.writes if write.collection <= 0}
+            creates = any([not self._exists(request.collections[number]) for number in missing])
             if creates or request.is_dry_run:  # a commit that fails must leave no new collection behind
                 result = await self._dry_run(request, provenance)
                 if request.is_dry_run or result.status is not CommitStatus.COMMITTED:
@@ -204,36 +241,40 @@ class QueryTransaction:
 
     async def _dry_run(self, request: Commit, provenance: Provenance) -> CommitResult:
         """Return how a commit would end. A collection that does not exist yet has no documents and no constraints."""
-        collections, operations = request.collections, request.operations
-        for namespace in {collection.namespace for collection in collections if collection.id <= 0}:
-            await self._writer.require_room(namespace, list(map(_entity_write, operations)))
-        positions = [at for at, one in enumerate(operations) if collections[one.collection].id > 0]
+        for namespace in {one.namespace for one in request.collections.values() if one.id <= 0}:
+            await self._require_room(namespace, request.writes)
+        positions = [at for at, write in enumerate(request.writes) if write.collection > 0]
         if not positions and not request.reads:
             return CommitResult(CommitStatus.COMMITTED)
-        existing = tuple([operations[at] for at in positions])
-        dry_run = msgspec.structs.replace(request, operations=existing, receipt=None, is_dry_run=True)
+        moved = {at: new for new, at in enumerate(positions)}
+        dry_run = msgspec.structs.replace(
+            request,
+            writes=[request.writes[at] for at in positions],
+            updates=[moved[at] for at in request.updates if at in moved],
+            placeholders={number: moved[at] for number, at in request.placeholders.items() if at in moved},
+            receipt=None,
+            is_dry_run=True,
+        )
         result = await self._commit(dry_run, provenance)
         refusals = {positions[at]: refusal for at, refusal in result.refusals.items()}
         return CommitResult(result.status, changed=[positions[at] for at in result.changed], refusals=refusals)
 
-    async def _validate(self, request: Commit) -> None:
+    async def _check_documents(self, writes: Sequence[Write]) -> None:
         pacer = Pacer()
-        for operation in request.operations:
-            if pacer.is_due(operation.document):
+        for write in writes:
+            if pacer.is_due(write.document):
                 await asyncio.sleep(0)
-            if operation.kind == "put":
-                self._writer.validate(operation.document)
+            if write.document:
+                self._check_document(write.document)
 
     async def _items(self, request: Commit) -> list[Item]:
-        written = {operation.collection for operation in request.operations if operation.kind != "check"}
+        written = {write.collection for write in request.writes if write.op != WriteOp.CHECK}
         handles: dict[int, CollectionHandle] = {}
         # Existing collections first, so that none is created if one of them is gone.
-        for number in sorted(
-            {one.collection for one in request.operations}, key=lambda at: -request.collections[at].id
-        ):
+        for number in sorted({write.collection for write in request.writes}, reverse=True):
             action = Action.WRITE if number in written else Action.READ
-            handles[number] = await self._writer.resolve(self._context, request.collections[number], action)
-        return [Item(handles[one.collection], _entity_write(one)) for one in request.operations]
+            handles[number] = await self.resolve(request.collections[number], action)
+        return [Item.bound(handles[write.collection], write) for write in request.writes]
 
     def _misses_defaults(self, items: Sequence[Item]) -> bool:
         """Whether the query has seen its documents without the defaults of their current schema."""
@@ -250,11 +291,10 @@ class QueryTransaction:
         time_limit, receipt = self.time_limit, request.receipt
         if self._is_closed or (time_limit is not None and time_limit.expired()):
             raise ThemisServerError(ErrorCode.QUERY_STOPPED, "the query ended before its commit")
-        updates = [item.entity_key for item, one in zip(items, request.operations, strict=True) if one.is_update]
         options = Options(
             keeps_schemas=request.is_observed,
-            updates=frozenset(updates),
-            placeholders=_placeholders(items, request.operations),
+            updates=frozenset([items[at].entity_key for at in request.updates]),
+            placeholders=_placeholders(items, request.placeholders) if request.placeholders else None,
             is_dry_run=request.is_dry_run,
             cascades_max=request.cascades_max,
             reads=reads,
@@ -271,7 +311,7 @@ class QueryTransaction:
         if request.is_dry_run or not (items or receipt):
             return await self._service.run(context, items, options, provenance, locked)
         if request.is_part:
-            options = options._replace(idempotency_key=self._writer.part_key())
+            options = options._replace(idempotency_key=self._part_key())
             report = await self._service.run(context, items, options, provenance, locked)
             return report._replace(replayed=False)  # only an attempt of this very call can have used the key
         self._set_time_limit(None)
@@ -288,6 +328,75 @@ class QueryTransaction:
         finally:
             if not self.is_committed:
                 self._set_time_limit(when)
+
+    async def stream(self, request: MutationRequest, provenance: Provenance) -> WriteSummary:
+        """Apply changes without a transaction, those of one document in order, and at most once under their key."""
+        collection, changes, key = request.collection, request.changes, request.key
+        mutations = {
+            at: Write(
+                WriteOp.PUT if one.document else WriteOp.DELETE,
+                collection.id,
+                one.uuid,
+                one.document or b"",
+                one.versions,
+                name=one.name,
+            )
+            for at, one in enumerate(changes)
+            if len(one.document or b"") <= self._service.limits.document_bytes_max
+        }
+        outcomes, written, failure = [WriteOutcome(WriteStatus.TOO_LARGE, 0)] * len(changes), 0, None
+        if not (writes := list(mutations.values())):
+            return WriteSummary(outcomes, 0)
+        await self._check_documents(writes)
+        if collection.id <= 0:
+            await self._require_room(collection.namespace, writes)
+        handle = await self.resolve(collection)
+        if key is not None and 0 < collection.id != handle.collection.id:  # a part in the journal of an earlier request
+            raise outcome_unknown(f"{collection.name} was replaced since an earlier request with this idempotency key")
+        updates = frozenset([handle.collection.id.to_bytes(4) + one.uuid for one in changes if one.is_update])
+        options = WriteOptions(key or self._part_key(), atomic=request.atomic, updates=updates)
+        results = await self._gateway.writes.write(handle, writes, options, provenance)
+        if request.atomic and any(map(_is_too_large, results)):
+            options = WriteOptions(key or self._part_key(), updates=updates)
+            results = await self._gateway.writes.write(handle, writes, options, provenance)
+        for (position, mutation), result in zip(mutations.items(), results, strict=True):
+            if isinstance(result, Applied):
+                outcome, stored = result.outcome, result.write.document
+                status = _STATUSES.get(Status(outcome.status), WriteStatus.WRITTEN)
+                outcomes[position] = WriteOutcome(
+                    status, outcome.version, b"" if stored == mutation.document else stored
+                )
+                written += outcome.status <= Status.DELETED
+            elif (refusal := _refusal_of(result)) is not None:
+                outcomes[position] = WriteOutcome(WriteStatus.REFUSED, 0, refusal=refusal)
+            elif failure is None or result.code == ErrorCode.OUTCOME_UNKNOWN:
+                failure = result
+        if failure is not None and failure.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
+            failure = outcome_unknown("an earlier request with this idempotency key split its writes differently")
+        return WriteSummary(outcomes if failure is None else [], written, failure)
+
+    def _part_key(self) -> str | None:
+        """Return a new idempotency key, with which a part is retried after a failover. A single node needs none."""
+        if len(self._gateway.routing.topology.current.nodes) <= 1:
+            return None
+        return IdempotencyKey(f"part\n{secrets.token_hex(16)}", KeyOrigin.GENERATED)
+
+    async def resolve(self, collection: Collection, action: Action = Action.WRITE) -> CollectionHandle:
+        """Resolve a query's collection; one that did not exist is created."""
+        resolver = self._gateway.resolver
+        if collection.id > 0:
+            return await resolver.resolve(self._context, QualifiedName(collection.namespace, collection.name), action)
+        prefix = UrnPrefix(collection.model, collection.namespace, collection.name).text
+        return await resolver.resolve(self._context, prefix, Action.CREATE_OR_WRITE)
+
+    def _exists(self, collection: Collection) -> bool:
+        name = QualifiedName(collection.namespace, collection.name)
+        return self._gateway.resolver.resolve_cached(self._context, name, Action.DESCRIBE) is not None
+
+    async def _require_room(self, namespace: str, writes: Sequence[Write]) -> None:
+        """Raise quota_exceeded if writes do not fit, before a collection is created for them."""
+        size = sum([size_of_write(write.op, write.document, write.name) for write in writes])
+        await self._gateway.storage_quotas.require_room(namespace, size)
 
     def extend_time_limit(self, more_s: float) -> None:
         """Give the query more time, unless it has run out."""
@@ -311,20 +420,19 @@ def _refuse_written_series(items: Sequence[Item], series: Container[int]) -> Non
             raise ThemisServerError(ErrorCode.QUERY_UNSUPPORTED, detail)
 
 
-def _entity_write(operation: Operation) -> EntityWrite:
-    return EntityWrite(_OPS[operation.kind], operation.uuid, operation.document, (operation.version,), operation.name)
+def _refusal_of(error: ThemisServerError) -> Refusal | None:
+    """Return the violation of a constraint that an error reports; None for any other error."""
+    extra = _VIOLATIONS.get(error.code)
+    return None if extra is None else Refusal(error.code, error.detail, error.fields | extra)
 
 
-def _placeholders(items: Sequence[Item], operations: Sequence[Operation]) -> Placeholders | None:
+def _is_too_large(result: Applied | ThemisServerError) -> bool:
+    return isinstance(result, ThemisServerError) and result.code in _TOO_LARGE
+
+
+def _placeholders(items: Sequence[Item], positions: Mapping[int, int]) -> Placeholders:
     """Return those that the documents may hold; raises schema_changed if a new unique index would claim one."""
-    entities = {
-        b"%d" % one: item.entity_key
-        for item, operation in zip(items, operations, strict=True)
-        for one in operation.placeholders
-    }
-    if not entities:
-        return None
-    placeholders = Placeholders(entities)
+    placeholders = Placeholders({b"%d" % number: items[at].entity_key for number, at in positions.items()})
     for handle, write in items:
         unique = list(map(constraint_fields, handle.collection.constraining_indexes))
         if placeholders.entities_in(write.document) and placeholders.entities_in(
@@ -334,7 +442,7 @@ def _placeholders(items: Sequence[Item], operations: Sequence[Operation]) -> Pla
     return placeholders
 
 
-def _enforced_revision(collection: Collection) -> int:
+def _enforced_revision(collection: catalog.Collection) -> int:
     """Return the revision of a collection's schema; 0 if none is enforced."""
     return collection.schema.revision if collection.schema is not None and collection.schema.is_enforced else 0
 
@@ -360,7 +468,7 @@ def _result(report: Report) -> CommitResult:
     refusals = {}
     for at, result in enumerate(report.results):
         if isinstance(result, ThemisServerError):
-            if (refusal := refusal_of(result)) is None:
+            if (refusal := _refusal_of(result)) is None:
                 raise result
             refusals[at] = refusal
     if refusals:

@@ -1,0 +1,132 @@
+"""Commits what an inline query has evaluated. Only success ends here: a worker reports why a write is refused."""
+
+from __future__ import annotations
+
+from enum import Enum, auto
+from functools import cached_property
+from typing import Final
+
+import msgspec
+
+from themis_server._generated.urn import uuid_to_bytes
+from themis_server.coordinator.committer import Committer, DocumentCheck
+from themis_server.coordinator.request import QueryRequest
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.entities import NotWritten, Written
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
+from themis_server.gateway.read_session import ReadSession
+from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.retry import is_rejection
+from themis_server.query.commit import Commit, commit_of
+from themis_server.query.execution.direct_write import DirectWrite
+from themis_server.query.execution.size_checks import NeedsWorker
+from themis_server.query.execution.write_buffer import with_revisions
+from themis_server.query.inline_engine import Evaluation
+from themis_server.query.planner.steps import Modify
+from themis_server.query.store import Collection, CommitResult, CommitStatus
+from themis_server.storage.writes import Write, WriteOp
+
+_OPS: Final = {"put": WriteOp.PUT, "patch": WriteOp.PATCH, "delete": WriteOp.DELETE}
+_CONFLICTS_MAX: Final = 2
+"""After this many a worker takes over, which can lock the documents."""
+
+
+class Uncommitted(Enum):
+    """How a query goes on whose commit has written nothing."""
+
+    EVALUATE_AGAIN = auto()
+    NEEDS_WORKER = auto()
+
+
+class InlineCommitter:
+    """The commits of one execution of a query. Event loop only."""
+
+    allows_direct = True
+    """Cleared once the query has to read what it writes (see `query.execution.direct_write`)."""
+    _conflicts = 0
+    _handle: CollectionHandle
+    """The collection of a plain write, as the last evaluation saw it."""
+
+    def __init__(
+        self, gateway: Gateway, check_document: DocumentCheck, request: QueryRequest, reads: ReadSession
+    ) -> None:
+        self._gateway = gateway
+        self._check_document = check_document
+        self._request = request
+        self._reads = reads
+
+    @cached_property
+    def transaction(self) -> Committer:
+        """What commits transactions; raises `NeedsWorker` if the caller may not write."""
+        gateway, request = self._gateway, self._request
+        if not gateway.access.allows(request.principal, "writer", request.namespace):
+            raise NeedsWorker
+        context = msgspec.structs.replace(self._reads.context, deadline_s=gateway.deadline_in(request.runtime_s))
+        return Committer(gateway, self._check_document, context)
+
+    def admits(self, step: Modify) -> bool:
+        """Whether the caller may make a direct write, and nothing needs the stored document."""
+        return self.allows_direct and self._resolve(step.collection)
+
+    async def commit(self, evaluation: Evaluation) -> bytes | Uncommitted:
+        """Commit an evaluation, and return its rows with the new revisions.
+
+        Raises:
+            ThemisServerError: a shard is unavailable, or the outcome is unknown.
+        """
+        staged = evaluation.commit
+        assert staged is not None
+        if isinstance(staged, DirectWrite):
+            uuid, name = uuid_to_bytes(staged.key.uuid), staged.key.name if staged.document else ""
+            write = Write(_OPS[staged.op], staged.collection.id, uuid, staged.document, staged.versions, name=name)
+            result = await self._write_plainly(write)
+            if result is None or result.status is not CommitStatus.COMMITTED:
+                self.allows_direct = False
+                return Uncommitted.EVALUATE_AGAIN
+        else:
+            result = await self._commit(
+                commit_of(staged.collections, staged.operations, is_observed=staged.is_observed, reads=staged.reads)
+            )
+        if result.status is CommitStatus.COMMITTED:
+            return with_revisions(evaluation.json, staged.prefix, result.versions) if staged.prefix else evaluation.json
+        self._reads.refresh()
+        self._conflicts += 1
+        may_repeat = result.status is CommitStatus.CONFLICT and self._conflicts < _CONFLICTS_MAX
+        return Uncommitted.EVALUATE_AGAIN if may_repeat else Uncommitted.NEEDS_WORKER
+
+    async def _commit(self, commit: Commit) -> CommitResult:
+        result = await self._write_plainly(commit.writes[0]) if self._is_plain(commit) else None
+        return result or await self.transaction.commit(commit, self._reads.provenance)
+
+    def _is_plain(self, commit: Commit) -> bool:
+        """Whether a commit is no more than one conditional write."""
+        if len(commit.writes) != 1 or commit.reads or (only := commit.writes[0]).op == WriteOp.CHECK:
+            return False
+        return self._resolve(commit.collections[only.collection]) and self._handle.collection.schema is None
+
+    def _resolve(self, collection: Collection) -> bool:
+        """Resolve a collection; return whether it takes writes without a transaction."""
+        gateway, name = self._gateway, QualifiedName(collection.namespace, collection.name)
+        handle = gateway.resolver.resolve_cached(self._reads.context, name, Action.WRITE)
+        if handle is None or handle.collection.id != collection.id:
+            return False
+        self._handle = handle
+        return gateway.router.has(Feature.TRANSACTIONS) and not gateway.writes.constrained.covers(handle.collection)
+
+    async def _write_plainly(self, write: Write) -> CommitResult | None:
+        """Return None if the write is refused: in a transaction another error may take precedence."""
+        if len(write.document) > self._gateway.writes.commands.limits.document_bytes_max:
+            return None
+        try:
+            if write.document:
+                self._check_document(write.document)
+            result = await self._gateway.entities.write_once(self._handle, write)
+        except ThemisServerError:
+            return None
+        if isinstance(result, Written):
+            self._reads.provenance.add_write(result.served.node_id, result.served.shard_id, result.served.version)
+            return CommitResult(CommitStatus.COMMITTED, [result.version if write.document else 0])
+        if not (isinstance(result, NotWritten) or is_rejection(result) or result.code == ErrorCode.QUOTA_EXCEEDED):
+            raise result
+        return CommitResult(CommitStatus.CONFLICT) if result.code is ErrorCode.PRECONDITION_FAILED else None
