@@ -467,6 +467,13 @@ async def test_computing_with_the_revision_of_an_earlier_write_is_refused(app, t
     assert "_rev" in (await refused(tx.query(text, day=2, **c), ErrorCode.QUERY_UNSUPPORTED)).detail
 
 
+async def test_rows_that_carry_an_uncommitted_revision_can_be_counted_and_sorted(app):
+    c, page = await app.bookings(), "LET page = (FOR b IN @@c RETURN {etag: b._rev, day: b.day})"
+    text = f"{page} FOR row IN page SORT row.day DESC LIMIT 1 RETURN [LENGTH(page), row, POSITION(page[*].etag, null)]"
+    tx = app.tx().write(f"{c['@c']}/new", {"day": 9})
+    assert [await tx.query(text, **c) for _ in range(2)] == [[[10, {"etag": None, "day": 9}, True]]] * 2
+
+
 async def test_an_uncommitted_document_can_be_hashed_without_its_revision(app):
     c, text = await app.bookings(), "FOR b IN @@c SORT b._key RETURN [HASH(UNSET(b, '_rev')), HASH(KEEP(b, 'day'))]"
     rows = await (tx := app.tx().write(f"{c['@c']}/new", {"day": 2})).query(text, **c)

@@ -18,6 +18,8 @@ analysis          properties of steps and expressions: variables, purity
 effects           what has effects or can fail, which restricts the optimizer
 constants         the values that planning needs, such as a LIMIT
 write_analysis    what a plan writes, and how it can be retried
+revisions         whether it computes with an uncommitted _rev
+revision_taint    where a value may hold one
 vector_searches   the approximate vector searches in a plan
 inline_checks     what makes a plan safe for the event loop
 """

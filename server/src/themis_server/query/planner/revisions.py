@@ -1,15 +1,33 @@
 """Finds out whether a plan computes with the `_rev` of a document that it may have written.
 
 Such a revision exists only after the commit. Until then a placeholder stands in for it (`execution.write_buffer`),
-which can be copied, concatenated and tested for equality, but not hashed, cut or ordered. This is a taint analysis.
+which can be copied, concatenated and tested for equality, but not hashed, cut or ordered. This is a taint analysis
+that tells the parts of a value apart, so a row that merely carries a revision can be counted, sorted and passed on.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from enum import IntEnum
+from collections.abc import Iterable, Sequence
 from typing import Final
 
+from themis_server.query.planner.revision_taint import (
+    ANY_ATTRIBUTE,
+    ANY_ELEMENT,
+    CLEAN,
+    Level,
+    Taint,
+    any_part,
+    as_elements,
+    attribute,
+    element,
+    flattened,
+    level_of,
+    may_be_revision,
+    nested,
+    opaque,
+    projected,
+    union,
+)
 from themis_server.query.planner.steps import (
     AggregateCall,
     Block,
@@ -18,13 +36,17 @@ from themis_server.query.planner.steps import (
     Filter,
     GraphSearch,
     Group,
+    IntoField,
     Modify,
     OrderKey,
+    Result,
     Scan,
+    Subplan,
     Unnest,
     Variable,
 )
 from themis_server.query.tree import (
+    Array,
     Attribute,
     Binary,
     Call,
@@ -36,7 +58,9 @@ from themis_server.query.tree import (
     Match,
     Member,
     Node,
+    Object,
     Quantified,
+    Spread,
     Ternary,
     Unary,
 )
@@ -46,23 +70,12 @@ _EQUALITY: Final = frozenset({"==", "!=", "IN", "NOT IN", "!"})
 _DIGESTS: Final = frozenset({"HASH", "MD5", "SHA1", "SHA256", "SHA512", "CRC32", "FNV64", "TO_BASE64", "TO_HEX"})
 _EXPOSING: Final = frozenset({"VALUES", "VALUE", "ENTRIES", "JSON_STRINGIFY"})
 """These return a revision under another name than `_rev`."""
-_COPYING: Final = _EXPOSING | frozenset(
-    {"MERGE", "MERGE_RECURSIVE", "KEEP", "UNSET", "ZIP", "FIRST", "LAST", "NTH", "PUSH", "APPEND", "FLATTEN", "UNIQUE"}
-    | {"CONCAT", "CONCAT_SEPARATOR", "TO_STRING", "NOT_NULL", "NOOPT"}
+_COPYING: Final = _EXPOSING | {"KEEP", "UNSET", "ZIP", "NTH", "UNIQUE", "CONCAT", "CONCAT_SEPARATOR", "TO_STRING"}
+_TESTS: Final = frozenset(
+    {"HAS", "TYPENAME", "TO_BOOL", "COUNT_DISTINCT", "COUNT_UNIQUE", "POSITION", "CONTAINS_ARRAY", "MATCHES"}
+    | {"IS_STRING", "IS_NULL", "IS_BOOL", "IS_NUMBER", "IS_ARRAY", "IS_LIST", "IS_OBJECT", "IS_DOCUMENT"}
 )
-_TESTS: Final = frozenset({"HAS", "IS_STRING", "IS_NULL", "TYPENAME", "TO_BOOL", "COUNT_DISTINCT", "COUNT_UNIQUE"})
-
-
-class _Taint(IntEnum):
-    """Where a value may hold a placeholder."""
-
-    NONE = 0
-    DOCUMENTS = 1
-    """In `_rev`: it is a document, or an array of them."""
-    NESTED = 2
-    """In the `_rev` of an object at any depth."""
-    REVISION = 3
-    """Anywhere."""
+_DOCUMENTS: Final = opaque(Level.DOCUMENTS)
 
 
 def computes_with_revisions(block: Block, *, reads_uncommitted: bool = False) -> bool:
@@ -104,7 +117,7 @@ def _tested_operands(node: Node) -> Iterable[Node | None]:
             return (operand,)
         case Binary() | Quantified() | Unary() if node.operator in _EQUALITY:
             return children(node)
-        case Call(name) if name in _TESTS or name in ("NOT_NULL", "UNIQUE"):
+        case Call("CALL_CANONICAL", (Literal(name), *_)) | Call(name) if name in _TESTS | {"NOT_NULL", "UNIQUE"}:
             return children(node)
         case Group() | AggregateCall():
             return [child for child in children(node) if child is not node.variable]
@@ -120,102 +133,195 @@ class _Analysis:
         """The `id` of each node whose value may hold a placeholder outside a `_rev`."""
         self._reads_uncommitted = reads_uncommitted
         self._outermost = set(map(id, block.steps))
-        self._variables: dict[int, _Taint] = {}
-        self._element = _Taint.NONE
-        """Of the elements of the innermost array expansion."""
+        self._variables: dict[int, Taint] = {}
+        self._current = self._element = CLEAN
+        """Of `Current` and `Element` in the innermost array expansion."""
 
-    def taint(self, node: Node) -> _Taint:
+    def taint(self, node: Node | None) -> Taint:
         """Visit a node, and return the taint of its value."""
-        if (taint := self._visit(node)) is _Taint.REVISION:
+        taint = CLEAN if node is None else self._visit(node)
+        if taint and level_of(taint) is Level.REVISION:
             self.revisions.add(id(node))
         return taint
 
-    def _visit(self, node: Node) -> _Taint:
+    def _visit(self, node: Node) -> Taint:
         match node:
+            case Literal():
+                return CLEAN
             case Variable():
-                return self._variables.get(node.id, _Taint.NONE)
-            case Current() | Element():
+                return self._variables.get(node.id, CLEAN)
+            case Current():
+                return self._current
+            case Element():
                 return self._element
             case Attribute(of, name) | Index(of, Literal(str() as name)):
-                inner = self.taint(of)
-                if name == "_rev" and inner:
-                    return _Taint.REVISION
-                return _Taint.NONE if inner is _Taint.DOCUMENTS else inner
-            case Member(key, value):
-                self._consume(self.taint(key))
-                return _nested(self.taint(value))
+                return attribute(self.taint(of), name)
+            case Index():
+                return self._index(node)
+            case Array() | Object():
+                return self._container(node)
             case Expansion() | Match():
                 return self._expansion(node)
-            case Call(name):
-                taint = self._call(name, node)
-                return _Taint.DOCUMENTS if name == "DOCUMENT" else taint
-            case Binary() | Quantified() | Unary() if node.operator not in ("&&", "||"):
-                operands = self._operands(node)
-                return _Taint.NONE if node.operator in _EQUALITY else self._consume(operands)
-            case OrderKey():
+            case Call("CALL_CANONICAL", (Literal(str() as name), _, *arguments)) | Call(name, (*arguments,)):
+                taint = self._call(name, arguments, list(map(self.taint, arguments)))
+                return _DOCUMENTS if name == "DOCUMENT" else taint
+            case Ternary(condition, Node() as then, otherwise):
+                self.taint(condition)
+                return union([self.taint(then), self.taint(otherwise)])
+            case Binary("&&" | "||") | Ternary() | Subplan() | Result():
+                return self._operands(node)
+            case Binary() | Quantified() | Unary() if node.operator in _EQUALITY:
+                self._operands(node)
+                return CLEAN
+            case Binary() | Quantified() | Unary() | OrderKey():
                 return self._consume(self._operands(node))
             case Block(steps):
                 taints = [self.taint(step) for step in steps]
-                return taints[-1] if taints else _Taint.NONE
+                return nested(taints[-1]) if taints else CLEAN
         return self._declare(node)
 
-    def _declare(self, node: Node) -> _Taint:
+    def _declare(self, node: Node) -> Taint:
         """Visit any other node, and record the taint of the variables that it declares."""
         documents: tuple[Variable, ...] = ()
         match node:
-            case Compute(variable=variable) | Unnest(variable=variable) | Group(variable=variable):
-                self._variables[variable.id] = self._operands(node)
-                return _Taint.NONE
-            case AggregateCall():
-                self._variables[node.variable.id] = self._call(node.aggregate, node)
-                return _Taint.NONE
+            case Compute(variable, value) | Group(variable, value):
+                self._variables[variable.id] = self.taint(value)
+                return CLEAN
+            case Unnest(variable, source):
+                self._variables[variable.id] = any_part(self.taint(source))
+                return CLEAN
+            case AggregateCall(variable, name, value):
+                self._variables[variable.id] = self._call(name, (), [nested(self.taint(value))])
+                return CLEAN
+            case IntoField(name, value):
+                return nested(self.taint(value), name)
             case Collect(into=Variable() as into):
-                self._variables[into.id] = _nested(self._operands(node))
-                return _Taint.NONE
-            case Modify():  # a collection has one operation, so only a repeated one finds its own revisions
-                is_first = node.kind == "remove" or (node.kind in ("update", "replace") and id(node) in self._outermost)
-                documents = (node.new,) if is_first and not self._reads_uncommitted else (node.old, node.new)
+                self._variables[into.id] = nested(self._operands(node))
+                return CLEAN
+            case Modify():
+                self._modify(node)
+                return CLEAN
             case Scan() if node.is_volatile or self._reads_uncommitted:
                 documents = (node.variable,)
             case GraphSearch():
                 documents = node.variables
-        self._variables.update({variable.id: _Taint.DOCUMENTS for variable in documents})
-        return self._operands(node)
+        self._variables.update({variable.id: _DOCUMENTS for variable in documents})
+        return opaque(level_of(self._operands(node)))
 
-    def _expansion(self, node: Expansion | Match) -> _Taint:
-        elements = self.taint(node.of)
-        outer, self._element = self._element, elements
-        taints = {id(child): self.taint(child) for child in children(node) if child is not node.of}
-        self._element = outer
-        if isinstance(node, Match):
-            return _Taint.NONE
-        projections = [taints[id(child)] for child in (node.returns, node.each) if child is not None]
-        return max(projections, default=elements)
+    def _modify(self, node: Modify) -> None:
+        # A collection has one operation, so only a repeated one finds its own revisions.
+        is_first = node.kind == "remove" or (node.kind in ("update", "replace") and id(node) in self._outermost)
+        if self._reads_uncommitted or not is_first:
+            self._variables[node.old.id] = _DOCUMENTS
+        taints = {id(child): self.taint(child) for child in children(node)}
+        written = union([taints.get(id(one), CLEAN) for one in (node.document, node.update)])
+        self._variables[node.new.id] = _DOCUMENTS | {(path, level) for path, level in written if path}
 
-    def _call(self, name: str, node: Node) -> _Taint:
-        arguments = self._operands(node)
-        if name in _TESTS or not arguments or (arguments is _Taint.DOCUMENTS and _drops_revision(name, node)):
-            return _Taint.NONE
-        if name in _DIGESTS or (arguments is _Taint.REVISION and name not in _COPYING):
-            return self._consume(_Taint.REVISION)
-        return _Taint.REVISION if name in _EXPOSING else _nested(arguments) if name == "ZIP" else arguments
+    def _index(self, node: Index) -> Taint:
+        of, key = self.taint(node.of), self.taint(node.key)
+        match node.key:
+            case Literal(int() as position) if position >= 0:
+                return element(of, position)
+        return any_part(of) | opaque(level_of(key))
 
-    def _operands(self, node: Node) -> _Taint:
-        return max([self.taint(child) for child in children(node)], default=_Taint.NONE)
+    def _container(self, node: Array | Object) -> Taint:
+        parts, has_positions = [], True
+        for position, part in enumerate(children(node)):
+            match part:
+                case Member(Literal(str() as name), value):
+                    parts.append(nested(self.taint(value), name))
+                case Member(key, value):
+                    self._consume(self.taint(key))
+                    parts.append(nested(self.taint(value), ANY_ATTRIBUTE))
+                case Spread(value) if isinstance(node, Object):
+                    parts.append(self.taint(value))
+                case Spread(value):
+                    parts.append(nested(as_elements(self.taint(value))))
+                    has_positions = False
+                case _:
+                    parts.append(nested(self.taint(part), position if has_positions else ANY_ELEMENT))
+        return union(parts)
 
-    def _consume(self, taint: _Taint) -> _Taint:
+    def _expansion(self, node: Expansion | Match) -> Taint:
+        outer = self._current, self._element
+        result = any_part(self.taint(node.of))
+        for _ in range(1, node.levels if isinstance(node, Expansion) else 1):
+            result = as_elements(result)
+        for bound in (node.low, node.high) if isinstance(node, Match) else (node.offset, node.count):
+            self._consume(self.taint(bound))
+        self._current = result
+        self.taint(node.where)
+        if isinstance(node, Expansion) and node.returns is not None:
+            result = self.taint(node.returns)
+        if isinstance(node, Expansion) and node.each is not None:
+            self._current, self._element = self._current | outer[0], result
+            result = self.taint(node.each)
+        self._current, self._element = outer
+        return CLEAN if isinstance(node, Match) else nested(result)
+
+    def _call(self, name: str, arguments: Sequence[Node], inputs: Sequence[Taint]) -> Taint:
+        if name in _TESTS or not any(inputs):
+            return CLEAN
+        if (result := _combined(name, inputs)) is not None:
+            return result
+        has_known_options = level_of(union(inputs[1:])) is not Level.REVISION
+        if has_known_options and (result := _selected(name, inputs[0], arguments[1:])) is not None:
+            return result
+        level = level_of(union(inputs))
+        if name in _DIGESTS or (level is Level.REVISION and name not in _COPYING):
+            self.computes = True
+            return CLEAN
+        return opaque(Level.REVISION if name in _EXPOSING else max(level, Level.NESTED) if name == "ZIP" else level)
+
+    def _operands(self, node: Node) -> Taint:
+        return union([self.taint(child) for child in children(node)])
+
+    def _consume(self, taint: Taint) -> Taint:
         """Record a computation that depends on the exact value of its operand."""
-        self.computes |= taint is _Taint.REVISION
-        return _Taint.NONE
+        self.computes |= level_of(taint) is Level.REVISION
+        return CLEAN
 
 
-def _drops_revision(function: str, call: Node) -> bool:
-    """Whether a function of documents returns nothing of their `_rev`."""
-    names = [one.value if isinstance(one, Literal) else None for one in children(call)][1:]
-    if function == "KEEP":
-        return all([isinstance(name, str) and name != "_rev" for name in names])
-    return function == "UNSET" and "_rev" in names
+def _combined(function: str, inputs: Sequence[Taint]) -> Taint | None:
+    """Return the taint of a function that puts its arguments together without looking into them; None for others."""
+    match function, inputs:
+        case "NOT_NULL" | "FIRST_LIST" | "FIRST_DOCUMENT" | "NOOPT" | "NOEVAL", _:
+            return union(inputs)
+        case "MERGE" | "MERGE_RECURSIVE", _:
+            return union(map(as_elements, inputs))
+        case "UNION" | "INTERLEAVE" | "APPEND", _:
+            return nested(union(map(as_elements, inputs)))
+        case "PUSH" | "UNSHIFT", [array, *added]:
+            return nested(union([any_part(array), *added]))
+        case "REPLACE_NTH", [array, position, *added] if not position:
+            return nested(union([any_part(array), *added]))
+        case "ZIP", [names, array] if not names:
+            return nested(any_part(array), ANY_ATTRIBUTE)
+    return None
 
 
-def _nested(taint: _Taint) -> _Taint:
-    return _Taint.NESTED if taint is _Taint.DOCUMENTS else taint
+def _selected(function: str, of: Taint, options: Sequence[Node]) -> Taint | None:
+    """Return the taint of a function that depends only on the structure of its first argument; None for others."""
+    match function:
+        case "LENGTH" | "COUNT" | "ATTRIBUTES" | "KEYS" | "ASSERT" | "WARN" if not may_be_revision(of):
+            return CLEAN
+        case "FIRST" | "LAST" | "NTH":
+            return any_part(of)
+        case "SLICE" | "POP" | "SHIFT" | "REMOVE_NTH" | "UNIQUE" | "REVERSE" if not may_be_revision(of):
+            return nested(any_part(of))
+        case "FLATTEN":
+            return nested(flattened(of) if options else as_elements(any_part(of)))
+        case "VALUES" | "TO_ARRAY" if all([path for path, _ in of]):
+            return nested(any_part(of))
+        case "VALUES" | "ENTRIES":
+            return nested(opaque(Level.REVISION))
+        case "KEEP" | "UNSET":
+            items = [item for one in options for item in (one.items if isinstance(one, Array) else [one])]
+            names = [one.value for one in items if isinstance(one, Literal) and isinstance(one.value, str)]
+            keeps = function == "KEEP"
+            return of if keeps and len(names) < len(items) else projected(of, names, keeps=keeps)
+        case "KEEP_RECURSIVE" | "UNSET_RECURSIVE" | "KEEP_PATHS" | "UNSET_PATHS" | "CANONICAL" if not may_be_revision(
+            of
+        ):
+            return of
+    return None
