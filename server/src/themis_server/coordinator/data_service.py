@@ -14,6 +14,7 @@ import msgspec
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.column_session import ColumnSession
 from themis_server.coordinator.committer import Committer, DocumentCheck
+from themis_server.coordinator.fallback_snapshot import FallbackSnapshot
 from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_node
 from themis_server.coordinator.locks import HeldLocks, LockManager
 from themis_server.coordinator.query_record import QueryRecord
@@ -26,9 +27,9 @@ from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.derived.search_indexes import IndexMarks, SearchIndexes
 from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, namespace_converted
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
 from themis_server.gateway.graphs import find_graph
 from themis_server.gateway.local_state import LocalState
-from themis_server.gateway.probe_session import run_probes
 from themis_server.gateway.read_session import ReadSession, query_collection
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.routing.trace import untraced
@@ -60,6 +61,7 @@ from themis_server.worker.messages import (
     Gather,
     IndexState,
     ListCollections,
+    OpenFallbackSnapshot,
     OpenSnapshot,
     Page,
     ProbeRequest,
@@ -166,6 +168,11 @@ class QueryDataService:
         self.has_all_shards = not request.is_snapshot and all(place.shard_id in replicas for place in placements)
         """Whether this node has a replica of every shard, which the query may read."""
         self.scatters = reads.scatters and not self._is_fragment
+        # The commit of a transaction validates that its reads agree.
+        is_exempt = self._is_fragment or request.is_snapshot or request.validates_reads
+        self.reads_one_state = reads.reads_one_state and not is_exempt
+        self._fallback = FallbackSnapshot(services.gateway, reads)
+        self._has_storage_fault = False
         self.lease: Lease | None = None
         """Keeps the query's snapshot of all shards open, if it has one."""
         self._fragments: Fragments | None = None
@@ -207,6 +214,7 @@ class QueryDataService:
             EndScan: self._end_scan,
             OpenSnapshot: self._open_snapshot,
             ValidateSnapshot: self._validate_snapshot,
+            OpenFallbackSnapshot: self._open_fallback,
             FindRing: self._find_ring,
             WatchCollections: self.columns.watch,
             ReportScan: self.columns.record_scan,
@@ -259,6 +267,7 @@ class QueryDataService:
         self._is_closed = True
         self.transaction.close()
         self._services.spill.release(self)
+        self._fallback.release()
         if self.lease is not None:
             self.lease.release()
         if self._held is not None:
@@ -343,7 +352,8 @@ class QueryDataService:
 
     async def _page(self, request: ReadPage) -> Page:
         items = _PAGE_ITEMS // 4 if request.is_short else _PAGE_ITEMS
-        return Page(*await self.reads.scan_page(request.collection, request.shard, request.after, items, _PAGE_BYTES))
+        reads = self._fallback.reads_of(request.collection)
+        return Page(*await reads.scan_page(request.collection, request.shard, request.after, items, _PAGE_BYTES))
 
     async def _gather(self, request: Gather) -> FragmentRows | None:
         assert self._fragments is not None, "only a query with fragments is split"
@@ -358,7 +368,8 @@ class QueryDataService:
 
     async def _open_snapshot(self, _: OpenSnapshot) -> SnapshotInfo:
         """Return which shards the query may read from this node's files."""
-        if not self.reads_files or self._services.local_state.is_damaged:
+        self._has_storage_fault = not self.reads_files or self._services.local_state.is_damaged
+        if self._has_storage_fault:
             return SnapshotInfo(0, {})
         local_state = self._services.local_state
         local_state.flush_if_large()
@@ -373,14 +384,28 @@ class QueryDataService:
     def _snapshot_info(self) -> SnapshotInfo:
         # Checked before and after: a state that is replaced meanwhile may be incomplete at that sequence number.
         before = self.reads.snapshot_shards()
+        floors = self.reads.snapshot_floors() if self.reads_one_state else {}
         try:
             sequence_number = self._services.local_state.sequence_number()
         except EngineError as error:  # it may need to write to a full disk; the node then serves pages
             _log.warning("query.files.unavailable", why=str(error))
+            self._has_storage_fault = True
             return SnapshotInfo(0, {})
+        self.reads.observe_snapshot()
         intact = dict(before.items() & self.reads.snapshot_shards().items())
         columns, shard_map = tuple({place[0] for place in self.columns.marks}), self.reads.shard_map
-        return SnapshotInfo(sequence_number, intact, columns, shard_map.epoch, dict(shard_map.ranges_since))
+        return SnapshotInfo(sequence_number, intact, columns, shard_map.epoch, dict(shard_map.ranges_since), floors)
+
+    async def _open_fallback(self, _: OpenFallbackSnapshot) -> tuple[int, ...] | None:
+        """A snapshot needs a leader with sound storage. Weak reads, and those of a failing node, must not."""
+        has_snapshots = self._services.gateway.router.has(Feature.SNAPSHOTS)
+        if self._has_storage_fault or not self.reads.is_strong or not has_snapshots:
+            return None
+        await self._fallback.open(self._namespace)
+        if self._is_closed:
+            self._fallback.release()
+        self.shards = tuple([place.group for place in self.reads.placements()])
+        return self.shards
 
     async def _find_ring(self, _: FindRing) -> Ring:
         shard_map = self.reads.shard_map
@@ -397,27 +422,28 @@ class QueryDataService:
             self._awaits_index = False
 
     async def _end_scan(self, request: EndScan) -> None:
-        await self.reads.end_scan(request.collection, self.shards)
+        await self._fallback.reads_of(request.collection.id).end_scan(request.collection, self.shards)
 
     async def _find_entries(self, request: FindEntries) -> bytes | None:
         if not releases.at_least(self._services.gateway.routing.topology.current.release, _FRAGMENTS_SINCE):
             return None
-        return await self.reads.index_lookup(
+        return await self._fallback.reads_of(request.collection).index_lookup(
             request.collection, request.shards, request.index, request.spans, _INDEX_ENTRIES_MAX
         )
 
     async def _probe(self, request: ProbeRequest) -> list[Matches]:
-        return await run_probes(self.reads, self._services.gateway.routed, request.probes, request.bytes_max)
+        return await self._fallback.probe(request.probes, request.bytes_max)
 
     async def _fetch(self, request: Fetch) -> list[bytes | None]:
-        return await self.reads.fetch(request.collection, request.uuids)
+        return await self._fallback.reads_of(request.collection.id).fetch(request.collection, request.uuids)
 
     async def _routed_lookup(self, request: RoutedLookupRequest) -> RoutedMatches | None:
-        return await self._services.gateway.routed.lookup(self.reads, request.collection, request.lookup)
+        reads = self._fallback.reads_of(request.collection.id)
+        return await self._services.gateway.routed.lookup(reads, request.collection, request.lookup)
 
     async def _count(self, request: CountEntities) -> int:
         if not request.is_estimate:
-            return await self.reads.count(request.collection, self.shards)
+            return await self._fallback.reads_of(request.collection.id).count(request.collection, self.shards)
         context = self.reads.context
         reads = self._services.gateway.read_session(
             context.consistency, self.reads.shard_map.epoch, context.principal, self.slot
@@ -441,6 +467,7 @@ class QueryDataService:
     # Writing
 
     async def _refresh(self, _: RefreshRequest) -> None:
+        self._fallback.release()
         self.reads.refresh()
 
     async def _swap_record(self, request: RecordSwap) -> bytes:
@@ -511,6 +538,7 @@ class QueryDataService:
         self.transaction.extend_time_limit(more_s)
 
     def _record_written(self, count: int) -> None:
+        self._fallback.release()
         self.written += count
         self._earn_time(count)
         self.reads.advance(self.reads.provenance)

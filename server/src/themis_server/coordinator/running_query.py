@@ -223,6 +223,7 @@ class RunningQuery:
             fragment_count=self.data.fragment_count,
             is_snapshot=request.is_snapshot,
             scatters=self.data.scatters,
+            reads_one_state=self.data.reads_one_state,
             has_all_shards=self.data.has_all_shards,
             runtime_s=request.runtime_s,
             runtime_per_write_s=request.runtime_per_write_s,

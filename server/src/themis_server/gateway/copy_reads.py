@@ -141,7 +141,8 @@ class CopyReader:
             if not all([uuid in fetched for uuid, _ in partial]):
                 results[lookup] = None
             elif all([(stored := fetched[uuid]) and digests(stored) == digests(copy) for uuid, copy in partial]):
-                results[lookup] = replace(found, pairs=[(uuid, fetched.get(uuid) or one) for uuid, one in found.pairs])
+                pairs = [(uuid, fetched.get(uuid) or one) for uuid, one in found.pairs]
+                results[lookup] = replace(found, pairs=pairs, has_fetched=bool(partial))
             elif self._attempt == _ATTEMPTS_MAX:
                 results[lookup] = None
             else:

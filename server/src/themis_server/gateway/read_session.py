@@ -48,6 +48,7 @@ from themis_server.shard.read_guard import (
     requirement_for,
 )
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica, owned_rows
+from themis_server.shard.snapshot_intents import intent_floors
 from themis_server.shard.wire import LookupPart
 from themis_server.storage.engine import BatchReader, CorruptionError
 from themis_server.storage.ownership import ShardOwnership
@@ -132,6 +133,17 @@ class ReadSession:
     def is_strong(self) -> bool:
         """Whether its reads are strong."""
         return self._is_strong
+
+    @property
+    def reads_one_state(self) -> bool:
+        """Whether its shards share an order of writes, so that a query must see one state of them."""
+        return self.slot is not None or len(self._shards.routing.topology.current.nodes) == 1
+
+    def route_by(self, shard_map: ShardMap) -> None:
+        """Change to a newer shard map, while no scan is under way."""
+        self.shard_map = shard_map
+        self._home = None if self.slot is None else shard_map.owner(slot_key(self.slot))
+        self.refresh()
 
     def latest(self) -> ReadSession:
         """Return a session of the same query whose reads include every write acknowledged so far."""
@@ -355,6 +367,14 @@ class ReadSession:
     def snapshot_shards(self) -> dict[int, int]:
         """Return those replicas of the last `await_local_barriers` whose state is complete, as `intact_shards` does."""
         return intact_shards(self._snapshot)
+
+    def snapshot_floors(self) -> dict[int, int]:
+        """Return the `intent_floors` of those replicas."""
+        return intent_floors(self._snapshot)
+
+    def observe_snapshot(self) -> None:
+        """Advance the client's session to whatever a view of those replicas can have seen by now."""
+        self.provenance.add_dependencies(tuple([(one.group, one.view.version_ahead) for one in self._snapshot]))
 
     def snapshot_key(self) -> tuple[tuple[int, int], ...]:
         """Return the group and the `generation` of each of those replicas, complete or not."""

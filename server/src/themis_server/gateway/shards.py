@@ -44,6 +44,7 @@ from themis_server.shard.replica import Replica
 from themis_server.shard.scatter_wire import ProbePart
 from themis_server.shard.snapshot_wire import ReadEvents, SnapshotResult, SnapshotStep
 from themis_server.shard.wire import (
+    COLLECTIONS_MAX,
     ENTITY_KEY_BYTES,
     CountPart,
     CountResult,
@@ -422,9 +423,12 @@ class Shards:
         part = CountPart(1, 0, tuple(collections), with_indexes, with_schemas)
         return await self._count_all(part, () if in_all_shards else collections, consistency, timeout_s)
 
-    async def leaders(self, places: Sequence[Placement]) -> dict[int, str]:
-        """Return the node that leads each group, once it has the ranges of its placement; raises as `points`."""
-        jobs = await self._count_in(places, CountPart(1, 0, ()), STRONG, math.inf)
+    async def leaders(self, places: Sequence[Placement], collections: Sequence[int] = ()) -> dict[int, str]:
+        """Return the node that leads each group, once it has its ranges and has resolved intents in `collections`."""
+        part = CountPart(
+            1, 0, tuple(collections[:COLLECTIONS_MAX]), awaits_all_intents=len(collections) > COLLECTIONS_MAX
+        )
+        jobs = await self._count_in(places, part, STRONG, math.inf)
         return {job.place.group: job.node_id for job, _ in self.responses(jobs)}
 
     async def _count_all(

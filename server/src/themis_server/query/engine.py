@@ -17,7 +17,7 @@ from themis_server.query.explain import ExplainedStep, explain_steps, format_pla
 from themis_server.query.index_advisor import IndexSuggestion, suggest_indexes
 from themis_server.query.parameterization import parameterize
 from themis_server.query.parts.executor import Compiler
-from themis_server.query.planner.data_access import AccessPattern
+from themis_server.query.planner.data_access import AccessPattern, reads_several
 from themis_server.query.planner.steps import Block
 from themis_server.query.planning import CACHED_CHARACTERS_MAX, Plan, Statement, plan_query
 from themis_server.query.routing import PredictedRouting, ShardedStore, targets_of
@@ -60,7 +60,9 @@ class QueryExecution:
         reads: tuple[int, ...] | None = None,
         explain: Callable[[], Explanation] | None = None,
         pattern: AccessPattern = AccessPattern.SET,
+        reads_several: bool = True,
     ) -> None:
+        self.reads_several = reads_several
         self.pattern = pattern
         self.rows = rows
         self.run = run
@@ -131,10 +133,17 @@ def execute_query(
         rows = checked_rows(read, run, plan.vector_searches, statement.params)
     else:
         rows = read()
+    several = reads_several(plan.block, plan.pattern)
     if profiler is not None:
         explain_profile = _explainer(statement, plan, run, store, profiler)
         return QueryExecution(
-            rows, run, run.stats, changes_data=changes_data, explain=explain_profile, pattern=plan.pattern
+            rows,
+            run,
+            run.stats,
+            changes_data=changes_data,
+            explain=explain_profile,
+            pattern=plan.pattern,
+            reads_several=several,
         )
     return QueryExecution(
         rows,
@@ -144,6 +153,7 @@ def execute_query(
         can_inline=plan.can_inline,
         reads=plan.depends_on,
         pattern=plan.pattern,
+        reads_several=several,
     )
 
 

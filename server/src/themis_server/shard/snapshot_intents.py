@@ -4,11 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from themis_server.shard.replica import Replica
 from themis_server.shard.snapshot_wire import OpenIntent
 from themis_server.statemachine.command import Resolve, encode_command, encode_entry
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.intents import load_intents, load_record
+from themis_server.statemachine.intents import is_committed, load_intents
 from themis_server.storage.engine import Overlay, Reader
+
+
+def intent_floors(replicas: Iterable[Replica]) -> dict[int, int]:
+    """Return a version for each shard, below which no later view has an intent that writes."""
+    # The version is read first, because intents are published before it.
+    return {
+        replica.group: min([replica.view.version + 1, *[one.version for one in replica.view.intents if one.written]])
+        for replica in replicas
+    }
 
 
 def find_open(view: Reader, groups: Iterable[int]) -> tuple[OpenIntent, ...]:
@@ -25,15 +35,7 @@ def find_open(view: Reader, groups: Iterable[int]) -> tuple[OpenIntent, ...]:
 
 def committed(view: Reader, intents: Iterable[OpenIntent]) -> tuple[OpenIntent, ...]:
     """Return the intents that are committed according to a view of their home shards."""
-    return tuple(
-        [
-            intent
-            for intent in intents
-            if (record := load_record(view, intent.home, intent.transaction)) is not None
-            and record.committed
-            and (intent.group, intent.version) in record.intents
-        ]
-    )
+    return tuple([one for one in intents if is_committed(view, one.home, one.transaction, one.group, one.version)])
 
 
 def resolved(view: Reader, intents: Iterable[OpenIntent]) -> dict[int, Overlay]:

@@ -40,6 +40,7 @@ from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import CorruptionError, Reader, ReadView, ViewLost, multi_get_in_order
+from themis_server.storage.overlaid_pages import OverlaidPages
 from themis_server.storage.pages import PagedReader
 from themis_server.storage.view_pages import ViewPages
 
@@ -87,7 +88,7 @@ class _OpenView:
     expiry: asyncio.TimerHandle
     ids: set[bytes]
     """Of all the snapshots that share the storage."""
-    resolved: dict[int, ViewPages] = field(default_factory=dict)
+    resolved: dict[int, OverlaidPages] = field(default_factory=dict)
     """The groups that have committed intents."""
 
 
@@ -140,7 +141,7 @@ class SnapshotViews:
     # Capturing
 
     def _hold(self, snapshot: bytes, step: Hold) -> SnapshotResult:
-        if len(self._views) - len(self._pins) + len(self.hold.holders) >= VIEWS_MAX:
+        if not step.is_for_worker and len(self._views) - len(self._pins) + len(self.hold.holders) >= VIEWS_MAX:
             raise ThemisServerError(
                 ErrorCode.TOO_MANY_REQUESTS,
                 f"a node already has {VIEWS_MAX} open snapshots, which is the limit; finish or close their cursors",
@@ -190,7 +191,7 @@ class SnapshotViews:
         with _reading():
             for group, state in snapshot_intents.resolved(view.storage, intents).items():
                 view.replicas[group] = view.replicas[group].reading_from(_ViewReader(state))
-                view.resolved[group] = ViewPages(view.storage, state)
+                view.resolved[group] = OverlaidPages(ViewPages(view.storage), state.pending)
 
     def _pin(self, view: _OpenView, pin: bytes, user: str) -> None:
         view.ids.add(pin)

@@ -16,6 +16,8 @@ class Hold(msgspec.Struct, array_like=True, frozen=True, tag="h"):
 
     origin: str
     groups: tuple[_Group, ...]
+    is_for_worker: bool = False
+    """Whether it is exempt from the limit of open snapshots, because the limits of queries and cursors bound it."""
 
 
 class Capture(msgspec.Struct, array_like=True, frozen=True, tag="c"):

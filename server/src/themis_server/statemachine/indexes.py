@@ -7,7 +7,7 @@ after a crash, a snapshot or a leader change.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from operator import itemgetter
 from typing import Any, Final, NamedTuple
 
@@ -119,13 +119,20 @@ class BackfillProgress(NamedTuple):
 class IndexMaintainer:
     """Maintains the secondary indexes of a shard."""
 
-    def __init__(self, shard: int, reader: Reader, *, legacy_geo: bool) -> None:
+    def __init__(
+        self, shard: int, reader: Reader, *, legacy_geo: bool, collections: Iterable[int] | None = None
+    ) -> None:
+        """With `collections`, it knows only their indexes."""
         self._shard = shard
         self._legacy_geo = legacy_geo
         self._layouts: dict[int, IndexLayout] = {}
         self._indexed: dict[int, _CollectionIndexes] = {}
-        for key, stored in reader.scan(*keys.indexes_range(shard)):
-            self._load_layout(int.from_bytes(key[-4:]), layouts.decode(stored))
+        if collections is None:
+            for key, stored in reader.scan(*keys.indexes_range(shard)):
+                self._load_layout(int.from_bytes(key[-4:]), layouts.decode(stored))
+        for collection in collections or ():
+            if (layout := reader.get(keys.indexes(shard, collection))) is not None:
+                self._load_layout(collection, layouts.decode(layout))
 
     def _load_layout(self, collection: int, layout: IndexLayout) -> None:
         self._layouts[collection] = layout

@@ -162,9 +162,9 @@ decode_intent = msgspec.msgpack.Decoder(StoredIntent).decode
 _decode_record = msgspec.msgpack.Decoder(TransactionRecord).decode
 
 
-def load_intents(reader: Reader, shard: int) -> Iterator[tuple[int, StoredIntent]]:
+def load_intents(reader: Reader, shard: int, version_min: int = 0) -> Iterator[tuple[int, StoredIntent]]:
     """Yield the unresolved intents of a shard with their versions, oldest first."""
-    for key, stored in reader.scan(*keys.intents_range(shard)):
+    for key, stored in reader.scan(keys.intent(shard, version_min), keys.intents_range(shard)[1]):
         yield int.from_bytes(key[-8:]), decode_intent(stored)
 
 
@@ -179,6 +179,12 @@ def load_record(reader: Reader | Overlay, shard: int, transaction: bytes) -> Tra
     """Return the record of a transaction from its home shard; None if it is undecided or has expired."""
     stored = reader.get(keys.transaction_record(shard, transaction))
     return None if stored is None else _decode_record(stored)
+
+
+def is_committed(reader: Reader, home: int, transaction: bytes, shard: int, version: int) -> bool:
+    """Whether the home shard has a commit record that covers an intent."""
+    record = load_record(reader, home, transaction)
+    return record is not None and record.committed and (shard, version) in record.intents
 
 
 def locks_of(command: Mutate | Prepare | Commit) -> Locks:

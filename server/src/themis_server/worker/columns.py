@@ -116,7 +116,7 @@ class ColumnProvider:
         try:
             with self._limit.lifted():  # the file outlives this query
                 if found.build_attributes:
-                    columns = self._build(found, collection, snapshot, progress)
+                    columns = self._build(found, collection, snapshot.stored, progress)
                 else:
                     columns = self._files.open(found.path)
         except CardinalityExceeded:
@@ -128,6 +128,8 @@ class ColumnProvider:
                 channel.send(LogWarning(f"cannot read the column file: {error}"))
             return None  # or a newer file has replaced it
         changed = () if found.build_attributes else found.changed
+        if unresolved := snapshot.unresolved_keys(collection):
+            changed = tuple({*changed, *unresolved})
         return MergedColumns(columns, wanted, changed, collection, snapshot, self._limit)
 
     def prefilter(

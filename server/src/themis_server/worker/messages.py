@@ -76,6 +76,7 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     """`shards` are those of the collections in this slot; None: of hashed ones."""
     scatters: bool = False
     """Whether it reads indexes by probes."""
+    reads_one_state: bool = False
     validates_reads: bool = False
     transaction: OpenTransaction | None = None
 
@@ -320,6 +321,12 @@ class ValidateSnapshot(msgspec.Struct, array_like=True, frozen=True, tag=18):
     number: int
 
 
+class OpenFallbackSnapshot(msgspec.Struct, array_like=True, frozen=True, tag=36):
+    """Have the node serve all reads from one state: the query's shards in it, or None if it cannot."""
+
+    number: int
+
+
 class SnapshotInfo(msgspec.Struct, array_like=True, frozen=True):
     """The readable shards. `installs` maps each shard's number to how often its state was replaced.
 
@@ -334,6 +341,8 @@ class SnapshotInfo(msgspec.Struct, array_like=True, frozen=True):
     """The epoch of the query's token table."""
     ranges_since: dict[int, int] = {}
     """The epoch of each shard's ranges in that table. A shard that has others in the snapshot is not readable."""
+    intent_floors: dict[int, int] = {}
+    """For a query that must see whole transactions: see `statemachine.committed_intents`."""
 
 
 class FindRing(msgspec.Struct, array_like=True, frozen=True, tag=35):
@@ -511,6 +520,7 @@ Request = (
     | EndScan
     | OpenSnapshot
     | ValidateSnapshot
+    | OpenFallbackSnapshot
     | FindRing
     | ColumnRequest
     | WatchSearchIndex

@@ -243,6 +243,7 @@ class _Execution:
             ColumnProvider(self._local.columns, channel, limit) if request.use_cache else None,
             SearchIndexProvider(self._local.indexes, channel, limit),
             slot=request.slot,
+            reads_one_state=request.reads_one_state,
             fragment_count=request.fragment_count,
             has_all_data=request.has_all_shards,
             runtime_s=request.runtime_s,
@@ -257,6 +258,7 @@ class _Execution:
             return
         execution = engine.execute_query(statement, store, now_ms=now_ms, random=Random(), spill=spill)
         self._is_planned = True
+        store.view.reads_several = execution.reads_several
         if execution.changes_data and request.transaction is None:
             store.prepare_to_write(request.memory_bytes_max)
         batches = Batcher(execution.rows, request.bytes_max)

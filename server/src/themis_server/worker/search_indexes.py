@@ -76,7 +76,8 @@ class SearchIndexProvider:
                 )
                 readers.put(key, reader)
                 try:
-                    return reader.update(state, snapshot)
+                    reader.update(state, snapshot.stored)
+                    return reader.with_changes(snapshot.unresolved_keys(collection), snapshot)
                 except OSError as error:
                     problem = str(error)
         channel.send(LogWarning(f"cannot read a search index: {problem}"))

@@ -58,6 +58,10 @@ class SegmentReader(Generic[T]):
         self._files, self._parts, self.cursor = files, parts, state.cursor
         return parts
 
+    def with_changes(self, changed: list[bytes], view: KeyReader) -> Sequence[Part[T]]:
+        """Return the index with some entities as they are in `view`, without remembering them."""
+        return self._follow(self._parts, len(self._parts), changed, view) if changed else self._parts
+
     def _open(self, paths: Sequence[str]) -> dict[str, Part[T]]:
         """Open the new files. A deleted row stays deleted, so only pairs with a new file need to be compared."""
         files: dict[str, Part[T]] = {}

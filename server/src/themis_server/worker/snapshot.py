@@ -10,7 +10,7 @@ All scans of a query see the same snapshot, until it writes.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import lru_cache, partial
 from pathlib import Path
 from typing import Final
@@ -19,9 +19,11 @@ import msgspec
 
 from themis_server._generated.placement import TokenTable
 from themis_server.security.data_keys import DataKeys
+from themis_server.statemachine.committed_intents import with_committed
 from themis_server.storage import keys, ownership
 from themis_server.storage.binding import PLAINTEXT, Binding
 from themis_server.storage.engine import EngineError
+from themis_server.storage.overlaid_pages import OverlaidPages
 from themis_server.storage.pages import PagedReader
 from themis_server.storage.placement import placement_hash, placement_key
 from themis_server.storage.read_only_instance import ReadOnlyInstance
@@ -67,6 +69,28 @@ class Snapshot:
         """The numbers of the readable shards; never empty."""
         self.columns = columns
         """The collections that may have column files."""
+        self._unresolved: tuple[Snapshot, OverlaidPages] | None = None
+
+    def with_committed(self, floors: Mapping[int, int]) -> Snapshot:
+        """Return the snapshot with whole transactions; see `statemachine.committed_intents`."""
+        state = with_committed(self._state, {shard: floors[shard] for shard in floors.keys() & self.shards})
+        if not isinstance(state, OverlaidPages):
+            return self
+        whole = Snapshot(state, self.shards, self.columns, self._placement)
+        whole._unresolved = self, state
+        return whole
+
+    @property
+    def stored(self) -> Snapshot:
+        """The snapshot without committed intents. No write log has their keys yet, so no derived file may have them."""
+        return self if self._unresolved is None else self._unresolved[0]
+
+    def unresolved_keys(self, collection: int) -> list[bytes]:
+        """Return the storage keys of the entities that differ in `stored`."""
+        if self._unresolved is None:
+            return []
+        changed_keys = self._unresolved[1].changed_keys
+        return [key for shard in sorted(self.shards) for key in changed_keys(*keys.entity_range(shard, collection))]
 
     def scan(self, collection: int, shard: int) -> Iterator[list[tuple[bytes, bytes]]]:
         """Read one shard of a collection as batches of (uuid, stored form)."""
@@ -143,7 +167,8 @@ class SnapshotSource:
                 channel.send(LogWarning(str(error)))
                 return None
             if has_caught_up:
-                return self._validate(state, info, channel)
+                snapshot = self._validate(state, info, channel)
+                return snapshot and snapshot.with_committed(info.intent_floors)
         channel.send(LogWarning(f"the data files changed too fast to open a snapshot in {_ATTEMPTS_MAX} attempts"))
         return None
 

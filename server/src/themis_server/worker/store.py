@@ -42,7 +42,6 @@ from themis_server.query.store import (
 )
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.values.relevance import RelevanceFormula
-from themis_server.storage.placement import slot_of
 from themis_server.worker import replies
 from themis_server.worker.backoff import Backoff
 from themis_server.worker.channel import Channel
@@ -61,9 +60,9 @@ from themis_server.worker.messages import (
     ReadPoints,
     Request,
     RoutingRequest,
-    ShardsRequest,
 )
 from themis_server.worker.neighbor_search import NeighborSearch
+from themis_server.worker.query_view import QueryView
 from themis_server.worker.read_progress import reporting_to
 from themis_server.worker.remote_scan import RemoteScan
 from themis_server.worker.routed_lookups import RoutedLookups
@@ -111,6 +110,7 @@ class NodeStore:
         indexes: SearchIndexProvider | None = None,
         *,
         slot: int | None = None,
+        reads_one_state: bool = False,
         fragment_count: int = 1,
         has_all_data: bool = False,
         runtime_s: float = math.inf,
@@ -127,6 +127,7 @@ class NodeStore:
             columns: provides column files; None disables them.
             indexes: provides vector and full-text indexes; None disables them.
             slot: that of the collections in `shards`; None if they are hashed.
+            reads_one_state: whether all reads must see the same state.
             fragment_count: the number of nodes on which the query's fragments would run.
             has_all_data: whether this node has a replica of every shard.
             runtime_s: the remaining time limit of the query.
@@ -146,14 +147,11 @@ class NodeStore:
         """The query's value of `DATE_NOW()`, which its fragments share."""
         self.has_all_data = has_all_data
         self._channel = channel
-        self._shards = {slot: shards}
-        self._open_snapshot = open_snapshot
+        self.view = QueryView(channel, shards, slot, open_snapshot, reads_one_state=reads_one_state)
         self._columns = columns
         self._indexes = indexes
         self._scanned_attributes: dict[int, Sequence[str]] = {}
         """Collection id -> the attributes that its scan reads."""
-        self._snapshot: Snapshot | None = None
-        self._has_snapshot = False
         self._collections: dict[tuple[str, str], Collection | None] = {}
         self._progress = reporting_to(channel, self._collections.values(), self._backoff, runtime_per_write_s)
 
@@ -178,8 +176,8 @@ class NodeStore:
 
     def owners(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[int]:
         """Return the shard number of each entity that a search index has found."""
-        assert self._snapshot is not None
-        return self._snapshot.owners(collection.id, uuids)
+        assert self.view.snapshot is not None
+        return self.view.snapshot.owners(collection.id, uuids)
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
         """Find a collection by name; the result is cached for the query."""
@@ -219,26 +217,24 @@ class NodeStore:
         if names is not None and self._columns is not None:
             self._columns.report_scan(collection.id, names, rows)
 
-    def _shards_of(self, collection: Collection) -> Sequence[int]:
-        if (slot := slot_of(collection.id)) not in self._shards:
-            self._shards[slot] = replies.NUMBERS.decode(
-                self._call(ShardsRequest(self._channel.next_number(), collection.id))
-            )
-        return self._shards[slot]
-
     def _get_snapshot(self) -> Snapshot | None:
-        if not self._has_snapshot:
-            self._snapshot, self._has_snapshot = self._open_snapshot(), True
-        if self._snapshot is not None:
-            self._snapshot.indexes.keys_max, self._snapshot.indexes.progress = self._keys_max, self._progress
-        return self._snapshot
+        if (snapshot := self.view.open()) is not None:
+            snapshot.indexes.keys_max, snapshot.indexes.progress = self._keys_max, self._progress
+        return snapshot
+
+    def _lookup_snapshot(self, collection: Collection) -> Snapshot | None:
+        """Return the snapshot if lookups and counts must use it. It may predate the conversion of the namespace."""
+        if not self.view.serves_lookups or collection.id <= 0:
+            return None
+        is_converted = collection.namespace == self.namespace and not self.view.has_own_placement(collection)
+        return None if is_converted else self._complete_snapshot(collection)
 
     def _complete_snapshot(self, collection: Collection) -> Snapshot | None:
         """Return the snapshot if it has every shard of a collection, as index reads require; None: scan instead.
 
         A dropped collection looks empty in the snapshot, and only a scan reports the drop.
         """
-        snapshot, shards = self._get_snapshot(), self._shards_of(collection)
+        snapshot, shards = self._get_snapshot(), self.view.shards_of(collection)
         if snapshot is None or not snapshot.shards.issuperset(shards) or snapshot.is_dropped(collection.id):
             return None
         return snapshot
@@ -252,7 +248,7 @@ class NodeStore:
         """Scan the snapshot's shards with `local`, and the others through the node, converting pages with `remote`."""
         snapshot = self._get_snapshot()
         shards = frozenset[int]() if snapshot is None else snapshot.shards
-        remote_shards = [shard for shard in self._shards_of(collection) if shard not in shards]
+        remote_shards = [shard for shard in self.view.shards_of(collection) if shard not in shards]
         with closing(RemoteScan(self._channel, collection.id, sorted(remote_shards))) as scan:
             for shard in sorted({*shards, *remote_shards}):  # the order of index reads, wherever shards are
                 if snapshot is not None and shard in shards:
@@ -283,7 +279,7 @@ class NodeStore:
         """Read the entities with index entries in `spans`; None: scan instead."""
         snapshot = self._get_snapshot()
         local_shards = frozenset[int]() if snapshot is None else snapshot.shards
-        remote_shards = tuple([shard for shard in self._shards_of(collection) if shard not in local_shards])
+        remote_shards = tuple([shard for shard in self.view.shards_of(collection) if shard not in local_shards])
         if snapshot is not None and not remote_shards:
             if covered:
                 return snapshot.indexes.lookup_covered(collection.id, index, spans, part_max)
@@ -356,8 +352,12 @@ class NodeStore:
 
     def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
         """Read a unique or global index, in the snapshot if the query already has one or makes many lookups."""
-        is_local = self.has_all_data and (self._has_snapshot or self._routed.requests >= _FETCHES_PER_SNAPSHOT)
-        return self._routed.lookup(collection, lookup, self._complete_snapshot(collection) if is_local else None)
+        self.view.reads_several |= not lookup.is_one_read
+        if self._lookup_snapshot(collection) is not None:
+            return None  # with whole transactions, the local indexes miss no value that moves
+        is_local = self.has_all_data and (self.view.is_open or self._routed.requests >= _FETCHES_PER_SNAPSHOT)
+        found = self._routed.lookup(collection, lookup, self._complete_snapshot(collection) if is_local else None)
+        return None if found is not None and found.has_fetched and self.view.reads_one_state else found
 
     def vector_search(
         self, collection: Collection, query: VectorQuery
@@ -395,7 +395,7 @@ class NodeStore:
     ) -> tuple[Sequence[Part[Any]], Snapshot] | None:
         if self._indexes is None:
             return None
-        if not self._has_snapshot:
+        if not self.view.is_open:
             self._indexes.watch(kind, collection.id, names)
         snapshot = self._complete_snapshot(collection)
         if snapshot is None or (parts := self._indexes.find(kind, collection.id, names, snapshot)) is None:
@@ -404,12 +404,20 @@ class NodeStore:
 
     def probe(self, probes: Sequence[Probe], bytes_max: int) -> Sequence[Matches]:
         """Run probes in one round."""
+        if self.view.reads_one_state:
+            self.view.open()  # the node then serves them from one state
         found = replies.MATCHES.decode(self._call(ProbeRequest(self._channel.next_number(), tuple(probes), bytes_max)))
         self._progress.add(sum([len(one.keys) + one.rejected for one in found]))
         return found
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read entities by their uuids."""
+        snapshot = self._lookup_snapshot(collection) if uuids else None
+        found = None if snapshot is None else snapshot.fetch(collection.id, uuids)
+        self._progress.add(len(uuids))
+        return self._fetch_from_node(collection, uuids) if found is None else found
+
+    def _fetch_from_node(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         channel = self._channel
 
         def ask(batch: Sequence[bytes]) -> tuple[Sequence[bytes], int]:
@@ -422,7 +430,6 @@ class NodeStore:
             while len(part) < len(batch):  # they did not fit one reply
                 part += replies.FETCHED.decode(channel.wait_reply(ask(batch[len(part) :])[1]))
             found += part
-        self._progress.add(len(found))
         return found
 
     def fetch_as_scanned(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
@@ -430,12 +437,14 @@ class NodeStore:
         self._fetches += 1
         if self.has_all_data and not self._fetches % _FETCHES_PER_SNAPSHOT:
             self._get_snapshot()
-        snapshot = self._snapshot if self._has_snapshot and uuids else None
+        snapshot = self.view.snapshot if self.view.is_open and uuids else None
         found = None if snapshot is None else snapshot.fetch(collection.id, uuids)
         return self.fetch(collection, uuids) if found is None else found
 
     def count(self, collection: Collection) -> int:
         """Count the entities of a collection."""
+        if (snapshot := self._lookup_snapshot(collection)) is not None:
+            return snapshot.indexes.document_count(collection.id)
         return replies.NUMBER.decode(self._call(CountEntities(self._channel.next_number(), collection)))
 
     def estimate_count(self, collection: Collection) -> int:
@@ -457,7 +466,7 @@ class NodeStore:
         self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
     ) -> Sequence[WriteOutcome]:
         """Apply writes in order."""
-        self._has_snapshot = False  # later reads must include these writes
+        self.view.is_open = self.view.reads_one_state = False  # later reads must include these writes
         if not collection.id:
             self._collections.clear()  # the write creates the collection
         number = self._channel.next_number()
@@ -493,6 +502,7 @@ class NodeStore:
         )
         result = replies.COMMIT_RESULT.decode(self._call(CommitRequest(self._channel.next_number(), request)))
         if result.status is CommitStatus.COMMITTED and not is_dry_run:
+            self.view.reads_one_state = False
             self._backoff.reset(len(operations) * self._runtime_per_write_s)
         return result
 
@@ -572,7 +582,7 @@ class NodeStore:
         self._call(LockRelease(self._channel.next_number()))
 
     def _refresh(self) -> None:
-        self._has_snapshot = False
+        self.view.is_open = False
         self._collections = {name: found for name, found in self._collections.items() if found is not None}
         self._call(RefreshRequest(self._channel.next_number()))
 

@@ -14,8 +14,9 @@ from typing import Any
 import pytest
 
 from server.tests.integration.isolation import scripts
-from server.tests.integration.isolation.scripts import ROWS, Interface, Script, Step
+from server.tests.integration.isolation.scripts import GATES, ROWS, Interface, Script, Step
 from themis import AsyncThemisClient
+from themis_server.coordinator.data_service import QueryDataService
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.recovery import TransactionRecovery
@@ -69,6 +70,17 @@ class Schedule:
         self._commands: dict[type, Gate] = {}
         self._blocked = asyncio.Event()
         self._intercept(monkeypatch)
+
+    def pause_at_resolution(self, monkeypatch: pytest.MonkeyPatch) -> None:
+        """Pause a query when it resolves `GATES`, because one that reads a single state asks for no document."""
+        find = QueryDataService._find
+
+        async def delayed_find(service, request):
+            if request.name == GATES:
+                await [*self._lookups.values()][-1].pass_through()
+            return await find(service, request)
+
+        monkeypatch.setattr(QueryDataService, "_find", delayed_find)
 
     async def writer(self, *steps: Step) -> Party:
         """Run a script until it pauses, waits for a write intent, or ends."""

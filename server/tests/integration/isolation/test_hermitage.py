@@ -24,6 +24,7 @@ from server.tests.unit.inprocess import uuid
 from themis import AsyncThemisClient
 from themis.placement import TokenTable
 from themis_server.config import Config
+from themis_server.gateway.read_session import ReadSession
 from themis_server.node.lifecycle import Node
 from themis_server.statemachine.command import Commit
 from tools import tree
@@ -73,7 +74,7 @@ async def row_keys(db):
     return dict(zip((1, 2, 3, 4), list(by_shard.values())[:4], strict=True))
 
 
-async def occurs(scenario, endpoint, writers, readers):
+async def occurs(scenario, endpoint, writers, readers, *, as_in_a_cluster=True):
     # Without a session, an eventual read does not wait for what the other parties wrote through this client.
     async with AsyncThemisClient(endpoint, next(_namespaces), model="document", sessions=False) as db:
         keys = await row_keys(db)
@@ -81,8 +82,13 @@ async def occurs(scenario, endpoint, writers, readers):
         for name in (GATES, LOG):
             await db.create_collection(name, "document")
         with pytest.MonkeyPatch.context() as monkeypatch:
+            schedule = Schedule(db, keys, writers, readers, monkeypatch)
+            if as_in_a_cluster:
+                monkeypatch.setattr(ReadSession, "reads_one_state", False)
+            else:
+                schedule.pause_at_resolution(monkeypatch)
             async with asyncio.timeout(60):
-                return await scenario(Schedule(db, keys, writers, readers, monkeypatch))
+                return await scenario(schedule)
 
 
 async def test_the_table_has_every_anomaly_and_interface():
@@ -99,6 +105,14 @@ async def test_an_anomaly_occurs_exactly_where_the_manual_says(anomaly, column, 
     writers, readers = WRITING.get(column, scripts.transaction), {**WRITING, **READING}[column]
     provoked = [one.__name__ for one in SCENARIOS[anomaly] if await occurs(one, endpoint, writers, readers)]
     assert cell == ("**yes**" if provoked else "no"), provoked
+
+
+@pytest.mark.parametrize("column", ["`strong`", "AQL write"])
+@pytest.mark.parametrize("anomaly", ["OTV", "PMP", "G-single"])
+async def test_a_statement_on_a_single_node_reads_one_state(anomaly, column, endpoint):
+    writers, readers = WRITING.get(column, scripts.transaction), {**WRITING, **READING}[column]
+    for scenario in SCENARIOS[anomaly]:
+        assert not await occurs(scenario, endpoint, writers, readers, as_in_a_cluster=False), scenario.__name__
 
 
 @pytest.mark.parametrize(

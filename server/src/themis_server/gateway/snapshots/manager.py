@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Coroutine
+from collections.abc import AsyncIterator, Coroutine, Sequence
 from contextlib import asynccontextmanager, suppress
 from typing import Any, Final
 
@@ -22,6 +22,7 @@ from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.snapshot_views import VIEW_IDLE_S
 from themis_server.shard.snapshot_wire import Release, Renew
 from themis_server.storage.ownership import FIRST_EPOCH
+from themis_server.storage.placement import slot_key
 
 _RETRY_S: Final = 0.02
 _RENEWALS: Final = 4
@@ -58,6 +59,19 @@ class Snapshots:
         self._pacer = Pacer()
         self._obstacle = ""
         """Why the last round failed, if it did."""
+        self._is_for_worker = False
+        self._slot: int | None = None
+        self._collections: Sequence[int] = ()
+
+    def for_worker(self, slot: int | None, collections: Sequence[int]) -> Snapshots:
+        """Return a source of snapshots for a query that has not asked for one, and so must not fail on their limit.
+
+        With a `slot` they have only its shard, and depend on no other. `collections` are those in the slot.
+        """
+        source = Snapshots(self._router, self._shards, timeout_s=self._timeout_s)
+        source._tasks, source._pacer = self._tasks, self._pacer
+        source._is_for_worker, source._slot, source._collections = True, slot, collections
+        return source
 
     @asynccontextmanager
     async def open(self) -> AsyncIterator[Snapshot]:
@@ -138,7 +152,7 @@ class Snapshots:
         shards, now_s = self._shards, asyncio.get_running_loop().time
         # Dead nodes, elections and cutovers are waited for here, where no write is held.
         topology, shard_map, leaders = await repeat_after_moves(self._find_leaders)
-        current, began_s = Round(shards.routing, leaders, topology), now_s()
+        current, began_s = Round(shards.routing, leaders, topology, is_for_worker=self._is_for_worker), now_s()
         leases: set[Lease] = set()
         unused = asyncio.Event()
         try:
@@ -161,6 +175,10 @@ class Snapshots:
     async def _find_leaders(self) -> tuple[Topology, ShardMap, dict[int, str]]:
         routing = self._shards.routing
         topology, shard_map = routing.topology.current, routing.topology.shard_map
+        if self._slot is not None:
+            # The commit record of an intent may be in another shard, so those that exist by now are waited for.
+            place = routing.placement(shard_map.owner(slot_key(self._slot)))
+            return topology, shard_map, await self._shards.leaders([place], self._collections)
         # A shard that has given all its keys away still has change events and commit records.
         places = [
             routing.placement(shard.shard_id)

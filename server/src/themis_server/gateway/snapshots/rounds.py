@@ -50,10 +50,13 @@ _CALL_S: Final = 5.0
 class Round:
     """The steps of one snapshot, on the nodes that were found to lead the shards."""
 
-    def __init__(self, routing: Routing, leaders: Mapping[int, str], topology: Topology) -> None:
+    def __init__(
+        self, routing: Routing, leaders: Mapping[int, str], topology: Topology, *, is_for_worker: bool = False
+    ) -> None:
         """`leaders` has the node of every group that has or had keys in `topology`."""
         self._ranges_since = {shard.group: shard.ranges_since for shard in topology.shards}
         self._routing = routing
+        self._is_for_worker = is_for_worker
         self.ref = SnapshotRef(secrets.token_bytes(_ID_BYTES), dict(leaders), topology.tokens_since)
         self._groups: dict[str, list[int]] = {}
         for group, node_id in leaders.items():
@@ -68,7 +71,7 @@ class Round:
             ThemisServerError: `Rejected` if another round may succeed.
         """
         me = self._routing.me
-        holds = {node_id: Hold(me, tuple(groups)) for node_id, groups in self._groups.items()}
+        holds = {node_id: Hold(me, tuple(groups), self._is_for_worker) for node_id, groups in self._groups.items()}
         self.origins = max(held.origins for held in await self._call_all(holds, HOLD_MAX_S))
         captured = await self._call_all(dict.fromkeys(self._groups, Capture()), _CALL_S)
         shards = [shard for result in captured for shard in result.shards]

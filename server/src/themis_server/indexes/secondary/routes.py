@@ -90,6 +90,11 @@ class RoutedLookup(msgspec.Struct, frozen=True, array_like=True, cache_hash=True
         """Whether it finds the document that has one unique value."""
         return self.route.is_unique and len(self.keys) == 1 and self.needs != "count"
 
+    @property
+    def is_one_read(self) -> bool:
+        """Whether one read in one shard decides it. Ordered lookups and counts may be followed by others."""
+        return self.is_of_one_claim or (len(set(self.keys)) == 1 and self.order is None and self.needs != "count")
+
 
 class RoutedMatches(msgspec.Struct, frozen=True, array_like=True):
     """The documents, in scan order; or only their `count`."""
@@ -101,6 +106,8 @@ class RoutedMatches(msgspec.Struct, frozen=True, array_like=True):
     """The collection id of the claims that were read."""
     is_merged: bool = False
     """Whether several shards had matching copies."""
+    has_fetched: bool = False
+    """Whether documents were read after their partial copies, and so may be newer than the others."""
 
 
 _decode_holder: Final = msgspec.json.Decoder(Holder).decode

@@ -1,0 +1,58 @@
+"""Keeps a query in one state when its worker cannot read all of its shards from this node's files.
+
+That happens on a node without the shard of a colocated namespace, during a move, or behind a write intent that lasts.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.probe_session import run_probes
+from themis_server.gateway.read_session import ReadSession
+from themis_server.gateway.snapshots.manager import Lease
+from themis_server.query.scatter.probes import Matches, Probe
+
+
+class FallbackSnapshot:
+    """Chooses the session for each read that a worker makes through the node. Event loop only."""
+
+    def __init__(self, gateway: Gateway, live: ReadSession) -> None:
+        self._gateway = gateway
+        self._live = self._current = live
+        self._lease: Lease | None = None
+
+    async def open(self, namespace: str) -> None:
+        """Serve the reads of the query's shards from a new snapshot, by its shard map; raises `ThemisServerError`."""
+        live = self._live
+        self.release()
+        known = self._gateway.catalog_sync.catalog.collections.get(namespace, {})
+        collections = [one.id for one in known.values()]
+        self._lease = await self._gateway.snapshots.for_worker(live.slot, collections).acquire()
+        snapshot = self._lease.snapshot
+        live.route_by(snapshot.shard_map)
+        self._current = self._gateway.read_session(snapshot.consistency, 0, live.context.principal, live.slot)
+        self._current.provenance, self._current.trace = live.provenance, live.trace
+
+    def release(self) -> None:
+        """Read the latest state again."""
+        if self._lease is not None:
+            self._lease.release()
+        self._lease, self._current = None, self._live
+
+    def reads_of(self, collection: int) -> ReadSession:
+        """Return the session that reads a collection."""
+        return self._current if self._live.covers(collection) else self._live
+
+    async def probe(self, probes: Sequence[Probe], bytes_max: int) -> list[Matches]:
+        """Run each probe in the session of its collection."""
+        if self._lease is None:
+            return await run_probes(self._live, self._gateway.routed, probes, bytes_max)
+        by_session: dict[ReadSession, list[Probe]] = {}
+        for probe in probes:
+            collection = probe.collection if isinstance(probe.collection, int) else probe.collection.id
+            by_session.setdefault(self.reads_of(collection), []).append(probe)
+        results: dict[Probe, Matches] = {}
+        for reads, some in by_session.items():
+            results.update(zip(some, await run_probes(reads, self._gateway.routed, some, bytes_max), strict=True))
+        return [results[probe] for probe in probes]
