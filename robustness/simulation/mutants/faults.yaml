@@ -328,7 +328,7 @@
 - name: index written above its cursor
   about: While an index is built, writes put entries of documents into it that the build has not reached.
   changes:
-    - function: themis_server.statemachine.indexes:IndexMaintainer.on_change
+    - function: themis_server.statemachine.indexes:IndexMaintainer._write_entries
       old: "affected = [active for active in indexes if uuid < active.built.cursor]"
       new: affected = indexes
   caught_by: [indexes match the documents]

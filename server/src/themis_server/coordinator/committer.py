@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import secrets
-from collections.abc import Callable, Container, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from functools import partial
+from operator import attrgetter
 from typing import Final, NamedTuple
 
 import msgspec
@@ -26,8 +27,9 @@ from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedNam
 from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet
+from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.reservations import LeaseTerms
-from themis_server.gateway.transactions.service import Options, Report, is_conflict
+from themis_server.gateway.transactions.service import Options, is_conflict
 from themis_server.gateway.transactions.tokens import ReservationToken
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction
 from themis_server.gateway.write import Applied, WriteOptions
@@ -72,6 +74,8 @@ _RETRIED: Final = {
 """Errors after which nothing is written, and the worker decides how to go on."""
 _LEASE_MS_PER_S: Final = 4000
 """Locks last four times as long as the previous evaluation took."""
+_collection_of: Final = attrgetter("collection")
+_STORED: Final = (Status.CREATED, Status.REPLACED)
 
 DocumentCheck = Callable[[bytes], None]
 """Raises `ThemisServerError` for JSON that may not be stored."""
@@ -207,8 +211,8 @@ class Committer:
         """
         try:
             await self._check_documents(request.writes)
-            missing = {write.collection for write in request.writes if write.collection <= 0}
-            creates = any([not self._exists(request.collections[number]) for number in missing])
+            used = set(map(_collection_of, request.writes))
+            creates = any([not self._exists(request.collections[number]) for number in used if number <= 0])
             if creates or request.is_dry_run:  # a commit that fails must leave no new collection behind
                 result = await self._dry_run(request, provenance)
                 if request.is_dry_run or result.status is not CommitStatus.COMMITTED:
@@ -226,13 +230,15 @@ class Committer:
         if request.is_observed and self._misses_defaults(items):
             return CommitResult(CommitStatus.SCHEMA_CHANGED)
         report = await self._run(request, items, provenance)
-        match report.results:
+        if report.replayed or report.is_success:
+            return CommitResult(
+                CommitStatus.REPLAYED if report.replayed else CommitStatus.COMMITTED, _versions(report.outcomes)
+            )
+        match results := report.results:
             case [ThemisServerError() as error] if request.is_part and not (request.is_dry_run or self._is_closed):
                 result = await self._gateway.cascades.delete(items[0], error, provenance, self._keeps_waiting)
-                if result is None:
-                    return CommitResult(CommitStatus.CONFLICT)
-                report = report._replace(results=[result])
-        return _result(report)
+                return CommitResult(CommitStatus.CONFLICT) if result is None else _result([result])
+        return _result(results)
 
     def _keeps_waiting(self, documents: int) -> bool:
         if not self._is_closed:
@@ -271,14 +277,14 @@ class Committer:
         written = {write.collection for write in request.writes if write.op != WriteOp.CHECK}
         handles: dict[int, CollectionHandle] = {}
         # Existing collections first, so that none is created if one of them is gone.
-        for number in sorted({write.collection for write in request.writes}, reverse=True):
+        for number in sorted(set(map(_collection_of, request.writes)), reverse=True):
             action = Action.WRITE if number in written else Action.READ
             handles[number] = await self.resolve(request.collections[number], action)
         return [Item.bound(handles[write.collection], write) for write in request.writes]
 
     def _misses_defaults(self, items: Sequence[Item]) -> bool:
         """Whether the query has seen its documents without the defaults of their current schema."""
-        written = {handle.collection.id: handle.collection for handle, write in items if write.op == WriteOp.PUT}
+        written = {item.write.collection: item.handle.collection for item in items if item.write.document}
         if all([_enforced_revision(one) in (0, self._schemas.get(one.id)) for one in written.values()]):
             return False
         self._schemas.clear()
@@ -313,7 +319,7 @@ class Committer:
         if request.is_part:
             options = options._replace(idempotency_key=self._part_key())
             report = await self._service.run(context, items, options, provenance, locked)
-            return report._replace(replayed=False)  # only an attempt of this very call can have used the key
+            return msgspec.structs.replace(report, replayed=False)  # only this very call can have used the key
         self._set_time_limit(None)
         self.is_in_doubt = True
         try:
@@ -323,7 +329,7 @@ class Committer:
             raise
         else:
             self.is_in_doubt = False
-            self.is_committed = not report.replayed and all(map(_has_succeeded, report.results))
+            self.is_committed = not report.replayed and (report.is_success or all(map(_has_succeeded, report.results)))
             return report
         finally:
             if not self.is_committed:
@@ -411,7 +417,8 @@ class Committer:
 
 def _refuse_written_series(items: Sequence[Item], series: Container[int]) -> None:
     """Reading their points again would wait for the commit's own intents."""
-    for handle, write in items:
+    for item in items:
+        handle, write = item.handle, item.write
         if write.op != WriteOp.CHECK and handle.collection.id in series:
             detail = (
                 f"an atomic query cannot validate POINTS() of {handle.collection.name}, which it also writes; "
@@ -433,7 +440,8 @@ def _is_too_large(result: Applied | ThemisServerError) -> bool:
 def _placeholders(items: Sequence[Item], positions: Mapping[int, int]) -> Placeholders:
     """Return those that the documents may hold; raises schema_changed if a new unique index would claim one."""
     placeholders = Placeholders({b"%d" % number: items[at].entity_key for number, at in positions.items()})
-    for handle, write in items:
+    for item in items:
+        handle, write = item.handle, item.write
         unique = list(map(constraint_fields, handle.collection.constraining_indexes))
         if placeholders.entities_in(write.document) and placeholders.entities_in(
             constrained_values(write.document, unique)
@@ -454,25 +462,23 @@ def _has_succeeded(result: Applied | ThemisServerError) -> bool:
     return result.outcome.status in SUCCEEDED or is_cascaded_insert
 
 
-def _version(outcome: Outcome) -> int:
-    return outcome.version if outcome.status in (Status.CREATED, Status.REPLACED) else 0
+def _versions(outcomes: Iterable[Outcome]) -> list[int]:
+    return [version if status in _STORED else 0 for status, version in outcomes]
 
 
-def _result(report: Report) -> CommitResult:
-    """Translate a report. A conflict comes first, since any other failure may be due to the outdated read."""
-    if report.replayed:
-        return CommitResult(CommitStatus.REPLAYED, [_version(outcome) for outcome in report.recorded])
-    outcomes = {at: result.outcome for at, result in enumerate(report.results) if isinstance(result, Applied)}
+def _result(results: Sequence[Applied | ThemisServerError]) -> CommitResult:
+    """Translate results. A conflict comes first, since any other failure may be due to the outdated read."""
+    outcomes = {at: result.outcome for at, result in enumerate(results) if isinstance(result, Applied)}
     if changed := [at for at, outcome in outcomes.items() if is_conflict(outcome)]:
         return CommitResult(CommitStatus.CONFLICT, changed=changed)
     refusals = {}
-    for at, result in enumerate(report.results):
+    for at, result in enumerate(results):
         if isinstance(result, ThemisServerError):
             if (refusal := _refusal_of(result)) is None:
                 raise result
             refusals[at] = refusal
     if refusals:
         return CommitResult(CommitStatus.REFUSED, refusals=refusals)
-    if not all(map(_has_succeeded, report.results)):  # only a cascade can fail otherwise
+    if not all(map(_has_succeeded, results)):  # only a cascade can fail otherwise
         raise ThemisServerError(ErrorCode.DOCUMENT_TOO_LARGE, "a foreign key would make a document too large")
-    return CommitResult(CommitStatus.COMMITTED, [_version(outcome) for outcome in outcomes.values()])
+    return CommitResult(CommitStatus.COMMITTED, _versions(outcomes.values()))

@@ -11,6 +11,7 @@ stopped completely can be restarted on any later release.
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import lru_cache
 
 from themis_server.statemachine.rules import FIRST, SINCE
 
@@ -23,6 +24,7 @@ def compatible(ours: str, theirs: str) -> bool:
     return first[0] == second[0] and abs(first[1] - second[1]) <= 1
 
 
+@lru_cache(maxsize=256)
 def at_least(release: str, minimum: str) -> bool:
     """Return whether a release is `minimum` or newer; an unparsable release is older than any other."""
     return (_numbers(release) or (0, 0)) >= (_numbers(minimum) or (0, 0))

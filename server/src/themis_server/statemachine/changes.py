@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple, Protocol
+from collections.abc import Sequence
+from typing import Protocol
+
+import msgspec
 
 from themis_server.statemachine.command import Write
 from themis_server.storage.engine import Overlay
 
 
-class EntityChange(NamedTuple):
+class EntityChange(msgspec.Struct, frozen=True, gc=False):
     """An entity's stored form before and after a write (None: it does not exist)."""
 
     write: Write
+    key: bytes
+    """The storage key of the entity."""
     before: bytes | None
     after: bytes | None
     version: int
@@ -23,16 +28,8 @@ class EntityChange(NamedTuple):
 class ChangeListener(Protocol):
     """Maintains derived data in the same atomic write batch as the change."""
 
-    def on_change(self, change: EntityChange, overlay: Overlay) -> None:
-        """Handle one change."""
-        ...
-
-    def flush(self, overlay: Overlay) -> None:
-        """Add buffered updates to the batch. Called after the last change of a command."""
-        ...
-
-    def rollback(self) -> None:
-        """Discard the changes since the last `flush`: the command failed and its writes are rolled back."""
+    def on_changes(self, changes: Sequence[EntityChange], overlay: Overlay) -> None:
+        """Handle the changes of a command that has succeeded, in order."""
         ...
 
     def drop(self, collection: int, version: int, overlay: Overlay) -> None:

@@ -11,6 +11,7 @@ empty or has been measured (`shard.size_backfill`).
 from __future__ import annotations
 
 import struct
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from themis_server.statemachine.changes import EntityChange
@@ -52,6 +53,11 @@ class _MutableStats:
         self.key = key
         self.entities, self.version, self.size_bytes, self.is_complete = decode(stored)
 
+    def store(self, overlay: Overlay) -> None:
+        if not self.entities:
+            self.size_bytes, self.is_complete = 0, True
+        overlay.pending[self.key] = _RECORD.pack(self.entities, self.version, self.size_bytes, self.is_complete)
+
 
 class StatsMaintainer:
     """Maintains the collection statistics of a shard, and caches those that writes have used."""
@@ -59,39 +65,34 @@ class StatsMaintainer:
     def __init__(self, shard: int) -> None:
         self._shard = shard
         self._cache: dict[int, _MutableStats] = {}
-        self._changed: dict[int, _MutableStats] = {}
 
-    def on_change(self, change: EntityChange, overlay: Overlay) -> None:
-        """Account for an insert, an update or a delete."""
-        write, before, after, version = change
-        stats = self._cache.get(write.collection)
-        if stats is None:
-            key = keys.count(self._shard, write.collection)
-            stats = self._cache[write.collection] = _MutableStats(key, overlay.get(key))
-        stats.version = version
-        if before is not None:
-            stats.entities -= 1
-            stats.size_bytes -= len(before)
-        if after is not None:
-            stats.entities += 1
-            stats.size_bytes += len(after)
-        self._changed[write.collection] = stats
+    def on_changes(self, changes: Sequence[EntityChange], overlay: Overlay) -> None:
+        """Account for inserts, updates and deletes."""
+        changed = {}
+        for change in changes:
+            collection = change.write.collection
+            stats = changed[collection] = self._cache.get(collection) or self._load(collection, overlay)
+            stats.version = change.version
+            if change.before is None:
+                stats.entities += 1
+            if change.after is None:
+                stats.entities -= 1
+            stats.size_bytes += len(change.after or b"") - len(change.before or b"")
+        for stats in changed.values():
+            stats.store(overlay)
 
     def add(self, collection: int, entities: int, size_bytes: int, version: int, overlay: Overlay) -> None:
-        """Account for the rows of a range that the shard adopts, or (negative) releases; `flush` must follow."""
-        key = keys.count(self._shard, collection)
-        stats = self._changed[collection] = self._cache.setdefault(collection, _MutableStats(key, overlay.get(key)))
+        """Account for the rows of a range that the shard adopts, or (negative) releases."""
+        stats = self._cache.get(collection) or self._load(collection, overlay)
         stats.entities += entities
         stats.size_bytes += size_bytes
         stats.version = version
+        stats.store(overlay)
 
-    def flush(self, overlay: Overlay) -> None:
-        """Store the statistics that have changed."""
-        for stats in self._changed.values():
-            if not stats.entities:
-                stats.size_bytes, stats.is_complete = 0, True
-            overlay.put(stats.key, _RECORD.pack(stats.entities, stats.version, stats.size_bytes, stats.is_complete))
-        self._changed.clear()
+    def _load(self, collection: int, overlay: Overlay) -> _MutableStats:
+        key = keys.count(self._shard, collection)
+        stats = self._cache[collection] = _MutableStats(key, overlay.get(key))
+        return stats
 
     def add_initial_size(self, collection: int, size_bytes: int, overlay: Overlay) -> None:
         """Add the size that a collection had before sizes were tracked, unless it is already included."""
@@ -100,12 +101,6 @@ class StatsMaintainer:
         if not stats.is_complete:
             self._cache.pop(collection, None)
             overlay.put(key, _RECORD.pack(stats.entities, stats.version, stats.size_bytes + size_bytes, True))
-
-    def rollback(self) -> None:
-        """Revert to the stored statistics."""
-        for collection in self._changed:
-            del self._cache[collection]
-        self._changed.clear()
 
     def drop(self, collection: int, version: int, overlay: Overlay) -> None:
         """Record that the collection is empty as of this version."""

@@ -396,8 +396,7 @@ class DataMachine:
             outcome = self._entities.write(write, proposed, command.document_bytes_max, attempt)
             if outcome.status not in SUCCEEDED:
                 self.state.last_version = last_version
-                for listener in self._entities.listeners:
-                    listener.rollback()
+                self._entities.discard()
                 if outcome.version > last_version:  # that version came from a rolled-back write
                     outcome = outcome._replace(version=self._version(write, overlay))
                 failed = [Outcome(Status.ABORTED, 0)] * len(command.writes)

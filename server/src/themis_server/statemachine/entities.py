@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Container
+from collections.abc import Container, Sequence
+from functools import cache, partial
 
 from themis_server.statemachine import patch
 from themis_server.statemachine.changes import ChangeListener, EntityChange
@@ -25,7 +26,8 @@ class EntityWriter:
         self._shard = shard
         self._state = state
         self._dropped = dropped
-        self._prefixes: dict[int, bytes] = {}
+        self._prefix_of = cache(partial(keys.entity_prefix, shard))
+        self._unflushed: list[EntityChange] = []
         self.listeners: tuple[ChangeListener, ...] = ()
         """In call order."""
 
@@ -39,16 +41,17 @@ class EntityWriter:
         """Evaluate a write and store its change."""
         outcome, change = self.evaluate(write, proposed, document_bytes_max, overlay)
         if change is not None:
-            self.store(change, overlay)
+            self.store((change,), overlay)
         return outcome
 
     def evaluate(self, write: Write, proposed: int, document_bytes_max: int, overlay: Overlay) -> Evaluation:
         """Check a write's precondition and compute its result. A successful write takes a version."""
         if write.collection in self._dropped:
             return Outcome(Status.COLLECTION_DROPPED, 0), None
-        op, stored = write.op, overlay.get(self._key(write))
+        key = self._prefix_of(write.collection) + write.uuid
+        op, stored = write.op, overlay.get(key)
         current = 0 if stored is None else values.version_of(stored)
-        if not write.accepts(current):
+        if write.expect is not None and not write.accepts(current):
             return Outcome(Status.PRECONDITION_FAILED, current), None
         if op == _CHECK:
             return Outcome(Status.CHECKED, current), None
@@ -65,32 +68,29 @@ class EntityWriter:
 
         new = self.next_version(proposed)
         if op == _DELETE:
-            return Outcome(Status.DELETED, new), EntityChange(write, stored, None, new)
+            return Outcome(Status.DELETED, new), EntityChange(write, key, stored, None, new)
         after = values.pack(new, document, write.name or ("" if stored is None else values.name_of(stored)))
         status = Status.CREATED if stored is None else Status.REPLACED
-        return Outcome(status, new), EntityChange(write, stored, after, new)
+        return Outcome(status, new), EntityChange(write, key, stored, after, new)
 
-    def store(self, change: EntityChange, overlay: Overlay) -> None:
-        """Store a change and the data derived from it; `flush` must follow."""
-        if change.after is None:
-            overlay.delete(self._key(change.write))
-        else:
-            overlay.put(self._key(change.write), change.after)
-        for listener in self.listeners:
-            listener.on_change(change, overlay)
+    def store(self, changes: Sequence[EntityChange], overlay: Overlay) -> None:
+        """Store changes; `flush` or `discard` must follow."""
+        for change in changes:
+            overlay.pending[change.key] = change.after
+        self._unflushed += changes
 
     def store_prepared(self, write: Write, after: bytes | None, proposed: int, overlay: Overlay) -> None:
         """Store a write that was evaluated earlier and has been locked since, unless its collection was dropped."""
         if write.collection not in self._dropped:
-            self.store(EntityChange(write, overlay.get(self._key(write)), after, self.next_version(proposed)), overlay)
+            key = self._prefix_of(write.collection) + write.uuid
+            self.store((EntityChange(write, key, overlay.get(key), after, self.next_version(proposed)),), overlay)
 
     def flush(self, overlay: Overlay) -> None:
-        """Finish the changes of a command."""
+        """Store the data that is derived from the changes of a command."""
+        changes, self._unflushed = self._unflushed, []
         for listener in self.listeners:
-            listener.flush(overlay)
+            listener.on_changes(changes, overlay)
 
-    def _key(self, write: Write) -> bytes:
-        prefix = self._prefixes.get(write.collection)
-        if prefix is None:
-            prefix = self._prefixes[write.collection] = keys.entity_prefix(self._shard, write.collection)
-        return prefix + write.uuid
+    def discard(self) -> None:
+        """Forget the changes of a command whose overlay is discarded."""
+        self._unflushed = []

@@ -12,6 +12,7 @@ contain the document; consumers read the entity. A delete leaves none, so from r
 from __future__ import annotations
 
 import struct
+from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 import msgspec
@@ -89,21 +90,16 @@ class EventWriter:
         self._shard = shard
         self._names_deletes = names_deletes
 
-    def on_change(self, change: EntityChange, overlay: Overlay) -> None:
+    def on_changes(self, changes: Sequence[EntityChange], overlay: Overlay) -> None:
         """Record every change, even without a change feed: in-memory indexes and range moves need all of them."""
-        write, before, after, version = change
-        previous = 0 if before is None else values.version_of(before)
-        flags = write.op | _IN_FEED if write.emit_event else write.op
-        event = _CHANGE.pack(_CHANGED, flags, previous, _ENTITY, write.collection, write.uuid)
-        if after is None and before is not None and self._names_deletes:
-            event += values.name_of(before).encode()
-        overlay.put(keys.event(self._shard, version), event)
-
-    def flush(self, overlay: Overlay) -> None:
-        """Do nothing: the events are already in the batch."""
-
-    def rollback(self) -> None:
-        """Do nothing: the events are discarded with the batch."""
+        for change in changes:
+            write, before = change.write, change.before
+            previous = 0 if before is None else values.version_of(before)
+            flags = write.op | _IN_FEED if write.emit_event else write.op
+            event = _CHANGE.pack(_CHANGED, flags, previous, _ENTITY, write.collection, write.uuid)
+            if change.after is None and before is not None and self._names_deletes:
+                event += values.name_of(before).encode()
+            overlay.pending[keys.event(self._shard, change.version)] = event
 
     def drop(self, collection: int, version: int, overlay: Overlay) -> None:
         """Record that a collection was dropped."""

@@ -170,7 +170,7 @@ class IndexMaintainer:
         return any(not built.is_complete for layout in self._layouts.values() for built in layout.built)
 
     def has_indexes(self, collection: int) -> bool:
-        """Whether changes of a collection's entities must be passed to `on_change`."""
+        """Whether changes of a collection's entities must be passed to `on_changes`."""
         return bool(self._indexed.get(collection, _NO_INDEXES).indexes)
 
     def extractor(self, collection: int, index: int) -> EntryReader | None:
@@ -252,15 +252,21 @@ class IndexMaintainer:
 
     # ChangeListener
 
-    def on_change(self, change: EntityChange, overlay: Overlay) -> None:
-        """Write the document's new index entries and delete its obsolete ones."""
-        write, before, after, _ = change
-        indexes, names, read, write_plain, others = self._indexed.get(write.collection, _NO_INDEXES)
-        uuid = write.uuid
-        if write_plain is not None and write_plain(uuid, before, after, overlay.pending):
-            indexes = others
-        if not indexes:
-            return
+    def on_changes(self, changes: Sequence[EntityChange], overlay: Overlay) -> None:
+        """Write the new index entries of documents, and delete their obsolete ones."""
+        for change in changes:
+            if (indexed := self._indexed.get(change.write.collection)) is None:
+                continue
+            write_plain = indexed.write_plain
+            is_plain_done = write_plain and write_plain(change.write.uuid, change.before, change.after, overlay.pending)
+            if indexes := indexed.others if is_plain_done else indexed.indexes:
+                self._write_entries(change, indexed, indexes, overlay)
+
+    def _write_entries(
+        self, change: EntityChange, indexed: _CollectionIndexes, indexes: Sequence[_ActiveIndex], overlay: Overlay
+    ) -> None:
+        uuid, before, after = change.write.uuid, change.before, change.after
+        names, read = indexed.names, indexed.read
         affected = [active for active in indexes if uuid < active.built.cursor]
         if not affected:
             return
@@ -295,12 +301,6 @@ class IndexMaintainer:
             for entry in new_entries:
                 if entry not in old_entries or index.covering_value:
                     pending[index.prefix + entry + uuid] = covering_value
-
-    def flush(self, overlay: Overlay) -> None:
-        """Do nothing: the entries are already in the batch."""
-
-    def rollback(self) -> None:
-        """Do nothing: the entries are discarded with the batch."""
 
     def drop(self, collection: int, _version: int, overlay: Overlay) -> None:
         """Remove all indexes of a collection."""

@@ -5,6 +5,9 @@ Needed during a rolling upgrade, and to replay a log written before one.
 
 from __future__ import annotations
 
+from collections import Counter
+from collections.abc import Sequence
+
 import msgspec
 
 from themis_server.statemachine.changes import EntityChange
@@ -20,25 +23,16 @@ class LegacyCounter:
 
     def __init__(self, shard: int) -> None:
         self._shard = shard
-        self._deltas: dict[int, int] = {}
 
-    def on_change(self, change: EntityChange, _: Overlay) -> None:
-        """Adjust the count for an insert or a delete."""
-        write, before, after, _version = change
-        delta = (after is not None) - (before is not None)
-        self._deltas[write.collection] = self._deltas.get(write.collection, 0) + delta
-
-    def flush(self, overlay: Overlay) -> None:
-        """Store the counts that have changed."""
-        for collection, delta in self._deltas.items():
+    def on_changes(self, changes: Sequence[EntityChange], overlay: Overlay) -> None:
+        """Adjust the counts for inserts and deletes."""
+        deltas = Counter[int]()
+        for change in changes:
+            deltas[change.write.collection] += (change.after is not None) - (change.before is not None)
+        for collection, delta in deltas.items():
             if delta:
                 key = keys.count(self._shard, collection)
                 overlay.put(key, (int.from_bytes(overlay.get(key) or b"") + delta).to_bytes(8))
-        self._deltas.clear()
-
-    def rollback(self) -> None:
-        """Discard the pending adjustments."""
-        self._deltas.clear()
 
     def drop(self, collection: int, _version: int, overlay: Overlay) -> None:
         """Delete the count."""
@@ -51,19 +45,13 @@ class LegacyEventWriter:
     def __init__(self, shard: int) -> None:
         self._shard = shard
 
-    def on_change(self, change: EntityChange, overlay: Overlay) -> None:
-        """Write the event."""
-        write, before, _, version = change
-        if write.emit_event:
-            previous = 0 if before is None else values.version_of(before)
-            event = LegacyEvent(write.op, write.collection, write.uuid, previous)
-            overlay.put(keys.event(self._shard, version), _encode(event))
-
-    def flush(self, overlay: Overlay) -> None:
-        """Do nothing: the events are already in the batch."""
-
-    def rollback(self) -> None:
-        """Do nothing: the events are discarded with the batch."""
+    def on_changes(self, changes: Sequence[EntityChange], overlay: Overlay) -> None:
+        """Write the events."""
+        for change in changes:
+            if (write := change.write).emit_event:
+                previous = 0 if change.before is None else values.version_of(change.before)
+                event = LegacyEvent(write.op, write.collection, write.uuid, previous)
+                overlay.put(keys.event(self._shard, change.version), _encode(event))
 
     def drop(self, collection: int, version: int, overlay: Overlay) -> None:
         """Do nothing: drops have no event."""

@@ -238,7 +238,6 @@ class MoveParticipant:
         sign = 1 if event.is_incoming else -1
         for collection, tally in move_rows.load_tallies(overlay, self._shard).items():
             self._parts.statistics.add(collection, sign * tally.entities, sign * tally.size_bytes, version, overlay)
-        self._parts.statistics.flush(overlay)
         overlay.put(keys.event(self._shard, version), events.encode_move(event))
         self._clear_bookkeeping(overlay)
         self._parts.points.clear_caches()
@@ -315,7 +314,7 @@ class MoveParticipant:
         if key.startswith(move_rows.ENTITY):
             write = Write(WriteOp.PUT, move_rows.collection_of(key), key[move_rows.UUID], b"")
             if before != after:
-                self._parts.indexes.on_change(EntityChange(write, before, after, 0), overlay)
+                self._parts.indexes.on_changes([EntityChange(write, stored_key, before, after, 0)], overlay)
         elif before is not None and key[move_rows.SERIES] == MULTI_SERIES:
             # Two shards can take the same version for different rows, which then share a key.
             after = join_rows(move_rows.points_within(key, before, ~self._ranges), part or b"") or None

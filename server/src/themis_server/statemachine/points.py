@@ -6,6 +6,7 @@ Rows are stored as received and never modified in place. Deleting a series there
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Final
 
 from themis_server.statemachine.changes import EntityChange
@@ -81,15 +82,15 @@ class PointWriter:
 
     # ChangeListener
 
-    def on_change(self, change: EntityChange, overlay: Overlay) -> None:
-        """Write a tombstone when a series is deleted."""
-        write, _, after, version = change
-        if after is not None:
-            return
-        self._known.discard((write.collection, write.uuid))
-        self._last_known = None
-        if self._has(write.collection, overlay):
-            overlay.put(keys.points(self._shard, write.collection, DELETED, write.uuid, 0), version.to_bytes(8))
+    def on_changes(self, changes: Sequence[EntityChange], overlay: Overlay) -> None:
+        """Write a tombstone for each series that is deleted."""
+        for change in changes:
+            if change.after is None:
+                collection, uuid = change.write.collection, change.write.uuid
+                self._known.discard((collection, uuid))
+                self._last_known = None
+                if self._has(collection, overlay):
+                    overlay.put(keys.points(self._shard, collection, DELETED, uuid, 0), change.version.to_bytes(8))
 
     def _has(self, collection: int, overlay: Overlay) -> bool:
         has_points = self._has_points.get(collection)
@@ -97,12 +98,6 @@ class PointWriter:
             found = next(overlay.scan(*keys.points_range(self._shard, collection), 1), None)
             has_points = self._has_points[collection] = found is not None
         return has_points
-
-    def flush(self, overlay: Overlay) -> None:
-        """Do nothing: the tombstones are already in the batch."""
-
-    def rollback(self) -> None:
-        """Do nothing: the tombstones are discarded with the batch."""
 
     def drop(self, collection: int, _version: int, overlay: Overlay) -> None:
         """Remove all points of a collection."""

@@ -8,7 +8,7 @@ from typing import Annotated, Final
 import msgspec
 
 from themis_server.indexes.secondary.range_reads import IndexSpan, RangeRead, disjoint, intersects
-from themis_server.storage.placement import PlacementKey, entity_placement, slot_key, slot_of
+from themis_server.storage.placement import PlacementKey, entity_placements, slot_key, slot_of
 
 ANY_VERSION: Final = -1
 """In place of a version: the entity exists."""
@@ -30,7 +30,7 @@ class ReadChecks(msgspec.Struct, array_like=True, frozen=True):
     def placements(self) -> list[PlacementKey]:
         """Return the keys that the shard must own."""
         slots = {slot_of(collection) for collection, _ in self.ranges}
-        return [*map(entity_placement, self.versions), *[slot_key(slot) for slot in slots if slot is not None]]
+        return [*entity_placements(self.versions), *[slot_key(slot) for slot in slots if slot is not None]]
 
     def range_locks(self) -> dict[int, tuple[IndexSpan, ...]]:
         """Return the `RangeLocks` that protect the ranges."""

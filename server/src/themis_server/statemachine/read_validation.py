@@ -45,6 +45,8 @@ class ReadValidator:
 
     def __init__(self, shard: int, indexes: IndexMaintainer, owned: OwnedRanges, dropped: Container[int]) -> None:
         self._shard = shard
+        self._entities = keys.entity_prefix(shard, 0)[:-4]
+        """What precedes an entity key in storage."""
         self._indexes = indexes
         self._owned = owned
         self._dropped = dropped
@@ -52,8 +54,7 @@ class ReadValidator:
     def digests(self, reads: ReadChecks, overlay: Overlay) -> tuple[int, ...]:
         """Validate the reads by key, and return the shard's digest of each range; raises `StaleReadError`."""
         for key, expected in reads.versions.items():
-            collection = int.from_bytes(key[:4])
-            stored = self._stored(collection, key[4:], overlay)
+            collection, stored = int.from_bytes(key[:4]), overlay.get(self._entities + key)
             accepted = (0,) if stored is None else (values.version_of(stored), ANY_VERSION)
             if expected not in accepted or collection in self._dropped:
                 raise StaleReadError(collection)

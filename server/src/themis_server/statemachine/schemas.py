@@ -50,6 +50,8 @@ class SchemaRevisions:
 
     def required_catalog(self, writes: tuple[Write, ...]) -> int:
         """Return the catalog revision that has the schemas and the constraints of all collections that are written."""
+        if not (self.revisions or self.fences):
+            return 0
         schemas = [self.revisions.get(write.collection, 0) for write in writes if write.op in (_PUT, _PATCH)]
         return max([self.required_fence(writes), *schemas])
 

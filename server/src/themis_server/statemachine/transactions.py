@@ -48,6 +48,7 @@ from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.placement import PlacementKey
+from themis_server.storage.writes import placements
 
 
 class Horizon(msgspec.Struct, array_like=True):
@@ -150,7 +151,7 @@ class Participant:
             command.lease_ms,
             *intents.locks_of(command),
             outcomes,
-            tuple([(msgspec.structs.replace(write, document=b""), after) for write, _, after, _ in changes]),
+            tuple([(msgspec.structs.replace(change.write, document=b""), change.after) for change in changes]),
             {} if reads is None else reads.range_locks(),
             command.is_reservation,
         )
@@ -222,8 +223,7 @@ class Participant:
         if isinstance(evaluated, StepResult):
             return evaluated
         outcomes, changes = evaluated
-        for change in changes:
-            self._entities.store(change, overlay)
+        self._entities.store(changes, overlay)
         self._entities.flush(overlay)
         if state.rules >= rules.INDEX_DEPENDENCIES:  # with this shard's version, because the claims may move
             participants = (*command.participants, (self._shard, state.last_version))
@@ -283,7 +283,7 @@ class Participant:
         """Return why the writes cannot be evaluated now: a stale token table or catalog, a cutover, or a lock."""
         write_set, owned = command.write_set, self._owned
         writes = write_set.writes
-        placed = [*anchors, *[write.placement for write in writes]]
+        placed = [*anchors, *placements(writes)]
         always, epoch = has_placement_rule(writes), write_set.table_epoch
         reads_all_keys = False
         if (reads := write_set.reads) is not None:
@@ -333,12 +333,11 @@ class Participant:
             outcomes.append(outcome)
             if change is not None:
                 changes.append(change)
-                bytes_left -= len(change.after or b"") if write.op == WriteOp.PATCH else 0
+                if write.op == WriteOp.PATCH and (bytes_left := bytes_left - len(change.after or b"")) < 0:
+                    self._state.last_version = last_version
+                    return StepResult(StepStatus.TOO_LARGE, last_version)
             elif outcome.status not in SUCCEEDED and (write.op, outcome.status) != (WriteOp.DELETE, Status.NOT_FOUND):
                 failures[position] = outcome
-            if bytes_left < 0:
-                self._state.last_version = last_version
-                return StepResult(StepStatus.TOO_LARGE, last_version)
         if not failures:
             return tuple(outcomes), changes
         self._state.last_version = last_version

@@ -13,8 +13,9 @@ This is a stored format. See docs/internals/placement.md.
 from __future__ import annotations
 
 from binascii import hexlify
-from collections.abc import Sequence
-from functools import cache
+from collections.abc import Iterable, Sequence
+from functools import cache, lru_cache
+from itertools import starmap
 from struct import Struct
 from typing import Final, NewType
 
@@ -36,6 +37,7 @@ SERIALS: Final = 1 << 17
 _COLOCATED: Final = 1 << 31
 _PREFIX_PADDING: Final = bytes(16 - PREFIX_BYTES)
 _SLOT_PREFIX: Final = bytes.fromhex("c010ca7e") + bytes(10)
+_ENTITY_KEY: Final = Struct(">I16s")
 _UUID_GROUPS: Final = Struct("8s4s4s4s12s")
 _ROW_UUID_GROUPS: Final = Struct("14x8s4s4s4s12s")
 """The groups of digits in a uuid, and in the storage key of an entity."""
@@ -72,12 +74,18 @@ def slot_text(slot: int) -> PlacementText:
     return PlacementText(uuid_from_bytes(slot_key(slot)))
 
 
+@lru_cache(maxsize=SLOTS)
+def colocated_key(collection: int) -> PlacementKey | None:
+    """Return the placement key of all entities of a colocated collection; None for any other."""
+    slot = slot_of(collection)
+    return None if slot is None else slot_key(slot)
+
+
 def placement_key(collection: int, uuid: bytes) -> PlacementKey:
     """Return the placement key of an entity or a series."""
     if collection < HASHED_IDS:
         return PlacementKey(uuid)
-    slot = slot_of(collection)
-    return PlacementKey(uuid[:PREFIX_BYTES] + _PREFIX_PADDING) if slot is None else slot_key(slot)
+    return colocated_key(collection) or PlacementKey(uuid[:PREFIX_BYTES] + _PREFIX_PADDING)
 
 
 def placement_text(collection: int, uuid: str) -> PlacementText:
@@ -92,6 +100,11 @@ def placement_text(collection: int, uuid: str) -> PlacementText:
 def entity_placement(entity_key: bytes) -> PlacementKey:
     """Like `placement_key`, given 4 bytes of collection id and 16 of uuid."""
     return placement_key(int.from_bytes(entity_key[:4]), entity_key[4:])
+
+
+def entity_placements(entity_keys: Iterable[bytes]) -> list[PlacementKey]:
+    """Return the `entity_placement` of each of some keys."""
+    return list(starmap(placement_key, map(_ENTITY_KEY.unpack, entity_keys)))
 
 
 def row_placement(storage_key: bytes) -> PlacementKey:

@@ -32,6 +32,8 @@ _PLAIN: Final = 1
 _SECTIONED: Final = 2
 _KNOWN: Final = NAMED | CLEAR | DEFLATED | ENCRYPTED
 HEADER_BYTES: Final = 12
+_NAME_AT: Final = HEADER_BYTES + 1
+_ONLY_NAMED: Final = bytes([_SECTIONED, NAMED])
 _HEADER: Final = struct.Struct(">BBHQ")
 _version = struct.Struct(">4xQ").unpack_from
 
@@ -60,6 +62,8 @@ def document_of(value: bytes) -> bytes:
     """Return the JSON of a stored entity; raises `UnreadableValue`."""
     if value[0] == _PLAIN and not value[1]:
         return value[HEADER_BYTES:]
+    if value.startswith(_ONLY_NAMED) and (end := _NAME_AT + value[HEADER_BYTES]) <= len(value):
+        return value[end:]
     flags, _, document_at = _sections(value)
     if flags & (DEFLATED | ENCRYPTED):
         raise _unreadable(flags)
@@ -70,6 +74,8 @@ def name_of(value: bytes) -> str:
     """Return the name of a stored entity, "" if it has none; raises `UnreadableValue`."""
     if value[0] == _PLAIN and not value[1]:
         return ""
+    if value.startswith(_ONLY_NAMED) and (end := _NAME_AT + value[HEADER_BYTES]) <= len(value):
+        return value[_NAME_AT:end].decode()
     _, name, _ = _sections(value)
     return name.decode()
 
@@ -78,6 +84,8 @@ def parse_header(value: bytes) -> tuple[int, str, int]:
     """Return the version, name and document offset without copying; raises `UnreadableValue`."""
     if value[0] == _PLAIN and not value[1]:
         return _version(value)[0], "", HEADER_BYTES
+    if value.startswith(_ONLY_NAMED) and (end := _NAME_AT + value[HEADER_BYTES]) <= len(value):
+        return _version(value)[0], value[_NAME_AT:end].decode(), end
     flags, name, document_at = _sections(value)
     if flags & (DEFLATED | ENCRYPTED):
         raise _unreadable(flags)

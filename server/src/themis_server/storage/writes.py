@@ -5,11 +5,16 @@ It is a stored format, as part of `statemachine.command`: fields are only ever a
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from enum import IntEnum
+from itertools import starmap
+from operator import attrgetter
 
 import msgspec
 
 from themis_server.storage.placement import PlacementKey, placement_key
+
+_place = attrgetter("collection", "uuid")
 
 
 class WriteOp(IntEnum):
@@ -53,3 +58,8 @@ class Write(msgspec.Struct, array_like=True, frozen=True, gc=False):
         """Whether the precondition holds for an entity in this version; 0 if it does not exist."""
         expect = self.expect
         return expect is None or version in expect or (version != 0 and -1 in expect)
+
+
+def placements(writes: Iterable[Write]) -> list[PlacementKey]:
+    """Return the placement key of each of some writes."""
+    return list(starmap(placement_key, map(_place, writes)))

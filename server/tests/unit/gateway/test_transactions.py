@@ -140,7 +140,7 @@ async def test_a_repeated_request_is_replayed_although_its_own_commit_broke_its_
         assert not replayed
         assert await execute(node, *operations, key="k") == (versions, True)
         await refused(
-            execute(node, operations[0]._replace(document=b'{"a":1}'), key="k"), ErrorCode.IDEMPOTENCY_KEY_REUSED
+            execute(node, replace(operations[0], document=b'{"a":1}'), key="k"), ErrorCode.IDEMPOTENCY_KEY_REUSED
         )
 
 

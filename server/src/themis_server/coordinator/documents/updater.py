@@ -28,7 +28,8 @@ from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.attempts import LEASE_MS
 from themis_server.gateway.transactions.read_set import MISSING
-from themis_server.gateway.transactions.service import Identity, Options, Report
+from themis_server.gateway.transactions.report import Report
+from themis_server.gateway.transactions.service import Identity, Options
 from themis_server.gateway.transactions.transaction import Item, Transaction
 from themis_server.metadata.catalog import Collection
 from themis_server.query.update_operators import FieldChange, UpdateOperatorError, apply_changes
@@ -220,5 +221,5 @@ def _replay(report: Report) -> UpdatedDocument:
         error.replayed = True
         raise error
     return UpdatedDocument(
-        recorded.key, report.recorded[0].version, zlib.decompress(recorded.compressed), replayed=True
+        recorded.key, report.outcomes[0].version, zlib.decompress(recorded.compressed), replayed=True
     )

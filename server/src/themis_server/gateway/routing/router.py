@@ -54,12 +54,12 @@ class Router:
         """The current token table."""
         return self._topology.table
 
-    def owner(self, key: PlacementKey) -> str:
-        """Return the shard that owns a placement key."""
-        return self.shard_of(PlacementText(uuid_from_bytes(key)))
+    def owner(self, key: PlacementKey, entities: int = 1) -> str:
+        """Return the shard that owns the placement key of a number of entities."""
+        return self.shard_of(PlacementText(uuid_from_bytes(key)), entities)
 
-    def shard_of(self, key: PlacementText) -> str:
+    def shard_of(self, key: PlacementText, entities: int = 1) -> str:
         """Like `owner`, for a key as text."""
         shard_id = self._topology.table.shard_for_uuid(key)
-        self.routed[key if key.startswith(_SLOT_PREFIX) else shard_id] += 1
+        self.routed[key if key.startswith(_SLOT_PREFIX) else shard_id] += entities
         return shard_id

@@ -9,6 +9,7 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
     steps          an entity that a sequential transaction writes several times
     attempts       backoff, and what an attempt passes on to the next
     service        retries and idempotency; the entry point of the layers above
+    report         what a transaction has done with each item
     operations     transactions that a client describes by URNs
     pending_writes  what the writes of an open transaction leave for its queries to read
     write_set_cache  keeps that between its statements

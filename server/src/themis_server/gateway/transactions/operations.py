@@ -5,8 +5,9 @@ from __future__ import annotations
 import asyncio
 from collections import Counter
 from collections.abc import Sequence
-from typing import NamedTuple
+from itertools import repeat
 
+from msgspec import Struct
 from msgspec.structs import replace
 
 from themis_server._generated.models import TransactionMode
@@ -20,14 +21,15 @@ from themis_server.gateway.quotas.growth import size_of_write
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.transactions.read_set import MISSING, ReadSet
-from themis_server.gateway.transactions.service import Options, Report, TransactionService, is_conflict
+from themis_server.gateway.transactions.report import Report
+from themis_server.gateway.transactions.service import Options, TransactionService, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction, too_large
 from themis_server.gateway.write import Applied
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.statemachine.command import Status, WriteOp
 
 
-class TransactionItem(NamedTuple):
+class TransactionItem(Struct, frozen=True, gc=False):
     """One operation of a transaction; the fields are those of `statemachine.command.Write`."""
 
     op: WriteOp
@@ -92,14 +94,18 @@ class Transactions:
             handles[prefix] = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
         if missing:
             options = options._replace(reads=await self._read_set(context, reads))
-        items, requested = _items(parsed, handles), [prefix + uuid for (prefix, uuid), _ in parsed]
+        items, urns = _items(parsed, handles), [prefix + uuid for (prefix, uuid), _ in parsed]
         if not items and not reads:
-            return [ItemResult(urn, 0, None) for urn in requested], False, provenance
+            return [ItemResult(urn, 0, None) for urn in urns], False, provenance
         # If items were left out, nothing is written, and a retry may have other items: it needs no record.
         options = options._replace(idempotency_key=key if items and len(items) == len(parsed) else None)
         report = await self._service.run(context, items, options, provenance)
-        by_urn = self._versions(items, report)
-        return [ItemResult(urn, by_urn.get(urn, 0), None) for urn in requested], report.replayed, provenance
+        self._raise_failure(report)
+        versions = [outcome.version for outcome in report.outcomes]
+        if len(items) < len(parsed):
+            found = iter(versions)
+            versions = [next(found) if prefix in handles else 0 for (prefix, _), _ in parsed]
+        return list(map(ItemResult, urns, versions, repeat(None))), report.replayed, provenance
 
     async def _read_set(self, context: RequestContext, reads: Sequence[StatementReads]) -> ReadSet | None:
         if not reads:
@@ -108,9 +114,11 @@ class Transactions:
         await read_set.add(reads)
         return read_set
 
-    def _versions(self, items: Sequence[Item], report: Report) -> dict[str, int]:
-        """Return the versions by URN, or raise the error of a transaction that failed."""
-        urns = [handle.collection.prefix.text + uuid_from_bytes(write.uuid) for handle, write in items]
+    def _raise_failure(self, report: Report) -> None:
+        """Raise the error of a transaction that failed."""
+        if report.is_success:
+            return
+        urns = [item.handle.collection.prefix.text + uuid_from_bytes(item.write.uuid) for item in report.items]
         failures = [
             error
             for urn, result in zip(urns, report.results, strict=True)
@@ -121,15 +129,12 @@ class Transactions:
             error = min(failures, key=lambda error: error.code != ErrorCode.TRANSACTION_CONFLICT)
             error.replayed = report.replayed
             raise error
-        versions = [result.outcome.version for result in report.results if isinstance(result, Applied)]
-        return dict(zip(urns, versions, strict=True))
 
     async def _dry_run(
         self, context: RequestContext, items: Sequence[Item], options: Options, provenance: Provenance
     ) -> None:
         report = await self._service.run(context, items, options._replace(is_dry_run=True), provenance)
-        if report.results:  # only a failure has any
-            self._versions(items, report)
+        self._raise_failure(report)
 
     async def _check_before_creating(
         self, context: RequestContext, parsed: _Parsed, handles: _Handles, missing: Sequence[str], options: Options
@@ -166,7 +171,7 @@ class Transactions:
                 if state.document is None and steps[state.origin or 0].entity_key != state.entity_key
             ]
 
-        if any([self._foreign_keys.has_children(handle.collection) for handle, _ in items]):
+        if any([self._foreign_keys.has_children(item.handle.collection) for item in items]):
             await self._dry_run(context, items, Options(write_steps=replay), provenance)
         return removed
 
@@ -175,8 +180,8 @@ class Transactions:
 
     async def _write_collapsed(self, transaction: Transaction, items: Sequence[Item]) -> None:
         """Buffer the net writes of steps that were too many to send, unless the steps may have had another effect."""
-        for position, (handle, write) in enumerate(items):
-            collection, schema = handle.collection, handle.collection.schema
+        for position, item in enumerate(items):
+            write, collection, schema = item.write, item.handle.collection, item.handle.collection.schema
             may_cascade = write.op in (WriteOp.PUT, WriteOp.DELETE) and self._foreign_keys.has_children(collection)
             if may_cascade or (write.op in (WriteOp.PUT, WriteOp.PATCH) and schema is not None and schema.has_defaults):
                 what = (
@@ -192,14 +197,11 @@ class Transactions:
 
         If the transaction changes anything, one is created even for a check: only a lock keeps an entity absent.
         """
-        created = {prefix for (prefix, _), operation in parsed if operation.op == WriteOp.PUT}
-        required = {
-            prefix
-            for (prefix, _), operation in parsed
-            if operation.op == WriteOp.PATCH or operation.expect not in (None, (0,))
-        }
-        written = {prefix for (prefix, _), operation in parsed if operation.op != WriteOp.CHECK}
-        prefixes = {prefix for (prefix, _), _ in parsed}
+        uses = {(prefix, one.op, one.expect in (None, (0,))) for (prefix, _), one in parsed}
+        created = {prefix for prefix, op, _ in uses if op == WriteOp.PUT}
+        required = {prefix for prefix, op, may_be_absent in uses if op == WriteOp.PATCH or not may_be_absent}
+        written = {prefix for prefix, op, _ in uses if op != WriteOp.CHECK}
+        prefixes = {prefix for prefix, _, _ in uses}
         handles: _Handles = {}
         for prefix in sorted(prefixes):
             try:
@@ -214,8 +216,8 @@ class Transactions:
 
 def _items(parsed: _Parsed, handles: _Handles) -> list[Item]:
     return [
-        Item.of(handles[prefix], op, uuid_to_bytes(uuid), document, expect, name)
-        for (prefix, uuid), (op, _, document, expect, name, _) in parsed
+        Item.of(handles[prefix], one.op, uuid_to_bytes(uuid), one.document, one.expect, one.name)
+        for (prefix, uuid), one in parsed
         if prefix in handles
     ]
 
@@ -276,11 +278,11 @@ async def parse_urns(operations: Sequence[TransactionItem], *, may_repeat: bool)
 
 def check_limits(operations: Sequence[TransactionItem], limits: WriteLimits) -> None:
     """Raise transaction_too_large if no commit could take some operations."""
-    checks = sum([operation.op == WriteOp.CHECK for operation in operations])
-    if checks > WRITES_MAX:
-        raise too_large(f"has {checks} checks", WRITES_MAX)
-    if (writes := len({operation.urn for operation in operations if operation.op != WriteOp.CHECK})) > WRITES_MAX:
-        raise too_large(f"has {writes} writes", WRITES_MAX)
+    if len(operations) > WRITES_MAX:
+        if (checks := sum([operation.op == WriteOp.CHECK for operation in operations])) > WRITES_MAX:
+            raise too_large(f"has {checks} checks", WRITES_MAX)
+        if (writes := len({operation.urn for operation in operations if operation.op != WriteOp.CHECK})) > WRITES_MAX:
+            raise too_large(f"has {writes} writes", WRITES_MAX)
     if (size := sum([len(operation.document) for operation in operations])) > limits.atomic_bytes_max:
         raise too_large(f"writes {size} bytes", limits.atomic_bytes_max)
 

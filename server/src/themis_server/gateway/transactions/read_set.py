@@ -17,7 +17,7 @@ from themis_server.metadata.catalog import Collection
 from themis_server.metadata.shard_map import ShardMap
 from themis_server.query.transactions.reads import READS_MAX, CollectionReads, StatementReads
 from themis_server.statemachine.read_checks import ANY_VERSION, ReadChecks
-from themis_server.storage.placement import PlacementKey, entity_placement, placement_key, slot_of
+from themis_server.storage.placement import PlacementKey, entity_placement, entity_placements, placement_key, slot_of
 
 MISSING: Final = (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND)
 EMPTY_COLLECTION: Final = RangeRead(Measure.COUNT, 0)
@@ -143,11 +143,12 @@ class ReadValidation:
         self._remainders = {one: one[1].digest for one in ranges}
         self.checks: dict[int, ReadChecks] = {}
         """Those that have not been prepared, by Raft group."""
-        owners = {key: shard_map.groups[shard_map.owner(key)] for key in set(map(entity_placement, versions))}
         if any([slot_of(collection) is None for collection, _ in self._remainders]):
             self.checks = {group: ReadChecks({}, [], since) for group, since in shard_map.ranges_since.items()}
-        for key, version in versions.items():
-            self._of(owners[entity_placement(key)]).versions[key] = version
+        placed = entity_placements(versions)
+        owners = {key: self._of(shard_map.groups[shard_map.owner(key)]).versions for key in dict.fromkeys(placed)}
+        for key, placement in zip(versions, placed, strict=True):
+            owners[placement][key] = versions[key]
         for one in self._remainders:
             for shard_id in shard_map.shards_of([one[0]]):
                 self._of(shard_map.groups[shard_id]).ranges.append(one)

@@ -12,7 +12,8 @@ from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, nullcontext
 from dataclasses import dataclass, field
 from functools import partial
-from itertools import count
+from itertools import count, repeat
+from operator import attrgetter
 from typing import Final, NamedTuple, TypeVar, cast
 
 import msgspec
@@ -35,6 +36,7 @@ from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, 
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, read_conflict
+from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.transaction import (
     Constraint,
     Environment,
@@ -49,6 +51,7 @@ from themis_server.shard.wire import Failure
 from themis_server.statemachine.command import Outcome, Receipt, SetWriteFence, Status, StepStatus, Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.placement import PlacementKey
+from themis_server.storage.writes import placements
 
 T = TypeVar("T")
 _Entry = TypeVar("_Entry")
@@ -62,6 +65,8 @@ _READS_PER_LEASE_MS: Final = 5
 _CHUNK_ITEMS: Final = 500
 """Independent writes to a collection with constraints are committed this many at a time."""
 _ABORTED: Final = Outcome(Status.ABORTED, 0)
+_conversions: Final = attrgetter("handle.collection.record.converted")
+_entity_key: Final = attrgetter("entity_key")
 
 
 class Identity(NamedTuple):
@@ -107,17 +112,6 @@ class Options(NamedTuple):
 
 DeleteInParts = Callable[[Item, ThemisServerError, Provenance], Awaitable[Applied | ThemisServerError | None]]
 """See `cascades.manager.CascadeManager.delete`."""
-
-
-class Report(NamedTuple):
-    """The result of each item. If one failed and they are not independent, the outcome of the others is `ABORTED`."""
-
-    results: list[Applied | ThemisServerError]
-    """Empty for a replay under an `Identity`."""
-    replayed: bool
-    value: bytes
-    recorded: Sequence[Outcome] = ()
-    """For a replay under an `Identity`, the outcomes of the items that were committed."""
 
 
 class _Recorded(msgspec.Struct, array_like=True, frozen=True):
@@ -172,7 +166,8 @@ class _Request:
             return self.options.identity.anchor
         if not self.items and self.options.reads is not None:
             return self.options.reads.anchor
-        return min([(item.write.op == WriteOp.CHECK, item.placement) for item in self.items])[1]
+        written = [item.write for item in self.items if item.write.op != WriteOp.CHECK]
+        return min(placements(written or [item.write for item in self.items]))
 
 
 class TransactionService:
@@ -255,13 +250,13 @@ class TransactionService:
         attempts = Attempts(first, self.driver, self._now_s, _RETRY_S, locks_ranges=locks_ranges)
 
         async def attempt(_: Transaction) -> Report:
-            if (key := options.idempotency_key) and any([one.collection.record.converted for one, _ in request.items]):
-                entities = [(handle.collection, write.uuid) for handle, write in request.items]
+            if (key := options.idempotency_key) and any(map(_conversions, request.items)):
+                entities = [(item.handle.collection, item.write.uuid) for item in request.items]
                 await self._former_keys.require_unused(key, entities, self._now_ms(), options.part)
             if (report := await self._attempt(attempts, request, provenance)) is None:
                 raise ItemsFailedError
             if options.independent and context.bindings is not None:
-                for handle in {handle.name: handle for handle, _ in request.items}.values():
+                for handle in {item.handle.name: item.handle for item in request.items}.values():
                     handle.bind()
             return report
 
@@ -301,9 +296,13 @@ class TransactionService:
         """Make one attempt; None if it found items that fail, which the next one leaves out or reports."""
         transaction, items, options = attempts.current, request.items, request.options
         is_failed = bool(request.failures) and not options.independent
-        positions = [] if is_failed else [at for at in range(len(items)) if at not in request.failures]
+        positions: Sequence[int] = range(len(items))
+        remaining = items
+        if request.failures:
+            positions = [] if is_failed else [at for at in positions if at not in request.failures]
+            remaining = [items[at] for at in positions]
         transaction.reads, transaction.reservation = None if is_failed else options.reads, options.reservation
-        checked = [items[at].handle for at in positions if items[at].write.op == WriteOp.CHECK]
+        checked = [item.handle for item in remaining if item.write.op == WriteOp.CHECK]
         transaction.read_revisions = {handle.collection.id: handle.catalog_revision for handle in checked}
         if transaction.reads is not None:
             transaction.read_revisions = transaction.reads.confirm_names() | transaction.read_revisions
@@ -314,7 +313,7 @@ class TransactionService:
             transaction.updates, transaction.placeholders = options.updates, options.placeholders
             await transaction.lock(attempts.contended)
             if options.write_steps is None:
-                await transaction.write([items[at] for at in positions], positions)
+                await transaction.write(remaining, positions)
             else:
                 await options.write_steps(transaction, items)
             await self.enforce(transaction)
@@ -326,26 +325,26 @@ class TransactionService:
             async with self._admit(transaction, items):
                 await transaction.check_patches()
             await self._record_failures(transaction, request, provenance)
-            return None if request.failures else Report([], False, b"")
+            return None if request.failures else Report()
         identity = None if is_failed and options.identity is not None else _identity(request, transaction.anchor)
         errors = {at: Failure.of(one) for at, one in request.failures.items() if isinstance(one, ThemisServerError)}
         recorded = _Recorded(transaction.provenance.session, errors, b"" if is_failed else options.value)
 
         def reported(outcomes: Mapping[bytes, _Entry]) -> tuple[_Entry | Outcome, ...]:
-            failures = {at: one if isinstance(one, Outcome) else _ABORTED for at, one in request.failures.items()}
-            return tuple([failures.get(at) or outcomes.get(item.entity_key, _ABORTED) for at, item in enumerate(items)])
+            entries: list[_Entry | Outcome] = list(map(outcomes.get, map(_entity_key, items), repeat(_ABORTED)))
+            for at, failure in request.failures.items():
+                entries[at] = failure if isinstance(failure, Outcome) else _ABORTED
+            return tuple(entries)
 
-        def receipt_of(outcomes: Mapping[bytes, Outcome | int]) -> Receipt | None:
-            if identity is None:
-                return None
+        def receipt_of(outcomes: Mapping[bytes, Outcome | int]) -> Receipt:
+            assert identity is not None
             retention = self.limits.idempotency_retention_ms, self.limits.idempotency_records_max
             return Receipt(*identity, *retention, reported(outcomes), _encode(recorded), self.limits.pool(request.pool))
 
-        replayed, outcomes = False, reported(dict[bytes, Outcome]())
+        replayed = False
         if transaction.writes or transaction.reads or identity is not None or transaction.failures:
-            commit = partial(transaction.commit, receipt_of, has_receipt=identity is not None)
             async with self._admit(transaction, items):
-                committed = None if transaction.failures else await commit()
+                committed = None if transaction.failures else await transaction.commit(receipt_of if identity else None)
             if committed is None:
                 await self._record_failures(transaction, request, provenance)
                 return None
@@ -353,13 +352,15 @@ class TransactionService:
             replayed, outcomes = result.status == StepStatus.REPLAYED, reported(by_key)
             if replayed:
                 outcomes, recorded = result.outcomes, _decode_recorded(result.value) if result.value else _Recorded()
+        else:
+            outcomes = reported(dict[bytes, Outcome]())
         self.attempts["replayed" if replayed else "committed" if positions or transaction.reads else "failed"] += 1
         provenance.merge(transaction.provenance)
         for shard_id, version in recorded.session.items():
             provenance.session[shard_id] = max(version, provenance.session.get(shard_id, 0))
         if replayed and options.identity is not None:
-            return Report([], True, recorded.value, outcomes)
-        return Report(_results(items, outcomes, recorded, transaction, replayed=replayed), replayed, recorded.value)
+            return Report(outcomes, True, recorded.value)
+        return Report(outcomes, replayed, recorded.value, items, recorded.errors, transaction.writes)
 
     async def enforce(self, transaction: Transaction) -> None:
         """Apply the constraints to the buffered writes, until one of them rejects any."""
@@ -399,7 +400,7 @@ class TransactionService:
             request.failures[0] = error
 
     async def _resolve_again(self, request: _Request, rejection: ThemisServerError, table_epoch: int) -> None:
-        handles = {(handle.name, handle.action): handle for handle, _ in request.items}
+        handles = {(item.handle.name, item.handle.action): item.handle for item in request.items}
         try:
             recovered = await self._retrier.recover(rejection, table_epoch, list(handles.values()))
         except ThemisServerError as error:
@@ -407,7 +408,9 @@ class TransactionService:
         if recovered is None or (request.options.keeps_schemas and rejection.code == ErrorCode.SCHEMA_CHANGED):
             raise request.doubt or rejection from None
         current = dict(zip(handles, recovered, strict=True))
-        request.items = [Item.bound(current[handle.name, handle.action], write) for handle, write in request.items]
+        request.items = [
+            Item.bound(current[item.handle.name, item.handle.action], item.write) for item in request.items
+        ]
 
     async def write(
         self, handle: CollectionHandle, mutations: Sequence[Write], options: WriteOptions, provenance: Provenance
@@ -502,7 +505,7 @@ class TransactionService:
             await transaction.lock(attempts.contended)
             result = await body(transaction)
             if transaction.writes:
-                await transaction.commit(lambda _: None)
+                await transaction.commit()
             return result
 
         return await attempts.run(attempt, partial(self._recover_from_race, attempts))
@@ -546,23 +549,6 @@ def _identity(request: _Request, anchor: PlacementKey) -> Identity | None:
     writes = tuple([item.write for item in items])
     atomic = len(writes) > 1 and not options.independent
     return Identity(digest(key, options.part), fingerprint(writes, atomic=atomic), anchor)
-
-
-def _results(
-    items: Sequence[Item], outcomes: Sequence[Outcome], recorded: _Recorded, transaction: Transaction, *, replayed: bool
-) -> list[Applied | ThemisServerError]:
-    results: list[Applied | ThemisServerError] = []
-    for at, (item, outcome) in enumerate(zip(items, outcomes, strict=True)):
-        if at in recorded.errors:
-            error = recorded.errors[at].error()
-            error.replayed = replayed
-            results.append(error)
-            continue
-        write, buffered = item.write, transaction.writes.get(item.entity_key)
-        if buffered is not None and buffered.op == write.op:
-            write = msgspec.structs.replace(buffered, expect=write.expect)
-        results.append(Applied(outcome, write, item.handle.collection, replayed))
-    return results
 
 
 def not_attempted() -> ThemisServerError:

@@ -8,8 +8,10 @@ a condition is not the client's: the attempt is repeated.
 from __future__ import annotations
 
 import asyncio
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from operator import attrgetter
 from typing import Final, NamedTuple, Protocol
 
 import msgspec
@@ -45,6 +47,7 @@ from themis_server.statemachine.command import (
 from themis_server.statemachine.read_checks import ReadChecks
 from themis_server.storage import values
 from themis_server.storage.placement import PlacementKey, entity_placement, placement_key
+from themis_server.storage.writes import placements
 
 WRITES_MAX: Final = 10_000
 """Of documents, cascades included. A transaction may check as many entities again."""
@@ -55,15 +58,18 @@ _HEAD_BYTES: Final = 1 << 20
 _LEASE_MS_PER_ENTITY: Final = 0.2
 _LEASE_BYTES_PER_MS: Final = 4096
 _YIELD_EVERY: Final = 200
+_catalog_revision: Final = attrgetter("handle.catalog_revision")
 
 ItemFailure = Outcome | ThemisServerError
 
 
-class Item(NamedTuple):
-    """A write or a check in a collection."""
+class Item(msgspec.Struct, frozen=True, gc=False):
+    """A write or a check, with the collection that its caller was authorized for."""
 
     handle: CollectionHandle
     write: Write
+    entity_key: bytes
+    """4 bytes of collection id and 16 of uuid."""
 
     @staticmethod
     def of(
@@ -76,19 +82,14 @@ class Item(NamedTuple):
     ) -> Item:
         """Return an item with a new write."""
         collection = handle.collection
-        return Item(
-            handle, Write(op, collection.id, uuid, document, expect, collection.record.options.change_feed, name)
-        )
+        write = Write(op, collection.id, uuid, document, expect, collection.record.options.change_feed, name)
+        return Item(handle, write, collection.id.to_bytes(4) + uuid)
 
     @staticmethod
     def bound(handle: CollectionHandle, write: Write) -> Item:
         """Return an item with a write that was made before its collection was resolved."""
-        return Item(handle, bound_to(handle.collection, write))
-
-    @property
-    def entity_key(self) -> bytes:
-        """4 bytes of collection id and 16 of uuid."""
-        return self.handle.collection.id.to_bytes(4) + self.write.uuid
+        write = bound_to(handle.collection, write)
+        return Item(handle, write, write.collection.to_bytes(4) + write.uuid)
 
     @property
     def placement(self) -> PlacementKey:
@@ -159,9 +160,9 @@ class Environment:
                 return True
         return False
 
-    def group_of(self, key: PlacementKey) -> int:
-        """Return the Raft group that owns a placement key."""
-        return self.shards.routing.topology.groups[self.router.owner(key)]
+    def group_of(self, key: PlacementKey, entities: int = 1) -> int:
+        """Return the Raft group that owns the placement key of a number of entities."""
+        return self.shards.routing.topology.groups[self.router.owner(key, entities)]
 
 
 class Transaction:
@@ -271,58 +272,66 @@ class Transaction:
 
         `is_evaluated`: the writes follow from what this attempt has read, conform, and have all their defaults.
         """
-        collections = {item.handle.collection.id: item.handle for item in items}
-        covered = {number for number, handle in collections.items() if self._environment.covers(handle.collection)}
-        revisions = [item.handle.catalog_revision for item in items]
+        handles = {item.write.collection: item.handle for item in items}
+        covered = {number for number, handle in handles.items() if self._environment.covers(handle.collection)}
+        validated = {number for number, handle in handles.items() if _has_schema(handle) and not is_evaluated}
+        revisions = list(map(_catalog_revision, items))
         if self._catalog_revision is not None:
             revisions.append(self._catalog_revision)
         self._catalog_revision = min(revisions, default=None)
-        must_read = [
-            is_evaluated or item.handle.collection.id in covered or _is_validated_patch(item) for item in items
-        ]
-        await self.read([item.entity_key for item, needed in zip(items, must_read, strict=True) if needed])
-        for count, (item, origin, needed) in enumerate(zip(items, origins, must_read, strict=True), 1):
-            if count % _YIELD_EVERY == 0:
+        read = handles.keys() if is_evaluated else covered
+
+        def must_read(write: Write) -> bool:
+            return write.collection in read or (write.op == WriteOp.PATCH and write.collection in validated)
+
+        if inspected := {*read, *validated}:
+            await self.read([item.entity_key for item in items if must_read(item.write)])
+        written = set[int]()
+        for count, (item, origin) in enumerate(zip(items, origins, strict=True), 1):
+            if not count % _YIELD_EVERY:
                 await asyncio.sleep(0)
-            try:
-                await self._buffer(
-                    item, origin, is_read=needed, is_valid=is_evaluated, is_covered=item.handle.collection.id in covered
-                )
-            except ThemisServerError as error:
-                if error.code == ErrorCode.NOT_READY:  # it says nothing about the item
-                    raise
-                self.reject(origin, error)
+            write, key = item.write, item.entity_key
+            if write.collection in inspected:
+                result = await self._inspect(item, is_valid=is_evaluated, is_read=must_read(write))
+                if not isinstance(result, Write):
+                    self.reject(origin, result)
+                    continue
+                write = result
+            self.writes[key] = write = with_normalized_ends(write)
+            self._origins.setdefault(key, origin)
+            if write.op != WriteOp.CHECK:
+                self._documents[key] = len(write.document)
+                written.add(write.collection)
+                if write.collection in covered:
+                    self.changes[key] = _row_change(item.handle.collection, write, self._stored[key], origin)
+        for handle in map(handles.__getitem__, written):
+            if (usage := handle.context.usage) is not None:  # a cascade does not resolve its collections
+                usage.add(handle.collection.namespace, handle.collection.name, is_write=True)
+        self._check_limits()
+
+    def _check_limits(self) -> None:
         if len(self._documents) > WRITES_MAX:
             raise too_large(f"has {len(self._documents)} writes", WRITES_MAX)
         if (size := sum(self._documents.values())) > self._limits.atomic_bytes_max:
             raise too_large(f"writes {size} bytes", self._limits.atomic_bytes_max)
 
-    async def _buffer(self, item: Item, origin: int, *, is_read: bool, is_valid: bool, is_covered: bool) -> None:
+    async def _inspect(self, item: Item, *, is_valid: bool, is_read: bool) -> Write | ItemFailure:
+        """Return a write with its defaults, and conditional on what was read; or why it fails."""
         collection, write, key = item.handle.collection, item.write, item.entity_key
-        op, uuid = write.op, write.uuid
-        now_ms, bytes_max = self.commands.now_ms(), self._limits.document_bytes_max
-        if not is_valid:
-            write = await validate_put(collection, write, now_ms, bytes_max, is_update=key in self.updates)
-        if is_read:
+        try:
+            if not is_valid:
+                now_ms, bytes_max = self.commands.now_ms(), self._limits.document_bytes_max
+                write = await validate_put(collection, write, now_ms, bytes_max, is_update=key in self.updates)
+            if not is_read:
+                return write
             conditional = await self._conditional(collection, write)
-            if isinstance(conditional, Outcome):
-                self.reject(origin, conditional)
-                return
-            write = conditional
+        except ThemisServerError as error:
+            if error.code == ErrorCode.NOT_READY:  # it says nothing about the item
+                raise
+            return error
+        if isinstance(conditional, Write):
             self._pinned.add(key)
-        self.writes[key] = write = with_normalized_ends(write)
-        self._origins.setdefault(key, origin)
-        if op != WriteOp.CHECK:
-            self._documents[key] = len(write.document)
-            if (usage := item.handle.context.usage) is not None:  # a cascade does not resolve its collections
-                usage.add(collection.namespace, collection.name, is_write=True)
-        if is_covered and op != WriteOp.CHECK:
-            stored = self._stored[key]
-            before = None if stored is None else values.document_of(stored)
-            old_name = "" if stored is None else values.name_of(stored)
-            name = write.name or old_name
-            after = None if op == WriteOp.DELETE else write.document
-            self.changes[key] = RowChange(collection, uuid, name, before, after, origin, name != old_name)
+        return conditional
 
     async def _conditional(self, collection: Collection, write: Write) -> Write | Outcome:
         """Evaluate a write against what was read. Return it conditional on that version, or its failure."""
@@ -376,7 +385,7 @@ class Transaction:
     # Committing
 
     async def commit(
-        self, receipt_of: Callable[[Mapping[bytes, Outcome | int]], Receipt | None], *, has_receipt: bool = True
+        self, receipt_of: Callable[[Mapping[bytes, Outcome | int]], Receipt] | None = None
     ) -> tuple[StepResult, dict[bytes, Outcome]] | None:
         """Commit the buffered writes. Return the home shard's result and each outcome; None if there are `failures`.
 
@@ -391,10 +400,10 @@ class Transaction:
         count = len(self.writes) + len(self.derived)
         coordinator.lease_ms += int(count * _LEASE_MS_PER_ENTITY) + size // _LEASE_BYTES_PER_MS
         derives_last = size > size_max or self._needs_versions()
-        if derives_last and not has_receipt and not coordinator.has_participants:
+        if derives_last and receipt_of is None and not coordinator.has_participants:
             coordinator.home = self.group_of(self.derived[-1].write)  # saves a round
         outcomes: dict[bytes, Outcome] = {}
-        writes: Iterable[Write] = self.writes.values()
+        writes = list(self.writes.values())
         if (placeholders := self.placeholders) is not None:
             for keys in placeholders.rounds(self.writes):
                 early = [placeholders.fill(self.writes[key], outcomes) for key in keys]
@@ -421,11 +430,13 @@ class Transaction:
             return None
         if validation is not None:
             at_home = self._write_set(at_home.writes, validation.for_commit(coordinator.home))
-        receipt = receipt_of({**outcomes, **{key: position for position, key in enumerate(_keys(at_home))}})
+        home_keys, receipt = _keys(at_home), None
+        if receipt_of is not None:
+            receipt = receipt_of({**outcomes, **dict(zip(home_keys, range(len(home_keys)), strict=True))})
         reply = await driver.run(coordinator.commit(at_home, receipt), self.provenance)
         (result,) = self._check_replies({coordinator.home: at_home}, {coordinator.home: reply}).values()
         if result.status == StepStatus.COMMITTED:
-            outcomes.update(zip(_keys(at_home), result.outcomes, strict=True))
+            outcomes.update(zip(home_keys, result.outcomes, strict=True))
         return None if self.failures else (result, outcomes)
 
     def _needs_versions(self) -> bool:
@@ -469,11 +480,13 @@ class Transaction:
         assert self.reads is not None
         self.failures[0] = read_conflict(self.reads.collections[collection].name)
 
-    def _write_sets(self, writes: Iterable[Write], validation: ReadValidation | None = None) -> dict[int, WriteSet]:
+    def _write_sets(self, writes: Sequence[Write], validation: ReadValidation | None = None) -> dict[int, WriteSet]:
         checks = {} if validation is None else validation.checks
         by_group: dict[int, list[Write]] = {group: [] for group in checks}
-        for write in writes:
-            by_group.setdefault(self._environment.group_of(write.placement), []).append(write)
+        placed, group_of = placements(writes), self._environment.group_of
+        subsets = {key: by_group.setdefault(group_of(key, count), []) for key, count in Counter(placed).items()}
+        for write, placement in zip(writes, placed, strict=True):
+            subsets[placement].append(write)
         return {group: self._write_set(tuple(subset), checks.get(group)) for group, subset in by_group.items()}
 
     def _write_set(self, writes: tuple[Write, ...], reads: ReadChecks | None = None) -> WriteSet:
@@ -548,12 +561,18 @@ def _chunks(writes: Iterable[Write], bytes_max: int) -> list[list[Write]]:
 
 
 def _keys(write_set: WriteSet) -> list[bytes]:
-    return [write.entity_key for write in write_set.writes]
+    return [write.collection.to_bytes(4) + write.uuid for write in write_set.writes]
 
 
-def _is_validated_patch(item: Item) -> bool:
-    schema = item.handle.collection.schema
-    return item.write.op == WriteOp.PATCH and schema is not None and schema.is_enforced
+def _has_schema(handle: CollectionHandle) -> bool:
+    schema = handle.collection.schema
+    return schema is not None and schema.is_enforced
+
+
+def _row_change(collection: Collection, write: Write, stored: bytes | None, origin: int) -> RowChange:
+    before, old_name = (None, "") if stored is None else (values.document_of(stored), values.name_of(stored))
+    name, after = write.name or old_name, None if write.op == WriteOp.DELETE else write.document
+    return RowChange(collection, write.uuid, name, before, after, origin, name != old_name)
 
 
 def _collection_dropped() -> ThemisServerError:

@@ -137,12 +137,12 @@ class CascadeManager:
         if not await self._receipts.swap(receipt_name(root, version), FINGERPRINT, None, b"", slot_of(collection.id)):
             return None
         report = await context.service.run(item.handle.context, (), final_options(root, version), provenance)
-        if not report.recorded:  # it has just expired
+        if not report.outcomes:  # it has just expired
             return None
         for number in Ancestry(context.catalog_sync.catalog.foreign_keys, {collection.id}).affected:
             provenance.merge((await self._scanner.count(context.handle(number)))[1])
         write = Write(WriteOp.DELETE, collection.id, item.write.uuid, b"", item.write.expect)
-        return Applied(report.recorded[0], write, collection, replayed=False)
+        return Applied(report.outcomes[0], write, collection, replayed=False)
 
     def _job(self, root: bytes, record: CascadeRecord) -> tuple[CascadeJob, asyncio.Task[None]]:
         if root not in self.jobs:
