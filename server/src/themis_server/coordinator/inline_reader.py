@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import chain
 from math import inf
 from typing import Final
+
+import msgspec
 
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.time_slice import TimeSlice
@@ -18,29 +21,25 @@ DOCUMENT_BYTES_MAX: Final = 64 << 10
 """A document is decoded in one step, which cannot be interrupted."""
 
 
-class ReadBudget:
-    """What one attempt may still read. Its methods return their argument, or raise `NeedsWorker`."""
+class ReadBudget(msgspec.Struct):
+    """What one attempt may read. Its methods return their argument, or raise `NeedsWorker`."""
 
-    def __init__(self, time_slice: TimeSlice | None = None, reads_max: float = inf) -> None:
-        """`reads_max` limits values and entries together."""
-        self.reads = 0
-        self._reads_max = reads_max
-        self._time_slice = time_slice
-        self._documents = DOCUMENTS_MAX
-        self._entries = ENTRIES_MAX
-        self._bytes = BYTES_MAX
+    _time_slice: TimeSlice | None = None
+    _reads_max: float = inf
+    reads: int = 0
+    """Values and entries together."""
+    _entries: int = 0
+    _bytes: int = 0
 
     def values(self, values: list[bytes | None]) -> list[bytes | None]:
         """Deduct stored values."""
-        size = sum(map(len, filter(None, values)))
-        self._documents -= len(values)
-        self._bytes -= size
-        self.reads += len(values)
-        if self.reads > self._reads_max:
+        self._bytes += sum(map(len, filter(None, values)))
+        self.reads = reads = self.reads + len(values)
+        if reads > self._reads_max or reads - self._entries > DOCUMENTS_MAX or self._bytes > BYTES_MAX:
             raise NeedsWorker
-        if self._documents < 0 or self._bytes < 0 or (self._time_slice and self._time_slice.is_expired):
+        if self._bytes > DOCUMENT_BYTES_MAX and max(map(len, filter(None, values)), default=0) > DOCUMENT_BYTES_MAX:
             raise NeedsWorker
-        if size > DOCUMENT_BYTES_MAX and max(map(len, filter(None, values))) > DOCUMENT_BYTES_MAX:
+        if self._time_slice and self._time_slice.is_expired:
             raise NeedsWorker
         return values
 
@@ -51,9 +50,11 @@ class ReadBudget:
 
     def entries(self, keys: list[bytes]) -> list[bytes]:
         """Deduct index entries."""
-        self._entries -= len(keys)
+        self._entries += len(keys)
         self.reads += len(keys)
-        if self._entries < 0 or self.reads > self._reads_max or (self._time_slice and self._time_slice.is_expired):
+        if self._entries > ENTRIES_MAX or self.reads > self._reads_max:
+            raise NeedsWorker
+        if self._time_slice and self._time_slice.is_expired:
             raise NeedsWorker
         return keys
 
@@ -66,7 +67,7 @@ class CachedCursor:
         self._stamp = cache.write_stamp()
         self._cursor = cursor = cache.cursor()
         self.scan, self.scan_values, self.release = cursor.scan, cursor.scan_values, cursor.release
-        self.scan_keys, self.scan_ranges = cursor.scan_keys, cursor.scan_ranges
+        self.scan_keys, self.scan_ranges, self.first_keys = cursor.scan_keys, cursor.scan_ranges, cursor.first_keys
 
     @property
     def is_current(self) -> bool:
@@ -113,3 +114,11 @@ class InlineReader:
     def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
         """Like `scan_keys` for one range after another."""
         return map(self._budget.entries, self._cursor.scan_ranges(ranges))
+
+    def first_keys(
+        self, prefixes: Sequence[bytes], start: bytes, end: bytes, count: int, descends: bool
+    ) -> list[list[bytes]]:
+        """Return the first `count` keys of the same range under each prefix, leaving out prefixes that have none."""
+        pages = self._cursor.first_keys(prefixes, start, end, count, descends)
+        self._budget.entries(list(chain.from_iterable(pages)))
+        return pages

@@ -74,30 +74,44 @@ class RocksCursor:
         self, start: bytes, end: bytes, *, descends: bool = False, first: int = PAGE_KEYS
     ) -> Iterator[list[bytes]]:
         """Like `scan`, but yields only keys, optionally in descending order. Pages grow from `first` keys."""
-        while page := self._keys(start, end, first, descends):
+        while pages := self.first_keys([b""], start, end, first, descends):
+            (page,) = pages
             yield page
             if len(page) < first:
                 return
             start, end = (start, page[-1]) if descends else (page[-1] + b"\0", end)
             first = min(2 * first, PAGE_KEYS)
 
-    def _keys(self, start: bytes, end: bytes, size: int, descends: bool) -> list[bytes]:
-        iterator, page = self._iterator, list[bytes]()
+    def first_keys(
+        self, prefixes: Sequence[bytes], start: bytes, end: bytes, count: int, descends: bool
+    ) -> list[list[bytes]]:
+        """Return the first `count` keys of the same range under each prefix, leaving out prefixes that have none."""
+        if start >= end:
+            return []
+        iterator, pages = self._iterator, []
         current, advance = iterator.key, iterator.prev if descends else iterator.next
-        if descends:
-            iterator.seek_for_prev(end)
-            if current() == end:
+        for prefix in prefixes:
+            low, high = prefix + start, prefix + end
+            if descends:
+                iterator.seek_for_prev(high)
+                if (key := current()) == high:
+                    advance()
+                    key = current()
+            else:
+                iterator.seek(low)
+                key = current()
+            page = []
+            while key is not None and low <= key < high:
+                page.append(key)
+                if len(page) == count:
+                    break
                 advance()
-        else:
-            iterator.seek(start)
-        while (key := current()) is not None and start <= key < end:
-            page.append(key)
-            if len(page) == size:
-                break
-            advance()
-        if key is None:
-            self._check(iterator)
-        return page
+                key = current()
+            if key is None:
+                self._check(iterator)
+            if page:
+                pages.append(page)
+        return pages
 
     def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
         """Like `scan_keys` for one range after another. A page may span several, or be empty."""

@@ -17,6 +17,7 @@ from themis_server.storage.engine import (
     ViewLost,
     multi_get_in_order,
 )
+from themis_server.storage.pages import PagedReader
 
 _Undo = list[tuple[bytes, bytes | None]]
 
@@ -233,7 +234,7 @@ class MemoryView:
         self._keys = []
 
 
-class MemoryCursor:
+class MemoryCursor(PagedReader):
     """A `Cursor` over a `MemoryView`. Each page has one row."""
 
     def __init__(self, view: MemoryView) -> None:
@@ -255,10 +256,6 @@ class MemoryCursor:
     def scan_keys(self, start: bytes, end: bytes, *, descends: bool = False, first: int = 1) -> Iterator[list[bytes]]:
         """Like `scan`, but yields only keys, optionally in descending order."""
         return iter(sorted([[key] for key, _ in self._view.scan(start, end)], reverse=descends))
-
-    def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
-        """Like `scan_keys` for one range after another."""
-        return (page for bounds in ranges for page in self.scan_keys(*bounds))
 
 
 class MemoryLoad:

@@ -9,7 +9,7 @@ from itertools import chain
 from themis_server.storage.pages import PAGE_KEYS, PagedReader, Pair, paged
 
 
-class OverlaidPages:
+class OverlaidPages(PagedReader):
     """A `PagedReader` that shows `changes`, in which None deletes a key. Pages without a change pass untouched."""
 
     def __init__(self, stored: PagedReader, changes: Mapping[bytes, bytes | None]) -> None:

@@ -140,7 +140,7 @@ class OwnedRows:
         return [key for key, _ in islice(chain.from_iterable(self.scan(*span, limit) for span in ranges), limit)]
 
 
-class OwnedPages:
+class OwnedPages(PagedReader):
     """A `PagedReader` of entities and index entries without foreign rows."""
 
     def __init__(self, reader: PagedReader, rows: RowFilter) -> None:
@@ -172,7 +172,3 @@ class OwnedPages:
         if owned is None:
             return pages
         return filter(None, ([key for key in page if row_placement(key) in owned] for page in pages))
-
-    def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
-        """Like `scan_keys` for one range after another."""
-        return chain.from_iterable(self.scan_keys(*bounds) for bounds in ranges)

@@ -21,7 +21,7 @@ _PAGE_BYTES: Final = 4 << 20
 """A page ends with the step that brings it to this size."""
 _PAGE_ITEMS: Final = 500
 PAGE_KEYS: Final = 500
-_UUID_BYTES: Final = 16
+_uuid: Final = itemgetter(slice(-16, None))
 _stored: Final = itemgetter(1)
 
 
@@ -52,11 +52,22 @@ class PagedReader(KeyReader, Protocol):
 
     def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
         """Like `scan_keys` for one range after another. A page may span several, or be empty."""
-        ...
+        return chain.from_iterable(self.scan_keys(*bounds) for bounds in ranges)
+
+    def first_keys(
+        self, prefixes: Sequence[bytes], start: bytes, end: bytes, count: int, descends: bool
+    ) -> list[list[bytes]]:
+        """Return the first `count` keys of the same range under each prefix, leaving out prefixes that have none."""
+        if start >= end:
+            return []
+        scans = (self.scan_keys(prefix + start, prefix + end, descends=descends, first=count) for prefix in prefixes)
+        return [page for pages in scans if (page := list(islice(chain.from_iterable(pages), count)))]
 
 
 def paged(pairs: Iterable[Pair], first: int = sys.maxsize) -> Iterator[list[Pair]]:
     """Yield pairs in pages, none of them empty. They grow from `first` items."""
+    if isinstance(pairs, list) and len(pairs) <= STEP:
+        return iter([pairs] if pairs else ())
     return _paged(iter(pairs), bytes_of, first)
 
 
@@ -95,8 +106,14 @@ def values_at(reader: KeyReader, keys: list[bytes]) -> Iterator[bytes | None]:
 
 def entities_at(reader: KeyReader, keys: list[bytes]) -> Iterator[Pair]:
     """Lazily read (uuid, stored value) of the entities that exist at `keys`."""
-    found = zip(keys, values_at(reader, keys), strict=True)
-    return ((key[-_UUID_BYTES:], stored) for key, stored in found if stored is not None)
+    return chain.from_iterable(batch_at(reader, keys[at : at + STEP]) for at in range(0, len(keys), STEP))
+
+
+def batch_at(reader: KeyReader, keys: list[bytes]) -> Iterable[Pair]:
+    """Like `entities_at`, but read a single step at once."""
+    if len(keys) > STEP:
+        return entities_at(reader, keys)
+    return list(filter(_stored, zip(map(_uuid, keys), reader.multi_get(keys), strict=True)))  # type: ignore[arg-type]
 
 
 def values_within(reader: KeyReader, keys: list[bytes], room: int) -> tuple[list[bytes | None], int]:

@@ -19,15 +19,15 @@ from __future__ import annotations
 
 import os
 import shutil
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import suppress
-from itertools import chain, islice, takewhile
+from itertools import islice, takewhile
 from pathlib import Path
 from typing import Final
 
 from themis_server.storage.binding import PLAINTEXT, Binding, RdictIter, ReadOptions
 from themis_server.storage.engine import EngineError
-from themis_server.storage.pages import PAGE_KEYS, STEP, paged, paged_values
+from themis_server.storage.pages import PAGE_KEYS, STEP, PagedReader, paged, paged_values
 from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.tuning import Role, options_for
 
@@ -38,7 +38,7 @@ _READAHEAD_BYTES: Final = 256 << 10
 _ATTEMPTS_MAX: Final = 20
 
 
-class ReadOnlyInstance:
+class ReadOnlyInstance(PagedReader):
     """A RocksDB secondary instance on another process's database. Not thread-safe."""
 
     def __init__(self, path: Path, info_logs: Path, *, binding: Binding = PLAINTEXT) -> None:
@@ -165,10 +165,6 @@ class ReadOnlyInstance:
         if last is not None and verifier.valid():
             (verifier.prev if descends else verifier.next)()
         _check(verifier, reached_end=not verifier.valid() or (descends and verifier.key() < start))
-
-    def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
-        """Like `scan_keys` for one range after another."""
-        return chain.from_iterable(self.scan_keys(*bounds) for bounds in ranges)
 
 
 def _own_directory(info_logs: Path) -> Path:

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from itertools import chain
+from collections.abc import Iterator
 
 from themis_server.storage.engine import ReadView
-from themis_server.storage.pages import PAGE_KEYS, Pair, paged
+from themis_server.storage.pages import PAGE_KEYS, PagedReader, Pair, paged
 
 
-class ViewPages:
+class ViewPages(PagedReader):
     """A `PagedReader` over a view."""
 
     def __init__(self, view: ReadView) -> None:
@@ -41,7 +40,3 @@ class ViewPages:
             if page:
                 yield page
             first = PAGE_KEYS
-
-    def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
-        """Like `scan_keys` for one range after another."""
-        return chain.from_iterable(self.scan_keys(*bounds) for bounds in ranges)

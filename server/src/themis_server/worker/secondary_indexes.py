@@ -18,7 +18,7 @@ from themis_server.indexes.secondary.lookup import (
 )
 from themis_server.indexes.secondary.ordered import OrderedEntries
 from themis_server.storage import keys
-from themis_server.storage.pages import STEP, PagedReader, Pair, entities_at, paged, values_at
+from themis_server.storage.pages import PagedReader, Pair, batch_at, paged, values_at
 from themis_server.storage.read_ahead import read_ahead
 from themis_server.worker.read_progress import Page, ReadProgress
 
@@ -39,6 +39,7 @@ class IndexReader:
     def __init__(self, state: PagedReader, shards: Sequence[int]) -> None:
         self._state = state
         self._shards = tuple(shards)
+        self._complete: set[tuple[int, int]] = set()
         self.progress: ReadProgress | None = None
         self.keys_max = math.inf
         """A lookup holds the keys of its matches in memory. It gives up at more than these."""
@@ -136,16 +137,21 @@ class IndexReader:
         self, collection: int, ranges: IndexRanges, order: ScanOrder
     ) -> Iterator[Iterable[Pair] | None] | None:
         """Implement `query.store.Store.ordered_index_scan`; None if the index is incomplete."""
-        if not all([self._is_complete(collection, index) for index, _ in ranges]):
-            return None
+        for index, _ in ranges:
+            if not self._is_complete(collection, index):
+                return None
         entries = OrderedEntries(self._state, self._shards, collection, order, SORTED_ENTRIES_MAX)
         batches = self._counted(batch and document_keys(batch) for batch in entries.batches(ranges))
         if order.read_ahead_bytes:
             return read_ahead(self._state, batches, order.read_ahead_bytes)
-        return (None if wanted is None else entities_at(self._state, wanted) for wanted in batches)
+        return (None if wanted is None else batch_at(self._state, wanted) for wanted in batches)
 
     def _is_complete(self, collection: int, index: int) -> bool:
-        return is_complete(self._state, self._shards, collection, index)
+        if (collection, index) not in self._complete:
+            if not is_complete(self._state, self._shards, collection, index):
+                return False
+            self._complete.add((collection, index))
+        return True
 
     def document_count(self, collection: int) -> int:
         """Return the number of documents that the shards have counted."""
@@ -153,11 +159,7 @@ class IndexReader:
 
     def fetch(self, wanted: Sequence[bytes]) -> Iterator[Pairs]:
         """Read documents by their keys."""
-        if len(wanted) > STEP:
-            return self._counted(paged(entities_at(self._state, list(wanted))))
-        found = zip(wanted, self._state.multi_get(list(wanted)), strict=True) if wanted else ()
-        page = [(key[-_UUID_BYTES:], stored) for key, stored in found if stored is not None]
-        return self._counted([page] if page else ())
+        return self._counted(paged(batch_at(self._state, list(wanted))) if wanted else ())
 
     def _counted(self, pages: Iterable[Page]) -> Iterator[Page]:
         return iter(pages) if self.progress is None else self.progress.counted(pages)

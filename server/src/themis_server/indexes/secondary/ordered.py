@@ -11,7 +11,10 @@ import heapq
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, groupby, islice
 from operator import itemgetter
-from typing import Final, NamedTuple
+from typing import Final
+
+import msgspec
+from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import FIELDS_MAX, IndexRanges, ScanOrder, Ties
 from themis_server.indexes.secondary.key_encoding import invert, is_scalar_encoding, leading_values
@@ -27,7 +30,6 @@ _PAGE_SLACK: Final = 3
 _SHORT_TIE: Final = 8
 """So many surplus documents cost less than seeking again."""
 _TIES_MAX: Final = 10_000
-_OPEN_ITERATORS_MAX: Final = 128
 _DENSE_SHARE: Final = 10
 """If one in so many documents of a shard matches, trying them in turn is cheaper than sorting their entries."""
 _UUID_BYTES: Final = 16
@@ -41,7 +43,7 @@ class _TooManyEntriesError(Exception):
     """The next batch would exceed a limit."""
 
 
-class _Run(NamedTuple):
+class _Run(msgspec.Struct, frozen=True):
     """A span of one index, whose entries all begin with `fixed`; `prefixes` has the index's key prefix by shard."""
 
     prefixes: Sequence[bytes]
@@ -49,30 +51,33 @@ class _Run(NamedTuple):
     start: bytes
     end: bytes
 
+    def without_fixed(self, entries: Iterable[bytes]) -> Iterable[bytes]:
+        at = _ENTRY_AT + len(self.fixed)
+        return [key[:_ENTRY_AT] + key[at:] for key in entries] if self.fixed else entries
+
     def within(self, tie: bytes) -> _Run:
         first = self.fixed + tie
-        return self._replace(start=max(self.start, first), end=min(self.end, keys.after_prefix(first)))
+        return replace(self, start=max(self.start, first), end=min(self.end, keys.after_prefix(first)))
 
     def beyond(self, tie: bytes, descends: bool) -> _Run:
         if descends:
-            return self._replace(end=min(self.end, self.fixed + tie))
-        return self._replace(start=max(self.start, keys.after_prefix(self.fixed + tie)))
+            return replace(self, end=min(self.end, self.fixed + tie))
+        return replace(self, start=max(self.start, keys.after_prefix(self.fixed + tie)))
 
 
-class BatchSizes:
+class BatchSizes(msgspec.Struct):
     """The sizes of a scan's batches: first what is wanted, then growing from a few."""
 
-    def __init__(self, wanted: int) -> None:
-        self.wanted = wanted
-        """What is still wanted; the caller deducts what it delivers."""
-        self._growing = _SECOND_BATCH
+    wanted: int
+    """What is still wanted; the caller deducts what it delivers."""
+    _growing: int = 0
 
     def take(self) -> int:
         """Return the size of the next batch."""
         if self.wanted > 0:
             return min(self.wanted, _BATCH_MAX)
-        size, self._growing = self._growing, min(2 * self._growing, _BATCH_MAX)
-        return size
+        self._growing = min(2 * self._growing, _BATCH_MAX) or _SECOND_BATCH
+        return self._growing
 
 
 class OrderedEntries:
@@ -128,7 +133,10 @@ class OrderedEntries:
         entries, batch = self._merged(runs, descends), list[bytes]()
         if self._order.offset and not at:
             entries = islice(entries, self._order.offset, None)
-        while batch := [*batch, *islice(entries, self._size() - len(batch))]:
+        while batch := [*batch, *islice(entries, (size := self._size()) - len(batch))]:
+            if len(batch) < size:  # no entry is left that could tie
+                yield batch
+                return
             values, is_exact = leading_values(entry := batch[-1][_ENTRY], at, fields)
             tie = entry[:at] + b"".join(values)
             is_exact = scalar_prefix(tie) is not None if ties.skips else is_exact
@@ -157,27 +165,37 @@ class OrderedEntries:
         return islice(self._scanned(runs), 1 if ties.skips else None)
 
     def _merged(self, runs: list[_Run], descends: bool) -> Iterator[bytes]:
-        """Merge runs lazily. Each shard first gives little more than its share of what is wanted."""
-        count = max(len(runs) * len(self._shards), 1)
-        first = min(max(self._sizes.wanted, 0), _BATCH_MAX) // count + _PAGE_SLACK
-        scan = self._state.scan_keys if count <= _OPEN_ITERATORS_MAX else self._scan_reopening
-        sources = [
-            _without_fixed(scan(prefix + start, prefix + end, descends=descends, first=first), prefix, fixed)
-            for prefixes, fixed, start, end in runs
-            if start < end
-            for prefix in prefixes
-        ]
-        return iter(heapq.merge(*sources, key=_entry_and_uuid, reverse=descends))
+        """Merge runs. Each shard first gives little more than its share of what is wanted, which usually suffices."""
+        first = min(max(self._sizes.wanted, 0), _BATCH_MAX) // (len(runs) * len(self._shards) or 1) + _PAGE_SLACK
+        found: list[bytes] = []
+        cuts: list[bytes] = []
+        rests: list[Iterator[bytes]] = []
+        for run in runs:
+            pages = self._state.first_keys(run.prefixes, run.start, run.end, first, descends)
+            for page in pages:
+                if len(page) == first:
+                    rests.append(rest := self._entries_from(run, [page.pop()], first, descends))
+                    cuts.append(next(rest))
+            found += run.without_fixed(chain.from_iterable(pages))
+        if not cuts:
+            return iter(sorted(found, key=_entry_and_uuid, reverse=descends))
+        # No unread entry precedes the nearest cut. Beyond it, a shard is read on once the merge has passed its cut.
+        found.append(nearest := (max if descends else min)(cuts, key=_entry_and_uuid))
+        found.sort(key=_entry_and_uuid, reverse=descends)
+        at = found.index(nearest)
+        sources = [chain([cut], rest) for cut, rest in zip(cuts, rests, strict=True)]
+        return chain(found[:at], heapq.merge(found[at + 1 :], *sources, key=_entry_and_uuid, reverse=descends))
 
-    def _scan_reopening(self, start: bytes, end: bytes, *, descends: bool, first: int) -> Iterator[list[bytes]]:
-        """Like `scan_keys`, but hold no storage iterator between pages: thousands of them take much memory."""
-        scan = self._state.scan_keys
-        while page := list(islice(chain.from_iterable(scan(start, end, descends=descends, first=first)), first)):
-            yield page
-            if len(page) < first:
-                return
-            start, end = (start, page[-1]) if descends else (page[-1] + b"\0", end)
-            first = min(2 * first, _BATCH_MAX)
+    def _entries_from(self, run: _Run, page: list[bytes], size: int, descends: bool) -> Iterator[bytes]:
+        """Yield a page of a run, and the rest of its shard. It holds no storage iterator: there may be thousands."""
+        yield from run.without_fixed(page)
+        is_full = True
+        while is_full:
+            prefix, last, size = page[-1][:_ENTRY_AT], page[-1][_ENTRY_AT:], min(2 * size, _BATCH_MAX)
+            start, end = (run.start, last) if descends else (last + b"\0", run.end)
+            (page,) = self._state.first_keys([prefix], start, end, size, descends) or [[]]
+            is_full = len(page) == size
+            yield from run.without_fixed(page)
 
     def _scanned(self, runs: list[_Run]) -> Iterator[list[bytes]]:
         """Yield batches in scan order: by shard, and then by uuid."""
@@ -190,13 +208,15 @@ class OrderedEntries:
     def _by_uuid(self, runs: list[_Run], at: int) -> Iterable[bytes]:
         """Return the entries in the shard at a position. Those of a span of one value are in uuid order already."""
         sources, unsorted, first = list[Iterable[bytes]](), list[bytes](), _SECOND_BATCH
-        for prefixes, fixed, start, end in runs:
-            prefix = prefixes[at]
-            pages = self._scan_reopening(prefix + start, prefix + end, descends=False, first=first)
-            if start >= end or (page := next(pages, None)) is None:
+        for run in runs:
+            prefix = run.prefixes[at]
+            if not (pages := self._state.first_keys([prefix], run.start, run.end, first, False)):
                 continue
-            entries = _without_fixed(chain([page], pages), prefix, fixed)
-            if end <= keys.after_prefix(page[0][_ENTRY]):
+            (page,) = pages
+            entries = (
+                iter(run.without_fixed(page)) if len(page) < first else self._entries_from(run, page, first, False)
+            )
+            if run.end <= keys.after_prefix(page[0][_ENTRY]):
                 sources.append(entries)
                 continue
             while some := list(islice(entries, _BATCH_MAX)):
@@ -214,11 +234,6 @@ class OrderedEntries:
         if matches <= MATCHES_ALWAYS_ALLOWED:
             return False
         return matches * _DENSE_SHARE > document_count(self._state, [shard], self._collection)
-
-
-def _without_fixed(pages: Iterable[list[bytes]], prefix: bytes, fixed: bytes) -> Iterator[bytes]:
-    at = _ENTRY_AT + len(fixed)
-    return (prefix + key[at:] for page in pages for key in page) if fixed else chain.from_iterable(pages)
 
 
 def tie_of(entry: bytes, descending: Sequence[bool]) -> tuple[bytes, bool]:

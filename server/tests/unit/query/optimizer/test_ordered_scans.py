@@ -161,7 +161,7 @@ def test_random_queries_return_the_rows_of_the_unoptimized_plan(seed, monkeypatc
     random = Random(seed)
     for module, name, small in [
         (ordered, "_SHORT_TIE", 1), (ordered, "_TIES_MAX", 9), (ordered, "_BATCH_MAX", 8),
-        (ordered, "_OPEN_ITERATORS_MAX", 0), (ordered, "MATCHES_ALWAYS_ALLOWED", 4), (index_scan, "_PROBES_MIN", 1),
+        (ordered, "MATCHES_ALWAYS_ALLOWED", 4), (index_scan, "_PROBES_MIN", 1),
         (ordered_scan, "_FIRST_BOUND", 2), (ordered_scan, "_HEAD_START", 1), (ordered_scan, "_DISTINCT_VALUES_MAX", 5),
     ]:  # fmt: skip
         if random.random() < 0.4:
