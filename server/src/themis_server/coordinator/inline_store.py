@@ -26,6 +26,7 @@ from themis_server.indexes.secondary.ordered import in_batches
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.indexing.claims import follow_claim
+from themis_server.query.statistics import Statistics
 from themis_server.query.store import (
     Collection,
     Graph,
@@ -37,9 +38,10 @@ from themis_server.query.store import (
     VectorQuery,
 )
 from themis_server.query.values.relevance import RelevanceFormula
+from themis_server.shard.replica import owned_rows
 from themis_server.storage import keys
 from themis_server.storage.ownership import OwnedPages, RowFilter
-from themis_server.storage.pages import PagedReader, Pair, entities_at, values_at
+from themis_server.storage.pages import PagedReader, Pair, batch_at, values_at
 from themis_server.storage.placement import (
     placement_key,
     slot_of,
@@ -101,15 +103,15 @@ class _View:
     def __init__(self, reader: InlineReader, read: LocalRead) -> None:
         self.reader = reader
         self.read = read
-        self.groups = tuple([group for group, _ in read.shards])
-        self.rows: PagedReader = OwnedPages(reader, RowFilter(read.moving)) if read.moving else reader
+        self.groups = read.guard.groups
+        self.rows: PagedReader = OwnedPages(reader, RowFilter(read.guard.moving)) if read.guard.moving else reader
         self.indexes = IndexReader(self.rows, self.groups)
         self.collections: set[int] = set()
         """Those that may be read in it."""
         self.text_indexes: dict[tuple[int, tuple[str, ...]], MergedTextIndex] = {}
 
 
-class InlineStore:
+class InlineStore(msgspec.Struct, eq=False):
     """A `query.store.WritingStore` for one attempt, apart from the commit.
 
     Raises `NeedsWorker`, `NeedsFetch`, `LookupRequiredError`, `BarrierRequired` and `ViewOutdated`.
@@ -118,35 +120,30 @@ class InlineStore:
     fragment_count = 1
     has_all_data = True
 
-    def __init__(
-        self,
-        sources: InlineSources,
-        request: QueryRequest,
-        reads: ReadSession,
-        prefetched: Prefetched,
-        budget: ReadBudget,
-        *,
-        prefers_barrier: bool,
-        committer: InlineCommitter,
-        looked_up: Mapping[tuple[int, RoutedLookup], RoutedMatches | None] = {},
-    ) -> None:
-        self.namespace = request.namespace
-        self.statistics = sources.gateway.statistics.for_query(reads.shard_map)
-        self._sources = sources
-        self._committer = committer
-        self._request = request
-        self._reads = reads
-        self.speculative: list[SpeculativeRead] = []
-        """The attempt counts only once `ReadSession.confirm` has accepted these."""
-        self._prefetched = prefetched
-        self._budget = budget
-        self._reader: InlineReader | None = None
-        self._view: _View | None = None
-        """Set once the reader has passed the guard."""
-        self._single_reads = 0
-        self._looked_up = looked_up
-        self._routed_lookups = 0
-        self._prefers_barrier = prefers_barrier
+    _sources: InlineSources
+    _request: QueryRequest
+    _reads: ReadSession
+    _prefetched: Prefetched
+    _budget: ReadBudget
+    committer: InlineCommitter
+    prefers_barrier: bool = False
+    looked_up: Mapping[tuple[int, RoutedLookup], RoutedMatches | None] = {}
+    namespace: str = ""
+    speculative: list[SpeculativeRead] = []
+    """The attempt counts only once `ReadSession.confirm` has accepted these."""
+    _reader: InlineReader | None = None
+    _view: _View | None = None
+    """Set once the reader has passed the guard."""
+    _single_reads: int = 0
+    _routed_lookups: int = 0
+
+    def __post_init__(self) -> None:
+        self.namespace = self._request.namespace
+
+    @property
+    def statistics(self) -> Statistics:
+        """New statistics, for one evaluation."""
+        return self._sources.gateway.statistics.for_query(self._reads.shard_map)
 
     def close(self) -> None:
         """Release the view."""
@@ -166,7 +163,7 @@ class InlineStore:
         if read is None:
             raise NeedsWorker
         self._reader = InlineReader(self._sources.cache, self._budget)
-        if not self._reads.end_local_read(read):
+        if not self._reads.end_local_read(read.guard):
             raise NeedsWorker
         self._view = _View(self._reader, read)
         return self._view
@@ -232,9 +229,11 @@ class InlineStore:
             raise NeedsFetch(collection, uuids)
         try:
             self._open_view()
+        except NeedsWorker:  # a local replica is not readable
+            raise NeedsFetch(collection, uuids) from None
         except BarrierRequired:
             if (
-                self._prefers_barrier
+                self.prefers_barrier
                 or self._reads.slot is not None
                 or self._prefetched
                 or len(uuids) > _SINGLE_READS_MAX
@@ -245,7 +244,7 @@ class InlineStore:
     def count(self, collection: Collection) -> int:
         """Count the entities of a collection."""
         view = self._view_of(collection)
-        if view.read.moving or self._request.fragment_shards:
+        if view.read.guard.moving or self._request.fragment_shards:
             raise NeedsWorker
         return view.indexes.document_count(collection.id)
 
@@ -315,14 +314,14 @@ class InlineStore:
             case [(index, [span])] if not order.descending:
                 if (found := self._cached_keys(view, collection, index, span)) is not None:
                     batches = in_batches([(key, key) for key in found], order.wanted)
-                    return (entities_at(view.rows, batch) for batch in batches)
+                    return (batch_at(view.rows, batch) for batch in batches)
         return view.indexes.scan_ordered(collection.id, ranges, order)
 
     def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
         """Read a unique or global index. In a view of all shards, the local indexes are as cheap as copies."""
         self._routed_lookups += 1
-        if self._looked_up and (collection.id, lookup) in self._looked_up:
-            if (found := self._looked_up[collection.id, lookup]) is not None:
+        if self.looked_up and (collection.id, lookup) in self.looked_up:
+            if (found := self.looked_up[collection.id, lookup]) is not None:
                 self._budget.pairs(found.pairs)
             return found
         if not (hidden := self._sources.gateway.routed.hidden_id(self._reads, collection.id, lookup.route)):
@@ -341,7 +340,7 @@ class InlineStore:
     def _shows_whole_transactions(self, view: _View) -> bool:
         """Whether no unique value can be between two documents in a view. In a cluster, shards lag differently."""
         is_alone = len(self._sources.gateway.routing.topology.current.nodes) == 1
-        return is_alone and not any([before.intents for _, _, before in view.read.begun])
+        return is_alone and not view.read.intents
 
     def _fetch_now(self, owner: Collection, number: int, uuids: Sequence[bytes]) -> Sequence[bytes | None] | None:
         """Read entities of a collection or of its claims; None if that needs another node."""
@@ -357,7 +356,7 @@ class InlineStore:
         """Return the present state, from which a search index reads the changes that it has yet to absorb."""
         if self._request.fragment_shards:
             raise NeedsWorker
-        return LocalView(view.read.owned_rows(self._sources.cache), view.read.shards)
+        return LocalView(owned_rows(self._sources.cache, view.read.guard.moving), view.read.guard.shards)
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Sequence[Pair]]:
         """Read entities in order of vector similarity."""
@@ -409,7 +408,7 @@ class InlineStore:
     @property
     def transaction_limits(self) -> TransactionLimits | None:
         """What the query may write atomically."""
-        return self._committer.transaction.limits(self._sources.limits.row_bytes_max)
+        return self.committer.transaction.limits(self._sources.limits.row_bytes_max)
 
     def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
         """Validate documents, and return them with their defaults."""
@@ -420,7 +419,7 @@ class InlineStore:
         documents = []
         for put in puts:
             self._budget.values([put.document])
-            documents.append(self._committer.transaction.with_defaults(handle.collection, put))
+            documents.append(self.committer.transaction.with_defaults(handle.collection, put))
         return documents
 
     def _needs_worker(self, *args: object, **kwargs: object) -> NoReturn:

@@ -12,6 +12,7 @@ from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.observability.log import get_logger
 from themis_server.shard.barriers import wait_for_barriers
+from themis_server.shard.node_guard import INSTALL_BITS, generation
 from themis_server.shard.read_guard import ReadGrant, ReadRequirement, is_state_intact
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica, barrier_timeout_s
 from themis_server.storage.damage import DamageAlarm
@@ -22,7 +23,6 @@ from themis_server.worker.messages import SnapshotInfo
 
 _FLUSHED_BYTES_MIN: Final = 16 << 20
 _FLUSH_EVERY_S: Final = 10.0
-_INSTALL_BITS: Final = 32
 _log = get_logger(__name__).limited()
 
 
@@ -51,11 +51,6 @@ class LocalView(NamedTuple):
     engine: BatchReader
     shards: Sequence[tuple[int, int]]
     """The Raft group of each shard, and the `generation` of its state."""
-
-
-def generation(installs: int, ranges_since: int) -> int:
-    """Return a number that changes whenever a shard's rows change without being written: by a snapshot or a move."""
-    return installs + ((ranges_since - FIRST_EPOCH) << _INSTALL_BITS)
 
 
 def intact_shards(replicas: Iterable[Replica]) -> dict[int, int]:
@@ -151,7 +146,7 @@ class LocalShards:
         """Return earlier generations, renewed for the shards where only rows of other collections have moved."""
         renewed = dict(generations)
         for group, number in generations.items():
-            moves, installs = divmod(number, 1 << _INSTALL_BITS)
+            moves, installs = divmod(number, 1 << INSTALL_BITS)
             if (replica := self._routing.replicas.by_group.get(group)) is not None:
                 owned = replica.view.ownership_ahead
                 if owned.is_unmoved(collection, moves + FIRST_EPOCH):
@@ -167,7 +162,7 @@ class LocalShards:
             _log.warning("query.files.unavailable", why=str(error))
             return SnapshotInfo(0, {})
         intact = dict(generations.items() & self.generations().items())
-        since = {shard: (number >> _INSTALL_BITS) + FIRST_EPOCH for shard, number in intact.items()}
+        since = {shard: (number >> INSTALL_BITS) + FIRST_EPOCH for shard, number in intact.items()}
         return SnapshotInfo(sequence_number, intact, ranges_since=since)
 
 

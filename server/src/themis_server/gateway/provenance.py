@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 import msgspec
 
 from themis_server.metadata.topology import shard_id as shard_name
@@ -22,6 +24,16 @@ class ServedBy(msgspec.Struct, frozen=True, gc=False):
     version: int
     others: tuple[ServedBy, ...] = ()
     """Further shards that contributed, because keys moved there during the read."""
+
+
+def advance_session(session: dict[str, int], versions: Mapping[str, int]) -> None:
+    """Raise the versions of a session to at least some others."""
+    if not session:
+        session.update(versions)
+    elif session != versions:
+        for shard_id, version in versions.items():
+            if version > session.get(shard_id, 0):
+                session[shard_id] = version
 
 
 class Provenance:
@@ -52,6 +64,12 @@ class Provenance:
         for other in served.others:
             self.add(other)
 
+    def add_local(self, versions: Mapping[str, int]) -> None:
+        """Record a query's read of local replicas. Its response reports neither their roles nor their lag."""
+        self.nodes.add(self.local_node_id)
+        self.shards.update(versions)
+        advance_session(self.session, versions)
+
     def add_dependencies(self, vector: VersionVector, shard_ids: tuple[str, ...] = ()) -> None:
         """Record versions of unread shards whose writes the response reflects, as reported by `shard_ids`."""
         for group, version in vector:
@@ -68,8 +86,7 @@ class Provenance:
         self.shards |= other.shards
         self._role = max(self._role, other._role)
         self._lag_ms = None if self._lag_ms is None or other._lag_ms is None else max(self._lag_ms, other._lag_ms)
-        for shard_id, version in other.session.items():
-            self.session[shard_id] = max(version, self.session.get(shard_id, 0))
+        advance_session(self.session, other.session)
 
     @property
     def empty(self) -> bool:

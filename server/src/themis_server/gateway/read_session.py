@@ -12,14 +12,15 @@ from __future__ import annotations
 import copy
 from collections.abc import Container, Sequence
 from functools import lru_cache
-from operator import attrgetter
-from typing import Final, NamedTuple
+from typing import Final
+
+import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature, is_enabled
-from themis_server.gateway.local_state import LocalState, generation, intact_shards
-from themis_server.gateway.provenance import Provenance, ServedBy
+from themis_server.gateway.local_state import LocalState, intact_shards
+from themis_server.gateway.provenance import Provenance, ServedBy, advance_session
 from themis_server.gateway.resolve import Action, QualifiedName, Resolver
 from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.replica_selection import Placement
@@ -35,23 +36,22 @@ from themis_server.metadata.shard_map import ShardMap
 from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.query.scatter.probes import Matches, ShardProbe
 from themis_server.query.store import Collection
+from themis_server.shard.node_guard import NodeGuard, generation
 from themis_server.shard.read_guard import (
     STRONG,
     Consistency,
     Level,
     ReadRequirement,
-    ReadStart,
     Verdict,
     blocking_intents,
-    is_state_intact,
     is_strong,
     requirement_for,
 )
-from themis_server.shard.replica import BARRIER_WAIT_S, Replica, owned_rows
+from themis_server.shard.replica import BARRIER_WAIT_S, Replica
 from themis_server.shard.snapshot_intents import intent_floors
 from themis_server.shard.wire import LookupPart
-from themis_server.storage.engine import BatchReader, CorruptionError
-from themis_server.storage.ownership import ShardOwnership
+from themis_server.statemachine.intents import Intent
+from themis_server.storage.engine import CorruptionError
 from themis_server.storage.placement import (
     colocated_id,
     placement_key,
@@ -62,7 +62,6 @@ from themis_server.storage.placement import (
 UUID_BYTES: Final = 16
 _FETCHED_BYTES_MAX: Final = 8 << 20
 _STRONG_READ: Final = ReadRequirement(collections=())
-_group: Final = attrgetter("group")
 _collection: Final = lru_cache(1 << 14)(Collection)
 """Interned, so that comparing two collections is an identity check."""
 
@@ -75,18 +74,12 @@ class BarrierRequired(Exception):
     """The local replicas can serve the read after a read barrier: see `await_local_barriers`."""
 
 
-class LocalRead(NamedTuple):
-    """Local replicas as they were before their state was read, ordered by Raft group."""
+class LocalRead(msgspec.Struct, frozen=True):
+    """Local replicas that were fresh enough before their state was read."""
 
-    begun: list[tuple[Replica, ReadRequirement, ReadStart]]
-    shards: list[tuple[int, int]]
-    """The group of each, and the `generation` of its state."""
-    moving: list[tuple[int, ShardOwnership]]
-    """Those that store rows which they do not own."""
-
-    def owned_rows(self, state: BatchReader) -> BatchReader:
-        """Return a reader that hides those rows."""
-        return owned_rows(state, self.moving)
+    guard: NodeGuard
+    intents: Sequence[tuple[str, ReadRequirement, Sequence[Intent]]]
+    """The shards that had write intents, each with what the read needed of it."""
 
 
 class ReadSession:
@@ -201,82 +194,71 @@ class ReadSession:
 
         With `speculative`, reads that lack only a barrier are made anyway and added to it, for `confirm`.
         """
-        routing, found = self._shards.routing, list[bytes | None]()
+        routing, number = self._shards.routing, collection.id
+        shard_map = routing.topology.shard_map
+        found: list[bytes | None] = []
         for uuid in uuids:
-            shard_id = self._router.owner(placement_key(collection.id, uuid))
-            replica = routing.replicas.by_shard.get(shard_id)
-            if replica is None:
+            shard_id = self._router.owner(placement_key(number, uuid))
+            if (guard := routing.replicas.guard(shard_map.ranges_since, (shard_map.groups[shard_id],))) is None:
                 return None
-            if speculative is not None and self._may_speculate(replica):
-                try:
-                    found.append(replica.get(collection.id, uuid))
-                except CorruptionError:
+            (replica,) = guard.replicas
+            is_fresh = self._is_fresh(guard)
+            if is_fresh and replica.view.intents and shard_id not in self._awaited_intents:
+                need = self._local_need(shard_id)._replace(entity_keys=number.to_bytes(4) + uuid)
+                if blocking_intents(replica.view.intents, need):
                     return None
-                speculative.append((replica.group, collection, uuid, found[-1]))
-                continue
-            level, max_lag_ms, version, *_ = self._local_need(shard_id)
-            blocking = b"" if shard_id in self._awaited_intents else collection.id.to_bytes(4) + uuid
-            since = routing.topology.shard_map.ranges_since[replica.group]
-            need = ReadRequirement(level, max_lag_ms, version, (), blocking, since)
-            before = replica.begin_read(need)
-            if before is None:
-                return None
             try:
-                stored = replica.get(collection.id, uuid)
+                found.append(stored := replica.get(number, uuid))
             except CorruptionError:
                 return None
-            if stored is None and replica.is_dropped(collection.id):
+            if not is_fresh:
+                if speculative is None or not self._may_speculate(shard_id):
+                    return None
+                speculative.append((replica.group, collection, uuid, stored))
+            elif (stored is None and replica.is_dropped(number)) or not self.end_local_read(guard):
                 return None
-            if self._check_local(replica, need, before) is not None:
-                return None
-            if dependencies := replica.view.index_dependencies.get(collection.id):
+            elif dependencies := replica.view.index_dependencies.get(number):
                 self.provenance.add_dependencies(dependencies)
-            found.append(stored)
         return found
 
-    def _may_speculate(self, replica: Replica) -> bool:
-        needs_barrier = self._is_strong and not replica.has_lease and replica.shard_id not in self._synced
-        return needs_barrier and self._speculates and self.has_local_replicas
+    def _may_speculate(self, shard_id: str) -> bool:
+        return self._is_strong and shard_id not in self._synced and self._speculates and self.has_local_replicas
 
     async def confirm(self, speculative: Sequence[SpeculativeRead]) -> bool:
         """Pass one barrier for the shards of some speculative reads; return whether their results still hold."""
         self._speculates = False
-        await self.sync_local_replicas(list({group for group, *_ in speculative}))
+        await self.sync_local_replicas(tuple({group for group, *_ in speculative}))
         return all([self.fetch_local(collection, [uuid]) == [stored] for _, collection, uuid, stored in speculative])
 
     @property
     def has_local_replicas(self) -> bool:
         """Whether this node has a replica of every shard."""
-        if self._home is not None:
-            return self._home in self._shards.routing.replicas.by_shard
-        return self._shards.routing.local_replicas() is not None
-
-    def _local_replicas(self, groups: Sequence[int]) -> list[Replica]:
-        """Return this node's replicas of some shards, or of all; none unless it has them all."""
         routing = self._shards.routing
-        if self.shard_map is not routing.topology.shard_map:
-            return []
+        if self._home is not None:
+            return self._home in routing.replicas.by_shard
+        return routing.replicas.by_shard.keys() >= routing.topology.shard_map.groups.keys()
+
+    def _guard(self, groups: tuple[int, ...]) -> NodeGuard | None:
+        """Return the guard of some shards, or of all; None if this node cannot read them."""
+        routing, shard_map = self._shards.routing, self.shard_map
+        if shard_map is not routing.topology.shard_map or self._requested.snapshot is not None:
+            return None
         if self._home is not None and not groups:
-            groups = [self.shard_map.groups[self._home]]
-        if not groups:
-            return routing.local_replicas() or []
-        replicas = [one for group in groups if (one := routing.replicas.by_group.get(group)) is not None]
-        return replicas if len(replicas) == len(groups) else []
+            groups = (shard_map.groups[self._home],)
+        return routing.replicas.guard(shard_map.ranges_since, groups)
 
-    async def sync_local_replicas(self, groups: Sequence[int] = ()) -> None:
+    async def sync_local_replicas(self, groups: tuple[int, ...] = ()) -> None:
         """Pass the barrier that a strong `begin_local_read` would ask for. It still asks for a shard that fails."""
-        replicas = [one for one in self._local_replicas(groups) if not one.has_lease] if self._is_strong else ()
-        if not replicas:
+        if not self._is_strong or (guard := self._guard(groups)) is None or guard.has_leases():
             return
-        failures = await replicas[0].barrier.join([one.group for one in replicas], BARRIER_WAIT_S)
-        for replica in replicas:
-            view, shard_id = replica.view, replica.shard_id
-            is_routed = view.ownership.epoch == self.shard_map.ranges_since[replica.group]
-            if replica.group not in failures and is_routed and is_state_intact(view, view.installs):
-                self._synced.add(shard_id)
-                self.session[shard_id] = max(view.version, self.session.get(shard_id, 0))
+        replicas = [one for one in guard.replicas if not one.has_lease]
+        failures = await guard.replicas[0].barrier.join([one.group for one in replicas], BARRIER_WAIT_S)
+        if guard.is_intact():
+            versions = {one.shard_id: one.view.version for one in replicas if one.group not in failures}
+            self._synced.update(versions)
+            advance_session(self.session, versions)
 
-    def begin_local_read(self, groups: Sequence[int] = ()) -> LocalRead | None:
+    def begin_local_read(self, groups: tuple[int, ...] = ()) -> LocalRead | None:
         """Begin to read the local replicas of some shards, or of all; None if this node cannot serve that.
 
         The caller then takes a point-in-time view of the state, and calls `end_local_read`.
@@ -284,23 +266,28 @@ class ReadSession:
         Raises:
             BarrierRequired: it can after a read barrier.
         """
-        replicas, ranges_since = self._local_replicas(groups), self.shard_map.ranges_since
-        if not replicas:
+        if (guard := self._guard(groups)) is None:
             return None
-        read = LocalRead([], [], [])
-        for replica in sorted(replicas, key=_group):
-            need = self._local_need(replica.shard_id)
-            before = replica.begin_read(need)
-            if before is None:
-                raise BarrierRequired
-            owned = before.ownership
-            if owned.epoch != ranges_since[replica.group]:
-                return None
-            if owned.has_foreign_rows:
-                read.moving.append((replica.group, owned))
-            read.shards.append((replica.group, generation(before.installs, owned.epoch)))
-            read.begun.append((replica, need, before))
-        return read
+        if not self._is_fresh(guard):
+            raise BarrierRequired
+        return LocalRead(guard, [(shard_id, self._local_need(shard_id), some) for shard_id, some in guard.intents()])
+
+    def _is_fresh(self, guard: NodeGuard) -> bool:
+        """Whether some replicas satisfy the level and the session from now on."""
+        if self._is_strong:
+            if guard.has_leases():
+                return True
+            if self._synced.issuperset(guard.shard_ids):
+                return guard.has_reached(self.session)
+        elif self._requested.level != Level.SNAPSHOT and guard.has_leases():
+            return guard.has_reached(self.session)
+        for replica in guard.replicas:
+            if not self._is_strong:  # a strong query has its own barrier, and gains nothing from periodic ones
+                replica.keep_fresh()
+            before = replica.begin_read(need := self._local_need(replica.shard_id))
+            if before is None or isinstance(replica.check_read(need, before), Verdict):
+                return False
+        return True
 
     def _local_need(self, shard_id: str) -> ReadRequirement:
         """Return what the next read of a shard needs, apart from waiting for write intents."""
@@ -309,38 +296,26 @@ class ReadSession:
             return ReadRequirement(Level.EVENTUAL, 0, self.session.get(shard_id, 0), ()) if is_synced else _STRONG_READ
         return requirement_for(shard_id, self.consistency(shard_id))._replace(collections=())
 
-    def end_local_read(self, read: LocalRead) -> bool:
-        """Return whether the view passes the read guard, apart from write intents. Raises `BarrierRequired`."""
-        for begun in read.begun:
-            if (verdict := self._check_local(*begun)) is Verdict.NEEDS_BARRIER:
-                raise BarrierRequired
-            if verdict is not None:
-                return False
+    def end_local_read(self, guard: NodeGuard) -> bool:
+        """Record a read of fresh replicas; return False if their state was replaced or their ranges have changed."""
+        if not guard.is_intact():
+            return False
+        self.provenance.add_local(versions := guard.versions())
+        if self._is_strong:
+            self._synced.update(versions)
+            advance_session(self.session, versions)
         return True
-
-    def _check_local(self, replica: Replica, need: ReadRequirement, before: ReadStart) -> Verdict | None:
-        """Record a read that passes the guard; otherwise return why it does not."""
-        grant = replica.check_read(need, before)
-        if not self._is_strong:  # a strong query has had its own barrier, and gains nothing from periodic ones
-            replica.keep_fresh()
-        if isinstance(grant, Verdict):
-            return grant
-        self.observe(ServedBy(self.provenance.local_node_id, replica.shard_id, grant.role, grant.lag_ms, grant.version))
-        return None
 
     def may_read_local(self, read: LocalRead, collection: Collection) -> bool:
         """Whether a collection may be read in the view; raises `BarrierRequired` if it has write intents."""
         if self.slot is not None and not self.covers(collection.id):
             return False
-        for replica, need, before in read.begun:
-            if (
-                before.intents
-                and replica.shard_id not in self._awaited_intents
-                and blocking_intents(before.intents, need._replace(collections=(collection.id,)))
-            ):
+        for shard_id, need, intents in read.intents:
+            is_awaited = shard_id in self._awaited_intents
+            if not is_awaited and blocking_intents(intents, need._replace(collections=(collection.id,))):
                 raise BarrierRequired
         # This node's catalog may not have seen a drop yet.
-        return not (self._resolver.may_be_stale and any([one.is_dropped(collection.id) for one, _, _ in read.begun]))
+        return not (self._resolver.may_be_stale and any([one.is_dropped(collection.id) for one in read.guard.replicas]))
 
     async def await_local_barriers(self, local_state: LocalState, shards: Container[int], timeout_s: float) -> int:
         """Wait until this node's replicas of some shards are fresh enough to be read; return how many are."""
@@ -474,8 +449,7 @@ class ReadSession:
     def advance(self, provenance: Provenance) -> None:
         """Make later reads include the versions that another read or a write has seen."""
         self._awaited_intents.clear()
-        for shard_id, version in provenance.session.items():
-            self.session[shard_id] = max(version, self.session.get(shard_id, 0))
+        advance_session(self.session, provenance.session)
 
     async def include_latest(self) -> None:
         """Advance the client's session to the current version of every reachable shard that the query can write."""

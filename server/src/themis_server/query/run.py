@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from copy import copy
-from random import Random
+from random import Random, SystemRandom
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 import msgspec
@@ -44,93 +44,56 @@ def _ignore(change: str) -> None:
     """Discard a change, because the query is not profiled."""
 
 
-class Run:
+class Run(msgspec.Struct, eq=False):
     """The store, the time, the randomness and the warnings of one execution."""
 
-    __slots__ = (
-        "_shared",
-        "effects",
-        "fails_on_warning",
-        "is_replay",
-        "key_random",
-        "mismatch",
-        "now_ms",
-        "on_key_reads",
-        "on_write_input",
-        "orders_by_value",
-        "random",
-        "recorder",
-        "report_change",
-        "scatter",
-        "seeks_mismatch",
-        "spill",
-        "statistics",
-        "stats",
-        "store",
-        "uncommitted_revision",
-        "warning_count",
-        "warnings",
-        "warnings_max",
-    )
+    store: Store
+    now_ms: int
+    """Unix time in milliseconds, fixed for the entire query."""
+    random: Random
+    fails_on_warning: bool = False
+    """Whether the first warning ends the query."""
+    warnings_max: int = WARNINGS_MAX
+    """How many warnings are retained."""
+    spill: SpillSpace | None = None
+    """Where operators put the rows that do not fit in memory; None: they never spill."""
+    statistics: Statistics | None = None
+    """What plans are costed from; None: rules alone choose them."""
 
-    def __init__(
-        self,
-        store: Store,
-        *,
-        now_ms: int,
-        random: Random,
-        fails_on_warning: bool = False,
-        warnings_max: int = WARNINGS_MAX,
-        spill: SpillSpace | None = None,
-        statistics: Statistics | None = None,
-    ) -> None:
-        """Create the context.
+    scatter: ScatterStore | None = None
+    """The store below any that tracks writes, if it reads by probes."""
+    recorder: RecordingStore | None = None
+    """Set if a commit validates the reads."""
+    uncommitted_revision: str = ""
+    """In an open transaction, a regular expression for the placeholders of revisions."""
+    effects: bytes = b""
+    """In an open transaction, the JSON of the `TransactionEffects` once the statement is evaluated."""
+    key_random: Random = SystemRandom()
+    """Generates keys. It begins as `random`, but is not reseeded when a query that writes in parts is re-evaluated."""
+    on_key_reads: Callable[[Collection, Sequence[bytes], Iterable[bytes | None]], None] | None = None
+    """Is told of lookups by key that were served without the store, with their uuids and stored values."""
+    on_write_input: Callable[[int], None] | None = None
+    """Is told now and then how many input rows a write operation has collected."""
+    report_change: Callable[[str], None] = _ignore
+    """Tells a profile what an operator does in place of its plan."""
+    is_replay: bool = False
+    """Whether the result is replayed from an earlier request with the same idempotency key."""
+    mismatch: tuple[str, object] | None = None
+    """The last numeric string that was ordered against a number, and that number."""
+    seeks_mismatch: bool = False
+    """Whether every index lookup must look for one outside its range, and not only the first."""
+    orders_by_value: bool = False
+    """Whether such a string counts as its number. Only `ordering_checks` sets it."""
+    stats: Stats = msgspec.field(default_factory=Stats)
+    warnings: list[tuple[Number, str]] = []
+    warning_count: int = 0
+    """The number of warnings, including those not retained."""
+    _shared: dict[Hashable, Any] = {}
 
-        Args:
-            store: where collections are read and written.
-            now_ms: Unix time in milliseconds, fixed for the entire query.
-            random: the source of randomness.
-            fails_on_warning: whether the first warning ends the query.
-            warnings_max: how many warnings are retained.
-            spill: where operators put the rows that do not fit in memory; None: they never spill.
-            statistics: what plans are costed from; None: rules alone choose them.
-        """
-        self.store = store
-        self.scatter = store if isinstance(store, ScatterStore) else None
-        """The store below any that tracks writes, if it reads by probes."""
-        self.recorder: RecordingStore | None = None
-        """Set if a commit validates the reads."""
-        self.uncommitted_revision = ""
-        """In an open transaction, a regular expression for the placeholders of revisions."""
-        self.effects = b""
-        """In an open transaction, the JSON of the `TransactionEffects` once the statement is evaluated."""
-        self.spill = spill
-        self.statistics = statistics
-        self.now_ms = now_ms
-        self.random = random
-        self.key_random = random
-        """Generates keys. Unlike `random`, it is not reseeded when a query that writes in parts is re-evaluated."""
-        self.on_key_reads: Callable[[Collection, Sequence[bytes], Iterable[bytes | None]], None] | None = None
-        """Is told of lookups by key that were served without the store, with their uuids and stored values."""
-        self.on_write_input: Callable[[int], None] | None = None
-        """Is told now and then how many input rows a write operation has collected."""
-        self.report_change: Callable[[str], None] = _ignore
-        """Tells a profile what an operator does in place of its plan."""
-        self.is_replay = False
-        """Whether the result is replayed from an earlier request with the same idempotency key."""
-        self.mismatch: tuple[str, object] | None = None
-        """The last numeric string that was ordered against a number, and that number."""
-        self.seeks_mismatch = False
-        """Whether every index lookup must look for one outside its range, and not only the first."""
-        self.orders_by_value = False
-        """Whether such a string counts as its number. Only `ordering_checks` sets it."""
-        self.fails_on_warning = fails_on_warning
-        self.warnings_max = warnings_max
-        self.stats = Stats()
-        self.warnings: list[tuple[Number, str]] = []
-        self.warning_count = 0
-        """The number of warnings, including those not retained."""
-        self._shared: dict[Hashable, Any] = {}
+    def __post_init__(self) -> None:
+        self.key_random = self.random
+        if isinstance(self.store, ScatterStore):
+            self.scatter = self.store
 
     def speculative(self) -> Run:
         """Return a context for `ScatterStore.speculate`, whose warnings, counters and reads are not recorded."""

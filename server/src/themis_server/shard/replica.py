@@ -121,7 +121,7 @@ class Replica:
         self.on_lag: Callable[[float], None] = lambda _: None
         """Called with the lag, in seconds, of each bounded or eventual read that it serves while not the leader."""
         self._pending = pending
-        self._now_s = clock.monotonic_s
+        self.now_s = clock.monotonic_s
         self.raft_id = raft_id
         self._pinned: ShardOwnership | None = None
         self._lock_queue = LockQueue(shard_id, view, pending.applied, clock)
@@ -201,8 +201,8 @@ class Replica:
 
     async def _propose_after_cutover(self, command: bytes, fenced: Fenced) -> Result:
         """Propose a command again once the move that held it back has gone on; raises `Rejected` if that takes long."""
-        until_s = self._now_s() + _CUTOVER_WAIT_S
-        while (left_s := until_s - self._now_s()) > 0:
+        until_s = self.now_s() + _CUTOVER_WAIT_S
+        while (left_s := until_s - self.now_s()) > 0:
             if not await self.await_phase_change(fenced.phase, left_s):
                 break
             result = await self._pending.propose(self.group, command)
@@ -407,7 +407,7 @@ class Replica:
 
     def check_read(self, need: ReadRequirement, before: ReadStart) -> ReadGrant | Verdict:
         """Decide, after storage was read, whether the result may be served."""
-        verdict = check_read(self.raft_id, self.view, need, before, self._now_s())
+        verdict = check_read(self.raft_id, self.view, need, before, self.now_s())
         is_replica_read = need.level != Level.STRONG and not self.view.is_leader
         if is_replica_read and isinstance(verdict, ReadGrant) and verdict.lag_ms is not None:
             self.on_lag(verdict.lag_ms / 1000)
@@ -437,7 +437,7 @@ class Replica:
             detail = f"keys are moving to or from {self.shard_id}, whose ranges are those of epoch {epoch}; retry"
             return Rejected(Reason.STALE_EPOCH, detail, leader, epoch=epoch, retry_after_s=1)
         if verdict is Verdict.TOO_OLD:
-            lag_ms = lag_between(before.fresh_at_s, self._now_s())
+            lag_ms = lag_between(before.fresh_at_s, self.now_s())
             known: dict[str, object] = {} if lag_ms is None else {"lag_ms": lag_ms}
             return Rejected(
                 Reason.TOO_OLD,
@@ -452,7 +452,7 @@ class Replica:
     def has_lease(self) -> bool:
         """Whether it can serve strong reads without a barrier right now."""
         until_s = self.view.lease_until_s
-        return until_s > 0 and until_s > self._now_s() and not self.view.has_unapplied_commits
+        return until_s > 0 and until_s > self.now_s() and not self.view.has_unapplied_commits
 
     @property
     def role(self) -> str:

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterator, Mapping, Sequence
-from itertools import chain
+from collections.abc import Iterator, Mapping
 
 from themis_server.storage.pages import PAGE_KEYS, PagedReader, Pair, paged
 
@@ -63,7 +62,3 @@ class OverlaidPages(PagedReader):
         if not changed:
             return page
         return sorted([key for key in {*page, *changed} if self._changes.get(key, b"") is not None], reverse=descends)
-
-    def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:
-        """Like `scan_keys` for one range after another."""
-        return chain.from_iterable(self.scan_keys(*bounds) for bounds in ranges)

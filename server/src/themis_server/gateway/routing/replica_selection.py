@@ -16,7 +16,6 @@ from themis_server.shard.host import ShardHost
 from themis_server.shard.local import LocalHost
 from themis_server.shard.read_guard import Consistency
 from themis_server.shard.remote import Calls, RemoteHost
-from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.storage.ownership import FIRST_EPOCH
 
@@ -170,14 +169,6 @@ class Routing:
         return bool(place.group and place.ranges_since) and (
             current is None or current.ranges_since > place.ranges_since
         )
-
-    def local_replicas(self) -> list[Replica] | None:
-        """Return this node's replica of every shard that owns keys, in the order of their ids; None if it lacks one."""
-        self._refresh()
-        try:
-            return list(map(self.replicas.by_shard.__getitem__, self._owning))
-        except KeyError:
-            return None
 
     def metadata(self) -> Placement:
         """Return the placement of the embedded metadata group."""
