@@ -93,7 +93,7 @@ class Gateway:
         commands = CommandBuilder(clock, limits)
         self.transaction_service = service = TransactionService(retrier, router, shards, commands, quotas, clock)
         self.pending_fences = PendingFences(catalog_sync.catalog, shards, lease, service.fence)
-        foreign_keys = ForeignKeyConstraint(catalog_sync, shards, limits.document_bytes_max)
+        foreign_keys = ForeignKeyConstraint(catalog_sync, shards)
         cascades = CascadeRecords(catalog_sync.catalog)
         service.constraints += [CascadeGuard(catalog_sync, cascades), foreign_keys]
         self.references = ReferenceValidator(catalog_sync.catalog, router, shards, service, clock)

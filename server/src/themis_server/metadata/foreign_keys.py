@@ -21,7 +21,8 @@ from themis_server._generated.names import InvalidName, key_of
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.indexes.secondary.entries import value_at
 from themis_server.metadata.graphs import Graph
-from themis_server.metadata.schemas import OnDelete, Schema
+from themis_server.metadata.schemas import Schema
+from themis_server.schema.cascades import OnDelete
 from themis_server.schema.keys import (
     InvalidPrimaryKey,
     hashed_uuid,
@@ -96,6 +97,10 @@ class ForeignKey:
             return None if document is None else self.reference(orjson.loads(document))
         except InvalidReference:
             return None
+
+    def holds(self, reference: Reference, document: bytes | None) -> bool:
+        """Whether a child (JSON) has a reference, in the same spelling."""
+        return (found := self.valid_reference(document)) is not None and found.values == reference.values
 
     def removal_patch(self) -> bytes:
         """Return the merge patch that removes a child's reference."""
@@ -206,6 +211,14 @@ class ForeignKeys:
                 for parent in key.parents.values():
                     copy.by_parent.setdefault(parent, []).append(key)
         return copy
+
+    def covers(self, collection: int) -> bool:
+        """Whether a collection holds children or parents."""
+        return collection in self.by_child or collection in self.by_parent
+
+    def referring_to(self, entity_key: bytes) -> Sequence[ForeignKey]:
+        """Return the foreign keys under which an entity may have children."""
+        return self.by_parent.get(int.from_bytes(entity_key[:4]), ())
 
     def parents_of(self, child: int) -> set[int]:
         """Return the collections that a collection refers to."""

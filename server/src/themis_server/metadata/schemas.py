@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping, Sequence
-from enum import StrEnum
 from functools import cached_property
 from itertools import islice
 from typing import Any, Final, NamedTuple
@@ -28,6 +27,7 @@ from themis_server.query.check_constraints import (
     compile_check,
     referenced_attributes,
 )
+from themis_server.schema.cascades import OnDelete
 from themis_server.schema.cost import SchemaCost, estimate, total
 from themis_server.schema.defaults import Defaults, TooLarge, without_default
 from themis_server.schema.generated import UUID, extend_patch, generate_attributes, with_additions
@@ -45,14 +45,6 @@ SCHEMAS: Final = "/catalog/schemas/"
 PRIMARY_KEY: Final = "primary_key"
 """The name of the constraint that a document's key matches its primary key values."""
 _COMPILE_US_MAX: Final = 150_000
-
-
-class OnDelete(StrEnum):
-    """What the delete of a parent does to its children."""
-
-    RESTRICT = "restrict"
-    CASCADE = "cascade"
-    SET_NULL = "set_null"
 
 
 class ForeignKeyRecord(msgspec.Struct, frozen=True):

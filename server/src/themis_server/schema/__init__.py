@@ -1,4 +1,4 @@
-"""Collection schemas: JSON Schema validation, primary keys, defaults and generated attributes.
+"""Collection schemas: JSON Schema validation, primary keys, defaults, generated attributes and cascades.
 
-Works on one document at a time and knows nothing about AQL or storage.
+Has no I/O, and knows nothing about AQL or storage.
 """

@@ -292,7 +292,7 @@ async def test_each_write_is_sent_indexed_and_reported_once(app, monkeypatch):
         await tx.query(text, h=hour, **c)
         costs.append((tx.sent, indexed.call_count, len(tx.reads[-1].collections[0].versions)))
 
-    assert set(costs[10:]) == {(2, 6, 1)}
+    assert set(costs[10:]) == {(2, 4, 1)}
     assert await tx.commit()
     assert await app.plain("FOR b IN @@c FILTER b.day == 8 SORT b.hour RETURN b.hour", c) == list(range(30))
 

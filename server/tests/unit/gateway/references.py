@@ -19,7 +19,8 @@ from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.foreign_key_changes import plan_schema
 from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
-from themis_server.metadata.schemas import ForeignKeyRecord, OnDelete, SchemaRecord
+from themis_server.metadata.schemas import ForeignKeyRecord, SchemaRecord
+from themis_server.schema.cascades import OnDelete
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes
 from themis_server.statemachine.command import WriteOp

@@ -19,7 +19,7 @@ from server.tests.unit.gateway.references import (
 from server.tests.unit.inprocess import refused
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.transactions.foreign_keys import sequential, violations
+from themis_server.gateway.transactions.foreign_keys import committed_children, violations
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.statemachine.command import WriteOp
 
@@ -193,7 +193,7 @@ async def test_concurrent_steps_lose_no_update_and_leave_one_generation_of_child
     assert (len(await shop.rows("orders")), len((await shop.rows("notes"))["a"])) == (1, 12)
 
 
-@pytest.mark.parametrize(("module", "limit"), [(violations, "CASCADE_DEPTH_MAX"), (sequential, "WRITES_MAX")])
+@pytest.mark.parametrize(("module", "limit"), [(violations, "CASCADE_DEPTH_MAX"), (committed_children, "WRITES_MAX")])
 async def test_cascades_work_up_to_their_limits(shop, monkeypatch, module, limit):
     monkeypatch.setattr(module, limit, 3)
     await shop.define("links", foreign_key("up", "links", CASCADE))

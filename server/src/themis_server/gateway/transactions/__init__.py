@@ -6,7 +6,8 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
     coordinator    two-phase commit and the recovery of intents, as a state machine without I/O
     driver         sends the coordinator's commands to the shards
     transaction    one attempt: its reads, its buffered writes, and the interface of constraints
-    steps          an entity that a sequential transaction writes several times
+    steps          an entity as the writes of a transaction change it
+    replay         applies those writes in memory, with their cascades
     attempts       backoff, and what an attempt passes on to the next
     service        retries and idempotency; the entry point of the layers above
     report         what a transaction has done with each item

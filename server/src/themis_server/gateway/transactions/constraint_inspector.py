@@ -14,17 +14,22 @@ from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.retry import Retrier
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
-from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady, candidates
+from themis_server.gateway.transactions.foreign_keys.children import (
+    ChildLink,
+    IndexNotReady,
+    by_foreign_key,
+    candidates,
+    links_among,
+)
 from themis_server.gateway.transactions.service import TransactionService
-from themis_server.gateway.transactions.transaction import RowChange
 from themis_server.gateway.transactions.unique.aliases import AliasFinder
 from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, parse
 from themis_server.indexes.secondary.routes import holder_of
 from themis_server.metadata.catalog_records import Uniqueness
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
-from themis_server.metadata.schemas import OnDelete
 from themis_server.query.constraint_values import constraint_fields
 from themis_server.query.constraints import Child, Claim, Constraints, Document, ParentReference, Requirements
+from themis_server.schema.cascades import OnDelete
 from themis_server.storage import values
 from themis_server.storage.placement import entity_placement
 
@@ -126,43 +131,21 @@ class ConstraintInspector:
             raise not_ready(f"the index for {error.key} is still being built; nothing was deleted, so retry") from None
 
     async def _children(self, removed: Sequence[bytes], written: Container[int]) -> AsyncIterator[list[Child]]:
-        catalog = self._catalog
-        keys = catalog.foreign_keys
-        wanted = [parent for parent in removed if int.from_bytes(parent[:4]) in keys.by_parent]
-        by_key: dict[ForeignKey, dict[bytes, RowChange]] = {}
-        for parent, stored in zip(wanted, await self.read(wanted), strict=True):
-            collection = catalog.by_id.get(int.from_bytes(parent[:4]))
-            if stored is not None and collection is not None:
-                removal = RowChange(collection, parent[4:], values.name_of(stored), values.document_of(stored), None, 0)
-                for key in keys.by_parent[collection.id]:
-                    by_key.setdefault(key, {})[parent] = removal
-        for key, parents in by_key.items():
+        keys = self._catalog.foreign_keys
+        wanted = list(filter(keys.referring_to, removed))
+        found = {parent: stored for parent, stored in zip(wanted, await self.read(wanted), strict=True) if stored}
+        for key, parents in by_foreign_key(keys, found, list(OnDelete)).items():
             may_go = key.child in written or any(
                 [other.on_delete == OnDelete.CASCADE for other in keys.by_child[key.child]]
             )
             restricted: set[bytes] = set()
             async for entity_keys in candidates(self._shards, key, parents, restricted):
-                children = await self._children_among(key, entity_keys)
-                children = [child for child in children if child.parent in parents]
+                children = [
+                    _described(one) for one in await links_among(key, entity_keys, self.read) if one.parent in parents
+                ]
                 if key.on_delete == OnDelete.RESTRICT and not may_go:  # one child is enough
                     restricted.update([child.parent for child in children])
                 yield children
-
-    async def _children_among(self, key: ForeignKey, entity_keys: Sequence[bytes]) -> list[Child]:
-        return [
-            Child(
-                entity_key,
-                reference.parent,
-                key.fields,
-                key.on_delete,
-                len(stored),
-                violations.id_of(key.child_name, values.name_of(stored), entity_key[4:]),
-                reference.id,
-                key.name,
-            )
-            for entity_key, stored in zip(entity_keys, await self.read(entity_keys), strict=True)
-            if stored is not None and (reference := key.valid_reference(values.document_of(stored)))
-        ]
 
     async def read(self, entity_keys: Sequence[bytes]) -> list[bytes | None]:
         """Read as a transaction does. It takes no locks, so there is nothing to release."""
@@ -176,6 +159,11 @@ class ConstraintInspector:
             if error.code != ErrorCode.TRANSACTION_TOO_LARGE or not (half := len(entity_keys) // 2):
                 raise
         return await self.read(entity_keys[:half]) + await self.read(entity_keys[half:])
+
+
+def _described(link: ChildLink) -> Child:
+    key, size = link.foreign_key, len(link.stored)
+    return Child(link.key, link.parent, key.fields, key.on_delete, size, link.id, link.reference.id, key.name)
 
 
 def _reference(key: ForeignKey, document: Document | None) -> Reference | None:

@@ -165,11 +165,8 @@ class Transactions:
         removed: list[ItemResult] = []
 
         async def replay(transaction: Transaction, steps: Sequence[Item]) -> None:
-            removed[:] = [
-                ItemResult(state.handle.collection.prefix.text + uuid_from_bytes(state.uuid), state.version, None)
-                for state in await self._foreign_keys.outcome_of(transaction, steps)
-                if state.document is None and steps[state.origin or 0].entity_key != state.entity_key
-            ]
+            versions = await self._foreign_keys.preview(transaction, steps)
+            removed[:] = [ItemResult(urn, version, None) for urn, version in versions.items()]
 
         if any([self._foreign_keys.has_children(item.handle.collection) for item in items]):
             await self._dry_run(context, items, Options(write_steps=replay), provenance)

@@ -1,15 +1,16 @@
 """Computes the documents that a transaction's buffered writes leave, for its next statement to read.
 
-Patches, defaults and cascades are applied as the commit will apply them. Constraints need hold only then.
+They go through the `Replay` that the commit will use. Constraints need hold only then.
 Further writes extend the result, at a cost that does not depend on the earlier ones.
 """
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
+from collections import ChainMap
+from collections.abc import Container, Mapping, Sequence
 from itertools import compress
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from msgspec.structs import replace
 
@@ -17,21 +18,21 @@ from themis_server._generated.urn import parse_prefix, uuid_to_bytes
 from themis_server.errors import ThemisServerError, entity_not_found
 from themis_server.gateway.commands import CommandBuilder
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.edge_endpoints import with_normalized_ends
 from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
+from themis_server.gateway.resolve import Action, Resolver
+from themis_server.gateway.transactions.foreign_keys.committed_children import LastWrite, ValidatedChildren
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
-from themis_server.gateway.transactions.foreign_keys.pending_cascades import LastWrite, PendingCascades
-from themis_server.gateway.transactions.foreign_keys.sequential import WORK_BYTES_MAX
 from themis_server.gateway.transactions.operations import TransactionItem, check_limits, parse_urns
 from themis_server.gateway.transactions.read_set import MISSING, read_conflict
+from themis_server.gateway.transactions.replay import Replay
 from themis_server.gateway.transactions.service import TransactionService
-from themis_server.gateway.transactions.transaction import Item, Retry, Transaction, too_large
-from themis_server.gateway.validation import document_after, may_complete, validate_patch, validate_put
+from themis_server.gateway.transactions.steps import EntityState
+from themis_server.gateway.transactions.transaction import Retry, Transaction, too_large
+from themis_server.metadata.catalog import Collection
 from themis_server.query.execution.overlay import Overlay
 from themis_server.query.execution.write_buffer import unassigned_revision
 from themis_server.query.transactions.pending import OpenTransaction, PendingCollection
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.placement import PlacementKey
 
@@ -39,12 +40,8 @@ _ANY_KEY: Final = PlacementKey(bytes(16))
 _STEPS_MAX: Final = 20_000
 _ENTRY_BYTES: Final = 256
 """Roughly the memory of the objects for a step, a document or an index entry."""
-_VERSION_DIGIT: Final = 14
-"""The position in a uuid that is 5 if it may belong to a name."""
-
-
-_Step = tuple[tuple[str, str], TransactionItem]
-"""A write with the prefix and the uuid of its URN."""
+_NAME_BASED: Final = 5
+"""The version of a uuid that may belong to a name."""
 
 
 class ReplayContext(NamedTuple):
@@ -60,29 +57,36 @@ class ReplayContext(NamedTuple):
 class _WrittenCollection:
     """Maintains a `PendingCollection`."""
 
-    def __init__(self, prefix: str, handle: CollectionHandle | None, version: int) -> None:
-        name, number = parse_prefix(prefix), 0 if handle is None else handle.collection.id
-        self.handle = handle
+    def __init__(self, prefix: str, collection: Collection | None, version: int) -> None:
+        name, number = parse_prefix(prefix), 0 if collection is None else collection.id
+        self.collection = collection
+        self.key_prefix = number.to_bytes(4) + (b"" if number else prefix.encode())
+        """Of its entity keys. Collections that do not exist differ only by name."""
         self.pending = PendingCollection(name.namespace, name.collection, name.model, number)
-        self.names: dict[bytes, str] = {}
-        """They outlast a delete."""
         self.image_bytes = 0
         self._version = version
         self._overlay = Overlay(name.namespace, self.pending.images)
 
     def maintain_indexes(self) -> None:
-        if self.handle is not None:
-            self.pending = replace(self.pending, entries=self._overlay.entries_in(self.handle.collection.indexes))
+        if self.collection is not None:
+            self.pending = replace(self.pending, entries=self._overlay.entries_in(self.collection.indexes))
 
-    def store(self, uuid: bytes, document: bytes | None, name: str = "") -> None:
-        self.names[uuid] = name = name or self.names.get(uuid, "")
-        image = None if document is None else values.pack(self._version, document, name)
-        self.image_bytes += len(image or b"") - len(self.pending.images.get(uuid) or b"")
+    def store(self, state: EntityState) -> None:
+        pending, uuid = self.pending, state.uuid
+        image = None if state.document is None else values.pack(self._version, state.document, state.name)
+        self.image_bytes += len(image or b"") - len(pending.images.get(uuid) or b"")
         self._overlay.reindex(uuid, image)
-        self.pending.images[uuid] = image
+        pending.images[uuid] = image
         if image is None:
-            self.pending.bases.pop(uuid, None)
-            self.pending.defaulted.discard(uuid)
+            pending.bases.pop(uuid, None)
+        if state.is_defaulted and image is not None:
+            pending.defaulted.add(uuid)
+        else:
+            pending.defaulted.discard(uuid)
+
+
+_Step = tuple[bytes, _WrittenCollection, TransactionItem]
+"""A write with its entity key and collection."""
 
 
 class PendingWrites:
@@ -95,23 +99,26 @@ class PendingWrites:
         self._prefix = prefix
         self._keys = node.foreign_keys.keys
         self._collections: dict[str, _WrittenCollection] = {}
-        self._cascades: PendingCascades | None = None
-        self._related: list[Item] = []
-        """The steps on parents and children that `_cascades` lacks. It needs them only once a parent is deleted."""
-        self._steps = self._step_bytes = self._work_bytes = 0
+        self._by_key_prefix: dict[bytes, _WrittenCollection] = {}
+        self._replay = Replay(node.commands, None)
+        self._children: ValidatedChildren | None = None
+        """Set once a parent is deleted."""
+        self._related_bases: dict[bytes, int] = {}
+        """The versions of the parents and children that were read, until a cascade depends on them."""
+        self._steps = self._step_bytes = 0
 
     @property
     def memory_bytes(self) -> int:
         """An estimate of its size."""
-        size = self._step_bytes + self._steps * _ENTRY_BYTES + (self._cascades.loaded_bytes if self._cascades else 0)
+        size = self._steps * _ENTRY_BYTES + (self._children.loaded_bytes if self._children else 0)
         for one in self._collections.values():
-            entries = len(one.names) + sum(map(len, one.pending.entries.by_index.values()))
-            size += one.image_bytes + entries * _ENTRY_BYTES
+            entries = len(one.pending.images) + sum(map(len, one.pending.entries.by_index.values()))
+            size += 2 * one.image_bytes + entries * _ENTRY_BYTES  # the replay has each document too
         return size
 
     def for_statement(self, read_count: int, cache_key: str) -> OpenTransaction:
         """Return the transaction for a statement that ends before the next change."""
-        reads = [] if self._cascades is None else list(self._cascades.reads.values())
+        reads = [] if self._children is None else list(self._children.reads.values())
         return OpenTransaction(
             self._prefix, [one.pending for one in self._collections.values()], read_count, reads, cache_key
         )
@@ -120,14 +127,13 @@ class PendingWrites:
         """Forget the reads that the client has received with the last statement."""
         for written in compress(self._collections.values(), has_reported_bases):
             written.pending.bases.clear()
-        if self._cascades is not None:
-            self._cascades.reads.clear()
+        if self._children is not None:
+            self._children.reads.clear()
 
     async def is_current(self, context: RequestContext) -> bool:
         """Whether the catalog is still that of the replay; raises if the caller may not write any more."""
         for prefix, written in self._collections.items():
-            handle = await self._resolve(context, prefix)
-            if (handle and handle.collection) != (written.handle and written.handle.collection):
+            if await self._resolve(context, prefix) != written.collection:
                 return False
         return self._keys is self._node.foreign_keys.keys
 
@@ -137,27 +143,27 @@ class PendingWrites:
         Raises:
             ThemisServerError: the caller may not make a write, it patches a missing entity, or they are too many.
         """
+        if not operations:
+            return
         self._count(operations)
-        steps = [one for one in await parse_urns(operations, may_repeat=True) if one[1].op != WriteOp.CHECK]
-        for (prefix, _), _ in steps:
-            if prefix not in self._collections:
-                self._add_collection(prefix, await self._resolve(context, prefix))
-        await self._read_bases(context, steps)
-        foreign_keys, pacer, deletes_parent = self._node.foreign_keys, Pacer(), False
-        for (prefix, text), step in steps:
-            written, uuid = self._collections[prefix], uuid_to_bytes(text)
-            after = await self._apply(written, uuid, step)
-            if pacer.is_due(after):
-                await asyncio.sleep(0)
-            self._work_bytes += len(after)
-            if self._work_bytes > WORK_BYTES_MAX:
-                raise too_large("rewrites too many bytes in its steps", WORK_BYTES_MAX)
-            if (handle := written.handle) is not None and foreign_keys.covers(handle.collection):
-                document = after if step.op == WriteOp.PUT else step.document
-                self._related.append(Item.of(handle, step.op, uuid, document, None, written.names[uuid]))
-                deletes_parent |= step.op == WriteOp.DELETE and foreign_keys.has_children(handle.collection)
-        if deletes_parent:
-            await self._cascade(context)
+        steps, parents = list[_Step](), list[bytes]()
+        for (prefix, uuid), step in await parse_urns(operations, may_repeat=True):
+            if step.op != WriteOp.CHECK:
+                written = self._collections.get(prefix) or self._add(prefix, await self._resolve(context, prefix))
+                steps.append((key := written.key_prefix + uuid_to_bytes(uuid), written, step))
+                if step.op == WriteOp.DELETE and self._keys.referring_to(key):
+                    parents.append(key)
+        if parents:
+            reader = self._node.service.begin(context, _ANY_KEY)
+            try:
+                await self._node.foreign_keys.run(reader, self._apply_with_cascades(reader, steps, parents))
+            except Retry:
+                raise read_conflict("a foreign key") from None
+        else:
+            if based := self._needing_bases(steps, ()):
+                await self._read_bases(self._node.service.begin(context, _ANY_KEY), based)
+            await self._apply(steps)
+        await self._store_changes()
 
     def _count(self, operations: Sequence[TransactionItem]) -> None:
         check_limits(operations, limits := self._node.commands.limits)
@@ -168,82 +174,80 @@ class PendingWrites:
         if self._step_bytes > limits.atomic_bytes_max:
             raise too_large(f"writes {self._step_bytes} bytes", limits.atomic_bytes_max)
 
-    def _add_collection(self, prefix: str, handle: CollectionHandle | None) -> None:
-        self._collections[prefix] = written = _WrittenCollection(prefix, handle, unassigned_revision(self._prefix))
+    def _add(self, prefix: str, collection: Collection | None) -> _WrittenCollection:
+        written = _WrittenCollection(prefix, collection, unassigned_revision(self._prefix))
+        self._collections[prefix] = self._by_key_prefix[written.key_prefix] = written
         if self.is_cached:
             written.maintain_indexes()
+        return written
 
-    async def _resolve(self, context: RequestContext, prefix: str) -> CollectionHandle | None:
+    async def _resolve(self, context: RequestContext, prefix: str) -> Collection | None:
         try:
-            return await self._node.resolver.resolve(context, prefix, Action.WRITE)
+            return (await self._node.resolver.resolve(context, prefix, Action.WRITE)).collection
         except ThemisServerError as error:
             if error.code not in MISSING:
                 raise
             return None
 
-    def _reader(self, context: RequestContext) -> Transaction:
-        transaction = self._node.service.begin(context, _ANY_KEY)
-        transaction.takes_locks = False
-        return transaction
+    def _needing_bases(self, steps: Sequence[_Step], parents: Container[bytes]) -> dict[bytes, _WrittenCollection]:
+        """Return the entities to read: deleted parents, and those that are patched or whose names a put keeps."""
+        wanted, seen, known = {}, set[bytes](), self._replay.states
+        for key, written, step in steps:
+            keeps_name = not step.name and step.op == WriteOp.PUT and key[-10] >> 4 == _NAME_BASED
+            if (
+                (keeps_name or step.op == WriteOp.PATCH or key in parents)
+                and key not in seen
+                and key not in known
+                and written.collection
+            ):
+                wanted[key] = written
+            seen.add(key)
+        return wanted
 
-    async def _read_bases(self, context: RequestContext, steps: Sequence[_Step]) -> None:
-        """Load the committed documents that are patched, or whose names a put keeps."""
-        wanted = {
-            written.pending.id.to_bytes(4) + uuid: written
-            for (prefix, text), first in dict(reversed(steps)).items()
-            if first.op == WriteOp.PATCH or (first.op == WriteOp.PUT and not first.name and text[_VERSION_DIGIT] == "5")
-            if (written := self._collections[prefix]).handle and (uuid := uuid_to_bytes(text)) not in written.names
-        }
-        found, pacer = await self._reader(context).read(list(wanted)) if wanted else (), Pacer()
-        for (key, written), stored in zip(wanted.items(), found, strict=True):
-            version, name, at = (0, "", 0) if stored is None else values.parse_header(stored)
-            written.store(key[4:], stored and stored[at:], name)
-            written.pending.bases[key[4:]] = version
-            if pacer.is_due(stored):
-                await asyncio.sleep(0)
+    async def _read_bases(self, reader: Transaction, wanted: Mapping[bytes, _WrittenCollection]) -> None:
+        for (key, written), stored in zip(wanted.items(), await reader.read(list(wanted)), strict=True):
+            self._replay.add(key, state := EntityState(written.collection, key[4:], stored))
+            written.pending.bases[state.uuid] = state.version
+            if self._keys.covers(written.pending.id):
+                self._related_bases[key] = state.version
 
-    async def _apply(self, written: _WrittenCollection, uuid: bytes, step: TransactionItem) -> bytes:
-        """Store the document after a step, and return it; empty after a delete."""
-        if step.op == WriteOp.DELETE:
-            written.store(uuid, None)
-            return b""
-        write, commands = Write(step.op, 0, uuid, step.document, name=step.name), self._node.commands
-        collection = None if written.handle is None else written.handle.collection
-        bytes_max = commands.limits.document_bytes_max
-        if collection is not None and not may_complete(collection.schema, step.op, step.document):
-            collection = None
-        if step.op == WriteOp.PUT:
-            if collection is not None:
-                write = await validate_put(
-                    collection, write, commands.now_ms(), bytes_max, is_update=step.is_update, enforce=False
-                )
-            written.store(uuid, document := with_normalized_ends(write).document, write.name)
-            if write.document == step.document:
-                written.pending.defaulted.discard(uuid)
-            else:
-                written.pending.defaulted.add(uuid)
-            return document
-        if (image := written.pending.images.get(uuid)) is None:
-            raise entity_not_found(step.urn)
-        before = values.document_of(image)
-        if collection is not None:
-            write, _ = await validate_patch(collection, write, values.pack(0, before), bytes_max, enforce=False)
-        if len(document := document_after(before, with_normalized_ends(write))) > bytes_max:
-            raise too_large(f"patches {step.urn} to {len(document)} bytes", bytes_max)
-        written.store(uuid, document)
-        return document
+    async def _apply_with_cascades(self, reader: Transaction, steps: Sequence[_Step], parents: list[bytes]) -> None:
+        children = self._children or self._node.foreign_keys.validated_children(reader, self._node.last_write)
+        if children.keys is not self._keys:
+            raise Retry
+        self._children = self._replay.committed = children
+        children.transaction = reader
+        await self._read_bases(reader, self._needing_bases(steps, set(parents)))
+        while self._related_bases:
+            children.record_version(*self._related_bases.popitem())
+        # Loading for all deletes at once saves each its round trips.
+        await children.load(parents, ChainMap[bytes, Any](self._replay.states, {key: None for key, *_ in steps}))
+        await self._apply(steps)
+        reader.forget_reads()
 
-    async def _cascade(self, context: RequestContext) -> None:
-        node, pacer = self._node, Pacer()
-        self._cascades = self._cascades or node.foreign_keys.pending_cascades(node.commands, node.last_write)
-        items, self._related = self._related, []
-        try:
-            states = await node.foreign_keys.extend(self._cascades, self._reader(context), items)
-        except Retry:
-            raise read_conflict("a foreign key") from None
-        for state in states:
-            if (prefix := state.handle.collection.prefix.text) not in self._collections:
-                self._add_collection(prefix, state.handle)
-            self._collections[prefix].store(state.uuid, state.document, state.name)
+    async def _apply(self, steps: Sequence[_Step]) -> None:
+        replay = self._replay
+        for key, written, step in steps:
+            if (state := replay.states.get(key)) is None:
+                state = replay.states[key] = EntityState(written.collection, key[-16:], None)
+            state.is_update, state.is_validated = step.is_update, False
+            failure = await replay.apply(key, Write(step.op, 0, state.uuid, step.document, name=step.name), 0)
+            if failure is None:
+                continue
+            if isinstance(failure, ThemisServerError):
+                raise failure
+            if failure.status == Status.NOT_FOUND:
+                raise entity_not_found(step.urn)
+            size, limit = len(state.document or b""), self._node.commands.limits.document_bytes_max
+            raise too_large(f"patches {step.urn} to {size} bytes", limit)
+
+    async def _store_changes(self) -> None:
+        pacer = Pacer()
+        for key, state in self._replay.changed.items():
+            if (written := self._by_key_prefix.get(key[:-16])) is None:  # only a cascade has reached it
+                assert state.collection is not None
+                written = self._add(state.collection.prefix.text, state.collection)
+            written.store(state)
             if pacer.is_due(state.document):
                 await asyncio.sleep(0)
+        self._replay.changed.clear()

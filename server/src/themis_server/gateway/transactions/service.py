@@ -189,6 +189,7 @@ class TransactionService:
         self.shards = shards
         self.quotas = quotas
         self._now_s = clock.monotonic_s
+        self.commands = commands
         self.limits = commands.limits
         self.driver = Driver(shards, clock)
         self.constraints: list[Constraint] = []

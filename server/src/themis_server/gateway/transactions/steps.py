@@ -1,16 +1,19 @@
-"""An entity as the steps of a sequential transaction change it, and the one write that results.
+"""An entity as the steps of a transaction change it, and the one write that results.
 
 Each step gets the defaults that it would get on its own. Only the last state must conform to the schema.
 """
 
 from __future__ import annotations
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.commands import CommandBuilder
 from themis_server.gateway.edge_endpoints import with_normalized_ends
 from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.transaction import Item, ItemFailure
-from themis_server.gateway.validation import document_after, validate_patch, validate_put
+from themis_server.gateway.validation import document_after, may_complete, validate_patch, validate_put
+from themis_server.metadata.catalog import Collection
+from themis_server.metadata.foreign_keys import ForeignKey
 from themis_server.statemachine.command import Outcome, Status, Write, WriteOp
 from themis_server.storage import values
 
@@ -18,68 +21,109 @@ from themis_server.storage import values
 class EntityState:
     """One entity, from its committed state on."""
 
-    def __init__(self, handle: CollectionHandle, uuid: bytes, stored: bytes | None) -> None:
-        self.is_update = False
-        """See `Options.updates`."""
-        self.handle = handle
+    is_update = False
+    """See `Options.updates`."""
+    is_validated = True
+    """If False, the schema only supplies defaults."""
+    is_defaulted = False
+    """Whether defaults have changed its last put."""
+    origin: int | None = None
+    """The position of the step that changed it last."""
+    violation: tuple[int, ThemisServerError] | None = None
+    """The step because of which the document does not conform to its schema, and why."""
+
+    def __init__(self, collection: Collection | None, uuid: bytes, stored: bytes | None) -> None:
+        """An open transaction may write to a collection that does not exist yet."""
+        self.collection = collection
         self.uuid = uuid
-        self.version = 0 if stored is None else values.version_of(stored)
-        self.name = "" if stored is None else values.name_of(stored)
-        self.document = None if stored is None else values.document_of(stored)
-        self.origin: int | None = None
-        """The position of the step that changed it last."""
-        self.violation: ThemisServerError | None = None
-        """Why the document does not conform to its schema."""
+        self.version, self.name, at = (0, "", 0) if stored is None else values.parse_header(stored)
+        self.document = None if stored is None else stored[at:]
 
     @property
     def id(self) -> str:
         """Its `_id`."""
-        return f"{self.handle.collection.name}/{self.name or uuid_from_bytes(self.uuid)}"
+        assert self.collection is not None
+        return violations.id_of(self.collection.name, self.name, self.uuid)
 
-    @property
-    def entity_key(self) -> bytes:
-        """4 bytes of collection id and 16 of uuid."""
-        return self.handle.collection.id.to_bytes(4) + self.uuid
-
-    async def apply(self, write: Write, origin: int, now_ms: int, bytes_max: int) -> ItemFailure | None:
+    async def apply(self, write: Write, origin: int, commands: CommandBuilder) -> ItemFailure | None:
         """Apply a step, or return why that is impossible. Its precondition refers to the committed version."""
-        if not write.accepts(self.version):
+        if write.expect is not None and not write.accepts(self.version):
             return Outcome(Status.PRECONDITION_FAILED, self.version)
-        if write.op == WriteOp.CHECK:
-            return None
-        if write.op == WriteOp.PATCH and self.document is None:
-            return Outcome(Status.NOT_FOUND, 0) if self.origin is None else self._patched_after_delete()
+        collection = self.collection
+        match write.op:
+            case WriteOp.PUT:
+                self.is_defaulted = False
+            case WriteOp.CHECK:
+                return None
+            case WriteOp.DELETE:
+                self.delete(origin)
+                return None
+            case WriteOp.PATCH if self.document is None:
+                is_deleted = self.origin is not None and collection is not None
+                return self._patched_after_delete() if is_deleted else Outcome(Status.NOT_FOUND, 0)
         self.origin, self.violation = origin, None
-        if write.op == WriteOp.DELETE:
-            self.document = None
-            return None
-        try:
-            write = await self._with_defaults(write, now_ms, bytes_max, enforce=True)
-        except ThemisServerError as error:
-            if error.code == ErrorCode.NOT_READY:
-                raise
-            if error.code != ErrorCode.SCHEMA_VIOLATION:
+        if (
+            collection
+            and collection.schema
+            and (self.is_validated or may_complete(collection.schema, write.op, write.document))
+        ):
+            try:
+                write = await self._validated(collection, write, origin, commands)
+            except ThemisServerError as error:
+                if error.code == ErrorCode.NOT_READY:
+                    raise
                 return error
-            write, self.violation = await self._with_defaults(write, now_ms, bytes_max, enforce=False), error
         self.name = write.name or self.name
         self.document = document_after(self.document or b"", with_normalized_ends(write))
-        return Outcome(Status.DOCUMENT_TOO_LARGE, self.version) if len(self.document) > bytes_max else None
+        if len(self.document) > commands.limits.document_bytes_max:
+            return Outcome(Status.DOCUMENT_TOO_LARGE, self.version)
+        return None
 
-    def net_write(self) -> Item:
+    def delete(self, origin: int) -> None:
+        """Remove the document. The name stays for a later put."""
+        self.origin, self.violation, self.document = origin, None, None
+
+    async def detach(self, key: ForeignKey, parent: str, origin: int, commands: CommandBuilder) -> None:
+        """Apply set null for the delete of a parent, given by its `_id`. A violation stays with its first cause."""
+        earlier = self.violation
+        failure = await self.apply(Write(WriteOp.PATCH, key.child, self.uuid, key.removal_patch()), origin, commands)
+        if self.violation is not None:
+            failure = self.violation[1]
+        if isinstance(failure, Outcome):
+            failure = ThemisServerError(ErrorCode.DOCUMENT_TOO_LARGE, "it would exceed limits.document_bytes_max")
+        if failure is not None:
+            self.violation = earlier or (origin, violations.undeletable(key, self.id, parent, failure))
+
+    def net_write(self, handle: CollectionHandle) -> Item:
         """Return the write that has the effect of all steps so far; a check if they have none."""
         if self.origin is None or (self.document is None and not self.version):
-            return Item.of(self.handle, WriteOp.CHECK, self.uuid)
+            return Item.of(handle, WriteOp.CHECK, self.uuid)
         if self.document is None:
-            return Item.of(self.handle, WriteOp.DELETE, self.uuid)
-        return Item.of(self.handle, WriteOp.PUT, self.uuid, self.document, None, self.name)
+            return Item.of(handle, WriteOp.DELETE, self.uuid)
+        return Item.of(handle, WriteOp.PUT, self.uuid, self.document, None, self.name)
 
-    async def _with_defaults(self, write: Write, now_ms: int, bytes_max: int, *, enforce: bool) -> Write:
-        if write.op == WriteOp.PUT:
-            return await validate_put(
-                self.handle.collection, write, now_ms, bytes_max, is_update=self.is_update, enforce=enforce
-            )
-        stored = values.pack(self.version, self.document or b"", self.name)
-        return (await validate_patch(self.handle.collection, write, stored, bytes_max, enforce=enforce))[0]
+    async def _validated(self, collection: Collection, write: Write, origin: int, commands: CommandBuilder) -> Write:
+        """Return a write with its defaults. A violation is only recorded, since a later step may repair it."""
+        try:
+            return await self._with_defaults(collection, write, commands, enforce=self.is_validated)
+        except ThemisServerError as error:
+            if error.code != ErrorCode.SCHEMA_VIOLATION:
+                raise
+            self.violation = origin, error
+        return await self._with_defaults(collection, write, commands, enforce=False)
+
+    async def _with_defaults(
+        self, collection: Collection, write: Write, commands: CommandBuilder, *, enforce: bool
+    ) -> Write:
+        bytes_max = commands.limits.document_bytes_max
+        if write.op == WriteOp.PATCH:
+            stored = values.pack(self.version, self.document or b"", self.name)
+            return (await validate_patch(collection, write, stored, bytes_max, enforce=enforce))[0]
+        put = await validate_put(
+            collection, write, commands.now_ms(), bytes_max, is_update=self.is_update, enforce=enforce
+        )
+        self.is_defaulted = put.document != write.document
+        return put
 
     def _patched_after_delete(self) -> ThemisServerError:
         return ThemisServerError(

@@ -216,8 +216,6 @@ class Transaction:
         self.reservation = b""
         self.is_cascade_step = False
         """See `Options.is_cascade_step`."""
-        self.takes_locks = True
-        """False for an attempt that only computes what writes would do."""
 
     def successor(self, lease_ms: int) -> Transaction:
         """Begin the next attempt of the same transaction."""
@@ -258,7 +256,7 @@ class Transaction:
     async def lock(self, entity_keys: Iterable[bytes]) -> None:
         """Lock entities exclusively until the transaction ends. Reads, its own and others', do not wait for locks."""
         checks = [Write(WriteOp.CHECK, int.from_bytes(key[:4]), key[4:], b"") for key in sorted(set(entity_keys))]
-        if not checks or not self.takes_locks:
+        if not checks:
             return
         write_sets = self._write_sets(checks)
         self.coordinator.lease_ms += int(len(checks) * _LEASE_MS_PER_ENTITY)

@@ -105,6 +105,12 @@ class KeyTable:
     def __len__(self) -> int:
         return len(self.values)
 
+    def __contains__(self, key: bytes) -> bool:
+        return self.get(key) != ABSENT
+
+    def __setitem__(self, key: bytes, value: int) -> None:
+        self.put(key, value)
+
     def get(self, key: bytes) -> int:
         """Return the value of a key, or `ABSENT`."""
         number = self._slots[self._slot(self._digest(key) if self._secret else key)]

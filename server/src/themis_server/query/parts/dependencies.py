@@ -10,7 +10,7 @@ As in one transaction, only a document's net change counts. It is attributed to 
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from itertools import groupby, islice, pairwise
 from typing import Final, NamedTuple
 
@@ -23,6 +23,7 @@ from themis_server.query.parts.sources import SourceRows
 from themis_server.query.parts.staging import StagingArea, decode_document
 from themis_server.query.planner.source_rows import IndivisibleError
 from themis_server.query.store import Refusal
+from themis_server.schema.cascades import Cascade, OnDelete
 from themis_server.storage import exact_json, values
 
 INSPECTED_MAX: Final = 500
@@ -128,24 +129,23 @@ class Dependencies:
 
     def _follow_cascades(self, changed: Sequence[Vector]) -> None:
         staged, context = self._staged, self._context
-        restricting: list[tuple[int, Child]] = []
+        cascade = Cascade[Child](self._cascaded)
         for prefix, number in self._numbers.items():
             constraints = context.constraints[number]
             removals = (write for write in changed[number] if constraints.is_parent and not staged.size[write])
-            while level := {prefix + staged.writes[one].change.uuid: one for one in islice(removals, INSPECTED_MAX)}:
-                depth = 0
-                while level := self._next_level(level, restricting):
-                    depth += 1
-                    for removal in set(level.values()) if depth > constraints.cascade_depth_max else ():
+            while roots := {prefix + staged.writes[one].change.uuid: one for one in islice(removals, INSPECTED_MAX)}:
+                for level in cascade.levels(roots):
+                    for removal in set(level.values()) if cascade.depth > constraints.cascade_depth_max else ():
                         self._mark_large(removal, f"through more than {constraints.cascade_depth_max} levels")
-                if self._is_cut_short:
-                    return
-        for removal, child in restricting:
-            if (other := self._cascaded.get(child.key)) == ABSENT:
-                self._violate(removal, _REMOVAL)
-                self._restricted_by.setdefault(removal, child)
-            else:
-                self._order(removal, other)
+                    self._follow_children(cascade, level)
+                    if self._is_cut_short:
+                        return
+        for child, removal in cascade.referrers:
+            if child.key in self._cascaded:
+                self._order(removal, self._cascaded.get(child.key))
+        for child, removal in cascade.survivors():
+            self._violate(removal, _REMOVAL)
+            self._restricted_by.setdefault(removal, child)
 
     def _mark_large(self, removal: int, extent: str) -> None:
         staged = self._staged
@@ -155,10 +155,9 @@ class Dependencies:
         # The store checks a large removal itself, so the rest of its cascade matters only to other writes.
         self._is_cut_short = self.oversized is not None or (len(staged) == 1 and not staged.stale)
 
-    def _next_level(self, level: dict[bytes, int], restricting: list[tuple[int, Child]]) -> dict[bytes, int]:
-        """Given removed documents, each with the write that causes that, return those that go with them."""
-        context, parents, below = self._context, iter(level), dict[bytes, int]()
-        limits = context.limits
+    def _follow_children(self, cascade: Cascade[Child], level: Mapping[bytes, int]) -> None:
+        """Given removed documents, each with the write that causes that, charge that write with their children."""
+        context, parents, limits = self._context, iter(level), self._context.limits
         while some := list(islice(parents, INSPECTED_MAX)):
             for child in context.store.children(some, [one.id for one in context.collections]):
                 removal = level[child.parent]
@@ -166,25 +165,21 @@ class Dependencies:
                 context.on_progress(len(self._staged) + self._children_seen)
                 if self._is_detached(child, removal):
                     continue
-                if child.on_delete == "restrict":
-                    restricting.append((removal, child))
-                elif child.on_delete == "set_null":
+                if child.on_delete == OnDelete.SET_NULL:  # its own part may change it before another removes it
                     self.cascaded_writes[removal] += 1
                     self.cascaded_bytes[removal] = min(self.cascaded_bytes[removal] + child.size, 1 << 30)
-                elif (other := self._cascaded.put(child.key, removal, replaces=False)) == ABSENT:
+                elif cascade.follow(child):
                     self.cascaded_writes[removal] += 1
-                    below[child.key] = removal
                     self._spare_source(child, removal)
-                else:  # what lies below has been attributed to the other removal
-                    self._order(removal, other)
+                elif child.on_delete == OnDelete.CASCADE:  # what lies below has been attributed to another removal
+                    self._order(removal, self._cascaded.get(child.key))
                 if removal not in self.large and (
                     self.cascaded_writes[removal] >= limits.writes_max
                     or self.cascaded_bytes[removal] > limits.bytes_max
                 ):
                     self._mark_large(removal, "to more than one transaction holds")
                 if self._is_cut_short:
-                    return {}
-        return below
+                    return
 
     def _spare_source(self, child: Child, removal: int) -> None:
         if self._sources is not None and (source := self._sources.admitted_document(child.id)) != ABSENT:
@@ -199,14 +194,16 @@ class Dependencies:
                 self.blocked.add(removal)
             return is_stale
         if not self._staged.size[last]:
-            if child.on_delete == "set_null":
+            if child.on_delete == OnDelete.SET_NULL:
                 self.cleared.append((removal, last, child.fields))
             else:
                 self._order(removal, last, _REMOVAL)
             return True
         is_moved = signature(self._before(last), child.fields) != signature(self._after(last), child.fields)
         if is_moved:
-            self._order(removal, self._decisive.get(last, last), _REMOVAL if child.on_delete == "restrict" else None)
+            self._order(
+                removal, self._decisive.get(last, last), _REMOVAL if child.on_delete == OnDelete.RESTRICT else None
+            )
         else:
             self._order(removal, last)
         return is_moved

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
 
+from themis_server.gateway.transactions.foreign_keys.children import Reader
 from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys
-from themis_server.metadata.schemas import OnDelete
+from themis_server.schema.cascades import OnDelete
 from themis_server.storage import values
-
-Reader = Callable[[Sequence[bytes]], Awaitable[list[bytes | None]]]
 
 
 def collection_of(entity_key: bytes) -> int:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Container, Sequence
 from dataclasses import dataclass
 from functools import partial
 from itertools import chain
@@ -15,7 +15,7 @@ from themis_server.gateway.transactions.cascades.traversal import Traversal
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.transaction import Item, Transaction
 from themis_server.metadata.foreign_keys import ForeignKey
-from themis_server.metadata.schemas import OnDelete
+from themis_server.schema.cascades import OnDelete
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.placement import entity_placement
 
@@ -73,6 +73,7 @@ class CascadeDeleter:
             await self._commit(key, components[half:])
 
     async def _stage(self, key: ForeignKey | None, entity_keys: Sequence[bytes], transaction: Transaction) -> int:
+        due: Container[bytes]
         if key is None:
             op, document = WriteOp.DELETE, b""
             due = await self.traversal.descendants_among(entity_keys, transaction.read)

@@ -17,7 +17,7 @@ from themis_server.metadata.cascades import CascadeRecords
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import CascadeRecord
 from themis_server.metadata.foreign_keys import ForeignKey
-from themis_server.metadata.schemas import OnDelete
+from themis_server.schema.cascades import OnDelete
 
 _Conflict = tuple[RowChange, bytes, ForeignKey | None]
 """A change, the root that it conflicts with, and the foreign key if that is due to a new reference."""

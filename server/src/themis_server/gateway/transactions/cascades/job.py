@@ -147,8 +147,8 @@ class CascadeJob:
         return True
 
     async def _decide(self, traversal: Traversal, stored: bytes) -> None:
-        context, bytes_max = self._context, self._context.service.limits.document_bytes_max
-        preflight = Preflight(traversal, context.inspector, context.handle, self._progress, bytes_max)
+        context = self._context
+        preflight = Preflight(traversal, context.inspector, context.handle, self._progress, context.service.commands)
         try:
             if (known := context.obstacles.get(self._root)) is not None:
                 key, child = known

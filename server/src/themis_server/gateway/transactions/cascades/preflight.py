@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Sequence
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.commands import CommandBuilder
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.transactions.cascades.ancestry import keys_below
 from themis_server.gateway.transactions.cascades.traversal import Traversal
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
 from themis_server.gateway.transactions.foreign_keys import violations
-from themis_server.gateway.validation import validate_patch
+from themis_server.gateway.transactions.foreign_keys.children import ChildLink
+from themis_server.gateway.transactions.steps import EntityState
 from themis_server.metadata.foreign_keys import ForeignKey
-from themis_server.metadata.schemas import OnDelete
-from themis_server.statemachine import patch
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.schema.cascades import OnDelete
 from themis_server.storage import values
 
 
@@ -27,13 +27,13 @@ class Preflight:
         inspector: ConstraintInspector,
         handle: Callable[[int], CollectionHandle],
         on_progress: Callable[[int], Awaitable[None]],
-        document_bytes_max: int,
+        commands: CommandBuilder,
     ) -> None:
         self._traversal = traversal
         self._inspector = inspector
         self._handle = handle
         self._on_progress = on_progress
-        self._document_bytes_max = document_bytes_max
+        self._commands = commands
         self._expanded: set[bytes] = set()
         self._claims: dict[bytes, bytes] = {}
         """The unique values that children take when they lose their reference, each with that child."""
@@ -71,37 +71,26 @@ class Preflight:
             await self._check_patches(key, left)
             await self._on_progress(len(entity_keys))
         elif left:
-            raise self._undeletable(key, *left.popitem())
+            _, child = left.popitem()
+            self.obstacle = key, child.key
+            raise violations.undeletable(key, child.id, child.reference.id)
 
-    async def _check_patches(self, key: ForeignKey, children: dict[bytes, bytes]) -> None:
-        handle, removal, changes = self._handle(key.child), key.removal_patch(), {}
-        for child, stored in children.items():
-            write = Write(WriteOp.PATCH, key.child, child[4:], removal)
-            try:
-                write, _ = await validate_patch(handle.collection, write, stored, self._document_bytes_max)
-            except ThemisServerError as error:
-                if error.code == ErrorCode.NOT_READY:
-                    raise
-                raise self._undeletable(key, child, stored, error) from None
+    async def _check_patches(self, key: ForeignKey, children: dict[bytes, ChildLink]) -> None:
+        handle, changes = self._handle(key.child), {}
+        for child, link in children.items():
+            state = EntityState(handle.collection, child[4:], link.stored)
+            await state.detach(key, link.reference.id, 0, self._commands)
+            if state.violation is not None:
+                self.obstacle = key, child
+                raise state.violation[1]
             if handle.collection.unique:
-                changes[child] = (before := values.document_of(stored)), patch.merge(before, write.document)
+                changes[child] = values.document_of(link.stored), state.document
         required = await self._inspector.requirements(handle, list(changes.values()))
         for child, needs in zip(changes, required, strict=True):
             for claim in needs.claims:
                 if claim.holder or self._claims.setdefault(claim.value, child) != child:
                     detail = (
-                        f"without its reference, {_id(key, child, children[child])} would be a duplicate in the "
+                        f"without its reference, {children[child].id} would be a duplicate in the "
                         f"unique index {claim.members['index']!r}"
                     )
                     raise ThemisServerError(ErrorCode.UNIQUE_VIOLATION, detail, **claim.members)
-
-    def _undeletable(
-        self, key: ForeignKey, child: bytes, stored: bytes, cause: ThemisServerError | None = None
-    ) -> ThemisServerError:
-        self.obstacle, reference = (key, child), key.valid_reference(values.document_of(stored))
-        assert reference is not None
-        return violations.undeletable(key, _id(key, child, stored), reference.id, cause)
-
-
-def _id(key: ForeignKey, child: bytes, stored: bytes) -> str:
-    return violations.id_of(key.child_name, values.name_of(stored), child[4:])

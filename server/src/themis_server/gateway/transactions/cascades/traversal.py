@@ -14,12 +14,12 @@ from typing import Final, Protocol
 
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions import transaction
-from themis_server.gateway.transactions.cascades.ancestry import Ancestry, Reader, collection_of, keys_below
-from themis_server.gateway.transactions.foreign_keys.children import candidates
-from themis_server.gateway.transactions.transaction import RowChange, too_large
+from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of, keys_below
+from themis_server.gateway.transactions.foreign_keys.children import ChildLink, Reader, candidates, links_among
+from themis_server.gateway.transactions.transaction import too_large
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.foreign_keys import ForeignKey
-from themis_server.metadata.schemas import OnDelete
+from themis_server.schema.cascades import OnDelete
 from themis_server.storage import values
 
 _ORDERING: Final = OnDelete.CASCADE, OnDelete.RESTRICT
@@ -50,7 +50,8 @@ class Visitor(Protocol):
 class _Node:
     entity_key: bytes
     version: int
-    deletion: RowChange
+    stub: bytes
+    """As much of its stored form as the spellings of references to it need."""
     parent: _Node | None
     may_close_cycle: bool
     low: int = 0
@@ -90,11 +91,13 @@ class Traversal:
 
         return await self._ancestry.causes(entity_keys, read, is_known)
 
-    async def referrers_among(self, key: ForeignKey, entity_keys: Sequence[bytes], read: Reader) -> dict[bytes, bytes]:
-        """Return the stored forms of those documents whose parent is the root, or is deleted with it."""
-        found = await _with_parents(key, entity_keys, read)
-        deleted = await self.descendants_among([parent for *_, parent in found], read)
-        return {child: stored for child, stored, parent in found if parent in deleted}
+    async def referrers_among(
+        self, key: ForeignKey, entity_keys: Sequence[bytes], read: Reader
+    ) -> dict[bytes, ChildLink]:
+        """Return those documents whose parent is the root, or is deleted with it."""
+        found = await links_among(key, entity_keys, read)
+        deleted = await self.descendants_among([child.parent for child in found], read)
+        return {child.key: child for child in found if child.parent in deleted}
 
     async def run(self, stored: bytes, visitor: Visitor) -> list[bytes]:
         """Given the stored root, visit all but its own component, and return that, the root first."""
@@ -132,8 +135,8 @@ class Traversal:
 
     async def _pages(self, page: Sequence[_Node], visitor: Visitor) -> AsyncIterator[list[_Node]]:
         """Visit the children of a page that cannot have any themselves, and yield the others."""
-        parents = {node.entity_key: node.deletion for node in page}
-        keys = filter(visitor.follows, self.keys.by_parent.get(page[0].deletion.collection.id, ()))
+        parents = {node.entity_key: node.stub for node in page}
+        keys = filter(visitor.follows, self.keys.referring_to(page[0].entity_key))
         for key in sorted(keys, key=lambda key: key.on_delete != OnDelete.RESTRICT):
             async for found in candidates(self._shards, key, parents, ()):
                 if key.on_delete != OnDelete.CASCADE:
@@ -159,36 +162,27 @@ class Traversal:
         child.parent.low = min(child.parent.low, known.low)
         return True
 
-    async def _children(self, key: ForeignKey, found: list[bytes], parents: Mapping[bytes, RowChange]) -> list[_Node]:
+    async def _children(self, key: ForeignKey, found: list[bytes], parents: Mapping[bytes, bytes]) -> list[_Node]:
         children = {
-            child: self._node(child, stored, self._open[parent])
-            for child, stored, parent in await _with_parents(key, found, self.read)
-            if parent in parents
+            child.key: self._node(child.key, child.stored, self._open[child.parent])
+            for child in await links_among(key, found, self.read)
+            if child.parent in parents
         }
         deleted = await self.descendants_among(children, self.read)
         return [node for child, node in children.items() if child in deleted]
 
     async def _having_children(self, nodes: Sequence[_Node]) -> set[bytes]:
-        parents, having = {node.entity_key: node.deletion for node in nodes}, set[bytes]()
-        for key in self.keys.by_parent[nodes[0].deletion.collection.id] if nodes else ():
+        parents, having = {node.entity_key: node.stub for node in nodes}, set[bytes]()
+        for key in self.keys.referring_to(nodes[0].entity_key) if nodes else ():
             if key.on_delete in _ORDERING and key.child in self.recursive:
                 async for found in candidates(self._shards, key, parents, having):
-                    having.update([parent for *_, parent in await _with_parents(key, found, self.read)])
+                    having.update([child.parent for child in await links_among(key, found, self.read)])
         return having
 
     def _node(self, entity_key: bytes, stored: bytes, parent: _Node | None) -> _Node:
         collection = self.collections[collection_of(entity_key)]
         name, document = values.name_of(stored), values.document_of(stored)
         derives_name = not name and any([key.primary_key for key in self.keys.by_parent.get(collection.id, ())])
-        deletion = RowChange(collection, entity_key[4:], name, document if derives_name else b"", None, 0)
+        stub = values.pack(0, document if derives_name else b"", name)
         parents = self._ancestry.parents(entity_key, document, *_ORDERING) if collection.id in self.recursive else ()
-        return _Node(entity_key, values.version_of(stored), deletion, parent, len(parents) > 1)
-
-
-async def _with_parents(key: ForeignKey, children: Sequence[bytes], read: Reader) -> list[tuple[bytes, bytes, bytes]]:
-    """Return the children that have a reference, each with its stored form and its parent."""
-    return [
-        (child, stored, reference.parent)
-        for child, stored in zip(children, await read(children), strict=True)
-        if stored is not None and (reference := key.valid_reference(values.document_of(stored)))
-    ]
+        return _Node(entity_key, values.version_of(stored), stub, parent, len(parents) > 1)

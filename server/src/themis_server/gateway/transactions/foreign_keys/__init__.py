@@ -7,5 +7,6 @@ under an exclusive one. So no write leaves an orphan. See docs/internals/transac
     sequential    the effect of a transaction's steps in order
     violations    the errors
     children      finds the children of parents by index, in all shards
+    committed_children  loads them for a replay, under locks or as validated reads
     validation    fences out gateways with an older catalog, and validates existing documents
 """

@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import AsyncIterator, Container, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Container, Mapping, Sequence
 from itertools import compress, product
 from typing import Any, Final, NamedTuple
 
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.transactions.transaction import RowChange
+from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.key_encoding import encode_sortable
-from themis_server.metadata.foreign_keys import ForeignKey
+from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, Reference
+from themis_server.schema.cascades import OnDelete
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import LookupPart
+from themis_server.storage import values
 from themis_server.storage.keys import after_prefix
 
 _SPANS_MAX: Final = 512
@@ -26,6 +28,8 @@ _FIRST_COUNT: Final = 4
 _CANDIDATES_MAX: Final = 512
 _UUID_BYTES: Final = 16
 
+Reader = Callable[[Sequence[bytes]], Awaitable[list[bytes | None]]]
+
 
 class IndexNotReady(Exception):
     """Some shard has not finished building the index of a foreign key, or has dropped it."""
@@ -33,6 +37,55 @@ class IndexNotReady(Exception):
     def __init__(self, key: ForeignKey) -> None:
         super().__init__()
         self.key = key
+
+
+class ChildLink(NamedTuple):
+    """A child, given by its entity key, with its reference under one foreign key."""
+
+    key: bytes
+    foreign_key: ForeignKey
+    reference: Reference
+    stored: bytes = b""
+    """Empty unless it was found among the committed documents."""
+
+    @property
+    def parent(self) -> bytes:
+        """The entity key of its parent."""
+        return self.reference.parent
+
+    @property
+    def on_delete(self) -> OnDelete:
+        """What the delete of its parent does."""
+        return self.foreign_key.on_delete
+
+    @property
+    def id(self) -> str:
+        """The `_id` of a committed child."""
+        return violations.id_of(self.foreign_key.child_name, values.name_of(self.stored), self.key[4:])
+
+
+def link_of(key: ForeignKey, entity_key: bytes, stored: bytes | None) -> ChildLink | None:
+    """Return a committed document as a child; None if it has no reference."""
+    if stored is None or (reference := key.valid_reference(values.document_of(stored))) is None:
+        return None
+    return ChildLink(entity_key, key, reference, stored)
+
+
+async def links_among(key: ForeignKey, entity_keys: Sequence[bytes], read: Reader) -> list[ChildLink]:
+    """Read documents, and return those that have a reference."""
+    return [link for one in zip(entity_keys, await read(entity_keys), strict=True) if (link := link_of(key, *one))]
+
+
+def by_foreign_key(
+    keys: ForeignKeys, parents: Mapping[bytes, bytes], actions: Container[OnDelete]
+) -> dict[ForeignKey, dict[bytes, bytes]]:
+    """Group stored parents by the foreign keys with some actions that refer to them."""
+    grouped: dict[ForeignKey, dict[bytes, bytes]] = {}
+    for parent, stored in parents.items():
+        for key in keys.referring_to(parent):
+            if key.on_delete in actions:
+                grouped.setdefault(key, {})[parent] = stored
+    return grouped
 
 
 class _Cursor(NamedTuple):
@@ -43,28 +96,28 @@ class _Cursor(NamedTuple):
     span: Span
 
 
-def _cursor(parent: bytes, values: Sequence[Any]) -> _Cursor:
-    entry = b"".join(map(encode_sortable, values))
+def _cursor(parent: bytes, spelling: Sequence[Any]) -> _Cursor:
+    entry = b"".join(map(encode_sortable, spelling))
     return _Cursor(parent, entry, Span(entry, after_prefix(entry)))
 
 
-def _cursors(key: ForeignKey, parents: Mapping[bytes, RowChange]) -> list[_Cursor]:
+def _cursors(key: ForeignKey, parents: Mapping[bytes, bytes]) -> list[_Cursor]:
     return [
-        _cursor(parent, values)
-        for parent, change in parents.items()
-        for values in product(*key.spellings(parent, change.name, change.before or b""))
+        _cursor(parent, spelling)
+        for parent, stored in parents.items()
+        for spelling in product(*key.spellings(parent, values.name_of(stored), values.document_of(stored)))
     ]
 
 
-def candidate_spans(key: ForeignKey, parents: Mapping[bytes, RowChange]) -> list[Span]:
+def candidate_spans(key: ForeignKey, parents: Mapping[bytes, bytes]) -> list[Span]:
     """Return the spans of the foreign key's index that `candidates` reads."""
     return [cursor.span for cursor in _cursors(key, parents)]
 
 
 async def candidates(
-    shards: Shards, key: ForeignKey, parents: Mapping[bytes, RowChange], skipped: Container[bytes]
+    shards: Shards, key: ForeignKey, parents: Mapping[bytes, bytes], skipped: Container[bytes]
 ) -> AsyncIterator[list[bytes]]:
-    """Yield entity keys among which are all committed children of some deleted parents, which must be locked.
+    """Yield entity keys among which are all committed children of some stored parents, which must be locked.
 
     Index entries are lossy, so the caller must check each document. It may add parents to `skipped` meanwhile.
 
@@ -102,7 +155,7 @@ async def spellings_in_use(
     used = set[tuple[Any, ...]]()
     for start in range(0, len(spellings), _SPANS_MAX):
         wanted = spellings[start : start + _SPANS_MAX]
-        cursors = [_cursor(b"", values) for values in wanted]
+        cursors = [_cursor(b"", spelling) for spelling in wanted]
         parts = [(place, _part(place, key, cursors, 1)) for place in shards.routing.placements(collections=[key.child])]
         for result, _ in await shards.index_lookup(parts, STRONG):
             used.update(wanted if result.by_span is None else compress(wanted, result.by_span))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from themis_server.metadata.foreign_keys import ForeignKeys
-from themis_server.metadata.schemas import OnDelete
+from themis_server.schema.cascades import OnDelete
 
 Stages = list[list[list[int]]]
 """Stages run one after another, their components concurrently. A component lists collection ids."""
