@@ -766,6 +766,61 @@ paths:
                           urn: urn:themis:document:default:bookings:550e8400-e29b-41d4-a716-446655440000
                           doc: {court: 3}
 
+  /transactions/script:
+    post:
+      operationId: runScript
+      tags: [Transactions]
+      summary: Run several AQL statements as one transaction.
+      description: |
+        `query` has up to 100 statements, separated by semicolons, which share the bind parameters. They run in order as one
+        strictly serializable transaction, which the server repeats after a conflict. Each sees the writes of the earlier ones.
+        A statement is a query, an `ASSERT(condition, message)`, or only LETs, whose variables later statements can use. Only
+        the last one may return rows. If any fails, nothing is written.
+
+        `options.atomic` and `options.consistency` do not apply: a script always has the strongest of both. With an
+        Idempotency-Key, a script that writes is executed once, and a retry returns the first outcome.
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: query
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: {by_hand: [run_script]}
+      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, foreign_key_violation, transaction_too_large, schema_changed, unique_violation, stale_epoch, rate_limited, quota_exceeded]
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        description: The script, its bind parameters and its options.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueryRequest'}
+            examples:
+              order:
+                summary: An order and its lines.
+                value:
+                  query: >-
+                    ASSERT(LENGTH(@items) > 0, "the order is empty");
+                    LET id = FIRST(INSERT {customer: @customer} INTO orders RETURN NEW._key);
+                    FOR item IN @items INSERT {order_id: id, item} INTO order_lines;
+                    RETURN id
+                  params: {customer: ada, items: [lamp, desk]}
+      responses:
+        '200':
+          description: The transaction is committed and durable. The first rows of its last statement.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Session: {$ref: '#/components/headers/Themis-Session'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QueryResult'}
+              examples:
+                ordered:
+                  value:
+                    query_id: node-1-7f3a9c01
+                    results: [550e8400-e29b-41d4-a716-446655440000]
+                    extra:
+                      warnings: []
+                      stats: {writes_executed: 3, writes_ignored: 0, documents_scanned: 0, documents_looked_up: 0, execution_time_s: 0.001, memory_bytes_max: 0}
+
   /transactions/begin:
     post:
       operationId: beginTransaction

@@ -178,7 +178,7 @@ export {
   type TransportResponse,
 } from "./transport/message.js";
 export { type Key, keyOf, NAME_BYTES_MAX } from "./names.js";
-export type { PageOptions, QueryOptions, QueryParams, QueryResult } from "./queries.js";
+export type { PageOptions, QueryOptions, QueryParams, QueryResult, ScriptOptions } from "./queries.js";
 export type { Documents, GivenDocument } from "./put_many.js";
 export { QueryMethods } from "./query_methods.js";
 export { RowIterator } from "./row_iterator.js";

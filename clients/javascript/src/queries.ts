@@ -38,6 +38,9 @@ export interface PageOptions extends QueryOptions {
   readonly cursor?: string | undefined;
 }
 
+/** Options of `runScript`. */
+export interface ScriptOptions extends Omit<GeneratedQueryOptions, "atomic" | "batchSize">, NamespaceOption {}
+
 /** Bind parameters. `@name` is bound by the key `name`, and the collection parameter `@@name` by `@name`. */
 export type QueryParams = Readonly<Record<string, unknown>>;
 
@@ -68,8 +71,14 @@ export interface QueryResult<T = unknown> {
 /** The names in `QueryOptions`. */
 export const QUERY_OPTIONS = [...queryAqlOptionNames, "namespace", "consistency", "maxLagMs"];
 
+/** The names in `ScriptOptions`. */
+export const SCRIPT_OPTIONS = [...queryAqlOptionNames, "namespace"].filter(
+  (name) => name !== "atomic" && name !== "batchSize",
+);
+
 const MATCH_BY_EXAMPLE = /\bmatches\s*\(|\bupsert\s*@/i;
 const PAGE_SIZE = 1000;
+const ROWS_MAX = 100_000;
 const CLOSE_TIMEOUT_MS = 5000;
 const CURSOR = /^(\d{1,15}):([A-Za-z0-9._-]+)$/;
 // Conservative: also matches in comments and strings, and after a digit (`1INSERT`).
@@ -101,6 +110,32 @@ export async function query<T>(
   }
   const { cursor } = rows;
   return { results, ...(cursor === undefined ? {} : { cursor }), ...(rows.metadata as ResultInfo) };
+}
+
+/** Runs a script, and returns all rows of its last statement. With its idempotency key it is retried like a commit. */
+export function runScript<T>(
+  core: ClientCore,
+  text: string,
+  params: QueryParams,
+  options: ScriptOptions,
+): Promise<QueryResult<T>> {
+  return query<T>(core, text, params, options, () => {
+    const mayWrite = WRITE_KEYWORD.test(text);
+    const key = mayWrite ? keyHeader(core, options.idempotencyKey) : {};
+    const body = {
+      query: text,
+      params: encodeParams(core, text, params),
+      namespace: namespaceOf(core, options.namespace),
+      ...queryAqlBody({ ...options, batchSize: ROWS_MAX }),
+    };
+    const overrides = {
+      query: text,
+      headers: { "Content-Type": "application/json", ...key },
+      operation: { ...OPERATIONS.runScript, idempotent: !mayWrite },
+      repeatable: !mayWrite || "Idempotency-Key" in key,
+    };
+    return invokeRaw(core, "runScript", options, { body }, overrides);
+  });
 }
 
 function outlastsTimeout(core: ClientCore, text: string, options: QueryOptions): boolean {

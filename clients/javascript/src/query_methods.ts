@@ -5,7 +5,15 @@ import type { ClientCore } from "./core.js";
 import { checkOptionNames } from "./validation.js";
 import { VectorMethods } from "./vector_methods.js";
 import * as queries from "./queries.js";
-import { type PageOptions, QUERY_OPTIONS, type QueryOptions, type QueryParams, type QueryResult } from "./queries.js";
+import {
+  type PageOptions,
+  QUERY_OPTIONS,
+  type QueryOptions,
+  type QueryParams,
+  type QueryResult,
+  SCRIPT_OPTIONS,
+  type ScriptOptions,
+} from "./queries.js";
 import { RowIterator } from "./row_iterator.js";
 
 /** The AQL methods of `ThemisClient`. */
@@ -35,6 +43,34 @@ export abstract class QueryMethods extends VectorMethods {
    */
   async query<T = unknown>(text: string, params: QueryParams = {}, options: PageOptions = {}): Promise<QueryResult<T>> {
     return queries.query<T>(this.#core, text, params, checkOptionNames(options, [...QUERY_OPTIONS, "cursor"]));
+  }
+
+  /**
+   * Run AQL statements as one serializable transaction, in one request, and return the rows of the last one.
+   *
+   * ```ts
+   * const { results } = await client.runScript<string>(
+   *   `LET item = DOCUMENT(stock, @item);
+   *    ASSERT(item.n > 0, "sold out");
+   *    UPDATE item WITH {n: item.n - 1} IN stock;
+   *    INSERT {item: @item} INTO orders RETURN NEW._key`,
+   *   { item: "tea" },
+   * );
+   * ```
+   *
+   * The server repeats the script after a conflict. If its response is lost, it is resent with the same idempotency
+   * key, so it applies once.
+   *
+   * @param text Statements separated by semicolons: queries, assertions, and LETs that later statements can use.
+   * @param params Bind parameters, which all statements share.
+   * @throws QueryError if a statement is invalid or fails; nothing is written. An ASSERT has `errorNum` 1593.
+   */
+  async runScript<T = unknown>(
+    text: string,
+    params: QueryParams = {},
+    options: ScriptOptions = {},
+  ): Promise<QueryResult<T>> {
+    return queries.runScript<T>(this.#core, text, params, checkOptionNames(options, SCRIPT_OPTIONS));
   }
 
   /**

@@ -480,6 +480,7 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "saveQuery": ({"query": "RETURN 1"}, {"namespace": "spec", "name": "x"}),
     "graphTraverse": ({"start": "docs/a"}, {}),
     "graphPaths": ({"start": "docs/a", "target": "docs/b"}, {}),
+    "runScript": ({"query": "LET a = 1; RETURN a"}, {}),
     "queryAql": ({"query": "RETURN 1"}, {}),
     "startQuery": ({"query": "RETURN 1"}, {}),
     "queryExplain": ({"query": "RETURN 1"}, {}),

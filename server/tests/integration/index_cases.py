@@ -101,6 +101,9 @@ _VIOLATIONS: Mapping[str, Callable[[Stage], Call]] = {
     "patchByKey": lambda stage: Call(_TAKEN, parameters={**_unique(stage), "key": _FREE}),
     "insertEntity": lambda stage: Call(_TAKEN, parameters=_unique(stage)),
     "commitTransaction": lambda stage: call({"operations": [{"op": "put", "urn": _free_urn(stage), "doc": _TAKEN}]}),
+    "runScript": lambda stage: call(
+        {"namespace": "spec", "query": f"LET a = 1; INSERT {{a}} IN {_unique(stage)['collection']}"}
+    ),
     "queryAql": lambda stage: call(
         {"namespace": "spec", "query": f"INSERT {{a: 1}} IN {_unique(stage)['collection']}"}
     ),

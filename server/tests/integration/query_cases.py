@@ -43,18 +43,24 @@ def _detached(stage: Stage, query: str = "RETURN 1") -> Call:
 ENDLESS = "LENGTH(FOR j IN 1..1000000000 FILTER j < 0 RETURN j)"
 
 _ASKED = [
-    Case("queryAql", 200, lambda _: ask("FOR d IN docs LIMIT 1 RETURN d")),
-    Case("queryAql", 200, lambda stage: ask("INSERT {a: 1} INTO @@c RETURN NEW", params={"@c": _new(stage)})),
-    Case("queryAql", "query_conflict", lambda stage: ask(f"INSERT {{_key: 'there'}} INTO {_new(stage)}")),
-    Case("queryAql", "entity_not_found", lambda stage: ask(f"REMOVE 'missing' IN {_new(stage)}")),
-    Case("queryAql", "document_not_object", lambda stage: ask(f"INSERT 5 INTO {_new(stage)}")),
-    Case("queryAql", "document_too_large", lambda stage: ask(f"INSERT {{a: REPEAT('x', 1100000)}} INTO {_new(stage)}")),
-    Case("queryAql", "integer_out_of_range", lambda _: ask("RETURN @n", params={"n": 1 << 70})),
+    case
+    for operation in ("queryAql", "runScript")
+    for case in (
+        Case(operation, 200, lambda _: ask("FOR d IN docs LIMIT 1 RETURN d")),
+        Case(operation, 200, lambda stage: ask("INSERT {a: 1} INTO @@c RETURN NEW", params={"@c": _new(stage)})),
+        Case(operation, "query_conflict", lambda stage: ask(f"INSERT {{_key: 'there'}} INTO {_new(stage)}")),
+        Case(operation, "entity_not_found", lambda stage: ask(f"REMOVE 'missing' IN {_new(stage)}")),
+        Case(operation, "document_not_object", lambda stage: ask(f"INSERT 5 INTO {_new(stage)}")),
+        Case(
+            operation, "document_too_large", lambda stage: ask(f"INSERT {{a: REPEAT('x', 1100000)}} INTO {_new(stage)}")
+        ),
+        Case(operation, "integer_out_of_range", lambda _: ask("RETURN @n", params={"n": 1 << 70})),
+    )
 ]
 
 _BOTH = [
     case
-    for operation in ("queryAql", "queryExplain")
+    for operation in ("queryAql", "runScript", "queryExplain")
     for case in (
         Case(operation, "query_syntax", lambda _: ask("RETURN")),
         Case(operation, "query_invalid", lambda _: ask("RETURN x")),

@@ -101,4 +101,5 @@ SCHEMA_CASES = [
     Case("patchEntity", "schema_violation", _patched_urn),
     Case("patchByKey", "schema_violation", _patched),
     Case("queryAql", "schema_violation", _query),
+    Case("runScript", "schema_violation", _query),
 ]

@@ -119,6 +119,7 @@ ELSEWHERE = {
     "patchByKey": {"invalid_body", "document_too_large"},
     "insertEntity": {"invalid_body", "document_too_large", "namespace_not_found", "precondition_failed"},
     "queryAql": QUERY_ENDS | {"json_too_deep", "reserved_attribute", "idempotency_key_reused"},
+    "runScript": QUERY_ENDS | {"json_too_deep", "reserved_attribute", "idempotency_key_reused"},
     "queryInTransaction": QUERY_ENDS | {"transaction_conflict"},  # it needs a write during the statement
     "readDocuments": {"namespace_not_found", "query_limit", "query_stopped"},
     "writeDocuments": {"namespace_not_found", "query_limit", "query_stopped", "query_conflict", "unique_violation"},
@@ -272,6 +273,7 @@ def _writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
         "deleteByKey": lambda client: client.call("deleteByKey", at=there),
         "insertEntity": lambda client: client.call("insertEntity", {}, namespace="spec", collection="docs"),
         "queryAql": lambda client: client.call("queryAql", {"namespace": "spec", "query": "INSERT {} INTO docs"}),
+        "runScript": lambda client: client.call("runScript", {"namespace": "spec", "query": "INSERT {} INTO docs"}),
         "writeDocuments": lambda client: client.call("writeDocuments", upsert()),
         "nextValue": lambda client: client.call("nextValue", namespace="spec", sequence=name()),
         "appendPoints": lambda client: client.call("appendPoints", BODIES["appendPoints"][0]),

@@ -18,6 +18,7 @@ export type OperationId =
   | "nextValue"
   | "commitTransaction"
   | "queryInTransaction"
+  | "runScript"
   | "beginTransaction"
   | "renewTransaction"
   | "rollbackTransaction"
@@ -253,6 +254,14 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     path: "/transactions/query",
     idempotent: true,
     isKeyed: false,
+    isRead: false,
+  },
+  runScript: {
+    operationId: "runScript",
+    method: "POST",
+    path: "/transactions/script",
+    idempotent: false,
+    isKeyed: true,
     isRead: false,
   },
   beginTransaction: {

@@ -1,7 +1,8 @@
 """AQL queries, as flows: run, fetch further rows, close and explain.
 
 A read-only query may be retried if its response is lost. A query that may write is never resent once it may have
-arrived, because there is no way to know how much of it was executed.
+arrived, because there is no way to know how much of it was executed. A script is atomic and has an idempotency key,
+so it is retried like a commit.
 """
 
 from __future__ import annotations
@@ -26,7 +27,7 @@ from themis.query_result import Plan, Rows
 from themis.session import HEADER
 from themis.transport.message import Endpoint
 
-__all__ = ["CursorReader", "explain", "full_result_reader", "merge_params", "query", "read_level"]
+__all__ = ["CursorReader", "explain", "full_result_reader", "merge_params", "query", "read_level", "run_script"]
 
 # Deliberately conservative: it also matches after a digit (`1INSERT`) and inside comments.
 _WRITES: Final = re.compile(r"(?<![a-z_])(?:insert|update|replace|remove|upsert)(?![a-z0-9_])", re.IGNORECASE)
@@ -36,6 +37,8 @@ ROWS_MAX: Final = 100_000
 _RUN: Final = OPERATION["queryAql"]
 # The same operation for read-only queries, whose outcome is never unknown.
 _RUN_READ_ONLY: Final = replace(_RUN, idempotent=True)
+_SCRIPT: Final = OPERATION["runScript"]
+_READ_ONLY_SCRIPT: Final = replace(_SCRIPT, idempotent=True)
 _NEXT: Final = OPERATION["queryNext"]
 _EXPLAIN: Final = OPERATION["queryExplain"]
 
@@ -68,10 +71,19 @@ def query(core: Core, text: str, params: Mapping[str, Any], send: Sender | None 
 
 def full_result_reader(core: Core, text: str, params: Mapping[str, Any], send: Sender | None = None) -> CursorReader:
     """Create a reader for fetching the complete result."""
-    if core.options.query.batch_size is None:
-        # The caller needs all rows, so use as few responses as possible. The server limits their size.
-        core = core.with_options(query=msgspec.structs.replace(core.options.query, batch_size=ROWS_MAX))
-    return CursorReader(core, text, params, send)
+    return CursorReader(_with_large_batches(core), text, params, send)
+
+
+def run_script(core: Core, text: str, params: Mapping[str, Any]) -> Flow[Rows]:
+    """Run a script, and fetch all rows of its last statement."""
+    return ScriptReader(_with_large_batches(core), text, params).fetch_all()
+
+
+def _with_large_batches(core: Core) -> Core:
+    """The caller needs all rows, so use as few responses as possible. The server limits their size."""
+    if core.options.query.batch_size is not None:
+        return core
+    return core.with_options(query=msgspec.structs.replace(core.options.query, batch_size=ROWS_MAX))
 
 
 def explain(core: Core, text: str, params: Mapping[str, Any]) -> Flow[Plan]:
@@ -171,6 +183,26 @@ class CursorReader:
         return decode_body(reply, QueryResult, self._core.float_hook)
 
 
+class ScriptReader(CursorReader):
+    """Reads the rows of a script."""
+
+    def _first(self, began: float | None) -> Flow[QueryResult]:
+        core, writes = self._core, may_write(self._text)
+        key = key_header(core, core.options.query_idempotency_key) if writes else {}
+        call = Call(
+            _SCRIPT if writes else _READ_ONLY_SCRIPT,
+            _SCRIPT.path,
+            timeout_of(core, None),
+            _headers() | key,
+            _body(core, self._text, self._params, core.options.query.options),
+            repeatable=bool(key) or not writes,
+            began=began,
+            is_long_running=True,
+            namespace=core.options.namespace,
+        )
+        return self._fetch(call)
+
+
 def _perform_query_call(text: str, core: Core, call: Call, send: Sender | None = None) -> Flow[Reply]:
     """Perform a query call, attaching the query text to errors."""
     try:
@@ -196,6 +228,13 @@ def read_level(core: Core, read: ReadOptions, headers: dict[str, str]) -> tuple[
     return read.consistency, read.max_lag_ms
 
 
+def _body(core: Core, text: str, params: Mapping[str, Any], options: QueryOptions | None) -> bytes:
+    request = msgspec.structs.replace(core.options.query, query=text, namespace=core.options.namespace, options=options)
+    encoded = msgspec.json.encode(request)
+    # Encoded separately because parameters accept the same values as documents.
+    return b'%b,"params":%b}' % (encoded[:-1], encode_document(params, "a parameter", formats=core.options.formats))
+
+
 def _call(
     core: Core,
     operation: Operation,
@@ -211,16 +250,12 @@ def _call(
     options = msgspec.structs.replace(
         template.options or QueryOptions(), consistency=consistency, max_lag_ms=max_lag_ms
     )
-    request = msgspec.structs.replace(template, query=text, namespace=core.options.namespace, options=options)
-    encoded = msgspec.json.encode(request)
-    # Encoded separately because parameters accept the same values as documents.
-    body = b'%b,"params":%b}' % (encoded[:-1], encode_document(params, "a parameter", formats=core.options.formats))
     return Call(
         operation,
         operation.path,
         timeout_of(core, None),
         headers,
-        body,
+        _body(core, text, params, options),
         repeatable=not writes,
         began=began,
         once=writes,

@@ -47,6 +47,30 @@ class QueryMethods(Methods):
         emit_warnings(rows.warnings)
         return rows
 
+    def run_script(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> Rows:
+        """Run AQL statements as one serializable transaction, in one request. Returns the rows of the last one.
+
+            LET item = DOCUMENT(stock, @item);
+            ASSERT(item.n > 0, "sold out");
+            UPDATE item WITH {n: item.n - 1} IN stock;
+            INSERT {item: @item} INTO orders RETURN NEW._key
+
+        The server repeats the script after a conflict. If its response is lost, it is resent with the same idempotency
+        key, so it applies once. Options, including your own `query_idempotency_key`, are set as for `query`.
+
+        Args:
+            text: Statements separated by semicolons: queries, assertions, and LETs that later statements can use.
+            mapping: Bind parameters by name, which all statements share.
+            params: Bind parameters whose names are valid Python identifiers.
+
+        Raises:
+            QueryError: A statement is invalid or failed, and nothing was written. An ASSERT has `error_num` 1593.
+            QueryConflict: A write hit an existing key, or conflicts went on until the time limit.
+        """
+        rows = self._run(queries.run_script(self._core, text, queries.merge_params(mapping, params)))
+        emit_warnings(rows.warnings)
+        return rows
+
     def explain(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> Plan:
         """Return a query's execution plan, which prints as one step per line.
 

@@ -20,6 +20,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "nextValue": ("POST", "/namespaces/{namespace}/sequences/{sequence}/next"),
     "commitTransaction": ("POST", "/transactions"),
     "queryInTransaction": ("POST", "/transactions/query"),
+    "runScript": ("POST", "/transactions/script"),
     "beginTransaction": ("POST", "/transactions/begin"),
     "renewTransaction": ("POST", "/transactions/renew"),
     "rollbackTransaction": ("POST", "/transactions/rollback"),

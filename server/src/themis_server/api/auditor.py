@@ -32,7 +32,7 @@ _DATA: Final = [one for one in OPERATIONS if one.access[1] == "namespace" and on
 _DATA_ACCESS: Final = {
     "none": [],
     "writes": [one.operation_id for one in _DATA if one.method != "GET" and one.access[0] == "writer"]
-    + ["queryAql", "startQuery"],
+    + ["queryAql", "runScript", "startQuery"],
     "all": [one.operation_id for one in _DATA],
 }
 _REFUSALS: Final = (

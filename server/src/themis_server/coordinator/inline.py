@@ -51,7 +51,7 @@ from themis_server.query.execution.writer import Conflict
 from themis_server.query.inline_engine import Evaluation, evaluate
 from themis_server.query.parameterization import parameterize
 from themis_server.query.parser.shapes import split_literals
-from themis_server.query.planning import Plan, Statement, plan_query
+from themis_server.query.planning import SCRIPT_CHARACTERS_MAX, Plan, Statement, plan_query
 from themis_server.query.run import Run
 from themis_server.query.scatter.store import LongReadError, ScatterStore, SpeculationLimitError
 from themis_server.query.transactions.recording_store import RestartError
@@ -142,7 +142,7 @@ class InlineExecutor:
 
     def _may_run(self, request: QueryRequest) -> bool:
         return (
-            (len(request.text) <= TEXT_MAX or sum(map(len, split_literals(request.text)[0])) <= TEXT_MAX)
+            (len(request.text) <= TEXT_MAX or sum(map(len, split_literals(request.text)[0])) <= _text_max(request))
             and len(request.params) <= PARAMS_BYTES_MAX
             and request.idempotency_key is None
             and not (request.explain or request.profile)
@@ -346,10 +346,14 @@ class InlineExecutor:
         return _Attempt(store, plan, run, evaluation, execution_s, cost_s)
 
 
+def _text_max(request: QueryRequest) -> int:
+    return SCRIPT_CHARACTERS_MAX if request.is_script else TEXT_MAX
+
+
 def _statement(request: QueryRequest, *, scatters: bool) -> Statement:
     given, is_fragment = (request.text, _decode_params(request.params)), bool(request.fragment_shards)
     text, params = given if is_fragment else parameterize(*given)  # all nodes must derive the same fragment
-    if len(text) > TEXT_MAX:
+    if len(text) > _text_max(request):
         raise NeedsWorker
     return Statement(
         text,
@@ -361,6 +365,7 @@ def _statement(request: QueryRequest, *, scatters: bool) -> Statement:
         is_snapshot=request.is_snapshot,
         is_inline=True,
         scatters=scatters,
+        is_script=request.is_script,
         transaction=request.transaction,
     )
 

@@ -64,6 +64,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     validates_reads: bool = False
     """Whether a commit validates all its reads: its own, or that of its `transaction`."""
     transaction: OpenTransaction | None = None
+    is_script: bool = False
+    """Whether the text may have several statements. It is then also `atomic`."""
 
     @property
     def is_in_read_only_transaction(self) -> bool:

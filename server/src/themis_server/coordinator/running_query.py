@@ -231,6 +231,7 @@ class RunningQuery:
             atomic=request.atomic,
             validates_reads=request.validates_reads,
             transaction=request.transaction,
+            is_script=request.is_script,
             slot=self.data.slot,
             transaction_limits=self.data.transaction.limits(limits.row_bytes_max),
         )

@@ -162,5 +162,6 @@ def _as_explain(request: QueryRequest) -> QueryRequest:
         explain=True,
         full_count=request.full_count,
         rules=request.rules,
+        is_script=request.is_script,
         principal=SYSTEM,
     )

@@ -42,6 +42,7 @@ from themis_server.query.planner.steps import (
     RowNumber,
     Scan,
     ScanPosition,
+    ScriptStatement,
     Sort,
     Speculative,
     Spellings,
@@ -467,6 +468,8 @@ def _as_tree(node: Node) -> Node:
             return Call(name="SCAN_POSITION", arguments=(_as_tree(document),))
         case Speculative(value) | Deferred(value) | Forced(value):
             return Call(name=type(node).__name__.upper(), arguments=(_as_tree(value),))
+        case ScriptStatement(value, number):
+            return Call(name="STATEMENT", arguments=(Literal(number), _as_tree(value)))
         case OrderingCheck(value, inputs):
             return Call(name="CHECK_ORDERING", arguments=tuple(map(_as_tree, (value, *inputs))))
         case Call("CANONICAL", (operand, FormLiteral())):

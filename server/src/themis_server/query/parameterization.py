@@ -16,7 +16,7 @@ from typing import Any, Final
 from themis_server.lru import LruCache
 from themis_server.query import tree
 from themis_server.query.errors import QueryError
-from themis_server.query.parser import parse
+from themis_server.query.parser import parse_script
 from themis_server.query.parser.shapes import Shape, literal_value, split_literals
 from themis_server.query.planner.steps import Block, Gather, GraphSearch, Scan, Unnest
 from themis_server.query.walk import children, nodes
@@ -61,7 +61,7 @@ class _Pattern:
                     self._sources[at] = firsts.setdefault((source, literal), at)
                 elif literal != earlier._sample[at]:
                     self._sources[at] = firsts.setdefault((earlier._sample[at], literal), at)
-            self._format = "".join(self._pieces(shape, set(_value_offsets(parse(text)))))
+            self._format = "".join(self._pieces(shape, set(_value_offsets(parse_script(text)))))
         self._expected = itemgetter(*self._sources)
         self._text = "" if self._embedded else self._format % ()
 

@@ -37,7 +37,7 @@ from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
 from themis_server.query.ordering_checks.insertion import with_ordering_checks
 from themis_server.query.parameterization import is_simple
-from themis_server.query.parser import parse
+from themis_server.query.parser import parse, parse_script
 from themis_server.query.plan_templates import PlanTemplate
 from themis_server.query.planner.analysis import is_deterministic
 from themis_server.query.planner.builder import PlanBuilder, with_full_count
@@ -60,6 +60,8 @@ _TEMPLATES_MAX: Final = 8
 """For one statement: tenants may have different indexes."""
 CACHED_CHARACTERS_MAX: Final = 4096
 """Longer queries are not cached: most are generated, with values inlined."""
+SCRIPT_CHARACTERS_MAX: Final = 8192
+"""The same for scripts. Longer ones also do not run inline."""
 
 
 class Statement(msgspec.Struct, frozen=True, array_like=True):
@@ -92,6 +94,7 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     transaction: OpenTransaction | None = None
     is_from_plan: bool = False
     """Whether the text was printed from a plan, so that its conversions of references are explicit."""
+    is_script: bool = False
 
 
 class Plan(NamedTuple):
@@ -196,6 +199,7 @@ def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default:
         statement.is_inline,
         statement.scatters,
         statement.is_from_plan,
+        statement.is_script,
         statement.transaction is None,
         store.fragment_count > 1,
         store.has_all_data,
@@ -212,7 +216,7 @@ def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default:
             run.warn(number, detail)
         return plan
     plan, parameters = _build_plan(statement, run, choices, default)
-    if len(statement.text) <= CACHED_CHARACTERS_MAX:
+    if len(statement.text) <= (SCRIPT_CHARACTERS_MAX if statement.is_script else CACHED_CHARACTERS_MAX):
         _variants.put(key, variants := variants.including(parameters))
         variant = variants.key(key, params)
         if statement.is_inline:  # a worker's plan should suit the sizes of its own collections
@@ -257,7 +261,7 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
     builder = PlanBuilder(
         parameters, run, partial(constant_value, run, statement.params, is_inline=statement.is_inline)
     )
-    query = parse(statement.text)
+    query = parse_script(statement.text) if statement.is_script else parse(statement.text)
     block = builder.block(query) if statement.is_from_plan else builder.plan(query, may_split=store.fragment_count > 1)
     parameters.check_all_used()
     if statement.full_count:
@@ -303,6 +307,7 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
     splits = (
         store.fragment_count > 1
         and not writes.collections
+        and not statement.is_script
         and not (store.has_all_data and is_ranked(block, can_stream=not statement.scatters))
     )
     splits = splits and all([slot_of(one.id) is None for one in builder.collections.read.values()])

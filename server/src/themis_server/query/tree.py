@@ -342,3 +342,15 @@ class Query(Node, frozen=True):
 
     operations: tuple[Operation, ...]
     collections: tuple[Name | BindCollection, ...] = ()
+
+
+class Definitions(Node, frozen=True):
+    """A statement of a script that has only LETs. Later statements see its variables."""
+
+    lets: tuple[Let, ...]
+
+
+class Script(Node, frozen=True):
+    """Statements that run in order, as one transaction. A call is that of ASSERT."""
+
+    statements: tuple[Query | Definitions | Call, ...]

@@ -79,6 +79,7 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     reads_one_state: bool = False
     validates_reads: bool = False
     transaction: OpenTransaction | None = None
+    is_script: bool = False
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):

@@ -342,5 +342,6 @@ def _statement(command: RunQuery) -> Statement:
         validates_reads=command.validates_reads,
         transaction=command.transaction,
         scatters=command.scatters,
-        parameterizes=not (command.profile or command.is_fragment),
+        is_script=command.is_script,
+        parameterizes=not (command.profile or command.is_fragment or command.is_script),
     )

@@ -245,6 +245,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "beginTransaction": lambda s: Request({"retry": {"conflicts": 2, "duration_ms": 0, "written": [s.new_urn()]}}),
     "renewTransaction": lambda _: Request({"token": EXPIRED_TOKEN}),
     "rollbackTransaction": lambda _: Request({"token": EXPIRED_TOKEN}),
+    "runScript": lambda s: s.body(query=f"LET rows = ({_SCAN}); RETURN rows"),
     "queryAql": lambda s: s.body(query=_SCAN),
     "queryExplain": lambda s: s.body(query=_SCAN),
     "queryNext": lambda s: Request({}, at=s.cursor()),

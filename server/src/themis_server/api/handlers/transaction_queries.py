@@ -1,4 +1,4 @@
-"""The statements of transactions: POST /transactions/query."""
+"""The statements of transactions: POST /transactions/query and /transactions/script."""
 
 from __future__ import annotations
 
@@ -23,6 +23,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, body_too_large
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
+from themis_server.gateway.idempotency_keys import origin_of
 from themis_server.gateway.transactions.tokens import SnapshotToken, decode_token
 from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.shard.read_guard import STRONG
@@ -63,7 +64,26 @@ class TransactionQueryHandlers:
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
-        return {"queryInTransaction": self.run}
+        return {"queryInTransaction": self.run, "runScript": self.run_script}
+
+    async def run_script(self, call: Call) -> Response:
+        """Run the statements of a script as one atomic query."""
+        call.query()
+        raw, key = await call.body(), call.idempotency_key()
+        request = await self._queries.parser.run(call, raw, partial(QueryRequestParser.parse, raw=raw, token=None))
+        self._gateway.require(Feature.SCRIPTS)
+        call.use_for_query(request.namespace)
+        request = replace(
+            request,
+            is_script=True,
+            atomic=True,
+            consistency=STRONG,
+            use_cache=False,
+            principal=call.principal,
+            idempotency_key=key and str(key),
+            key_origin=origin_of(key),
+        )
+        return await self._queries.respond(call, raw, request)
 
     async def run(self, call: Call) -> Response:
         """Run a statement on a snapshot, or on top of a transaction's writes."""

@@ -10,6 +10,7 @@ full_scans      whether a scan is read to its end, and may count equal rows
 joins           hash joins and semi-join filters
 graph           traversals and path searches
 modifications   write operations
+scripts         the statements of a script
 projection      which parts of each document a plan uses
 bindings        the Python names that hold a variable
 function        a builder for the source of a Python function

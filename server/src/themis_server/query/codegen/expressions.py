@@ -12,6 +12,7 @@ from themis_server.query.codegen.comparisons import emit_binary, emit_quantified
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.index_scans import emit_lookups
 from themis_server.query.codegen.projection import selects_attributes
+from themis_server.query.codegen.scripts import emit_statement
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.effects import may_fail
@@ -27,6 +28,7 @@ from themis_server.query.planner.steps import (
     RowKeys,
     RowNumber,
     ScanPosition,
+    ScriptStatement,
     Speculative,
     Spellings,
     Subplan,
@@ -267,6 +269,8 @@ class ExpressionWriter:
                 check = self.once(f"LazyCheck({self.constant(checker)}, run, b)")
                 is_due = f"(run.mismatch or {check}.has_decimal_bound)"
                 return f"({self.value(checked)}, {is_due} and {check}({self._array(inputs, self.value)}))[0]"
+            case ScriptStatement():
+                return emit_statement(self, node)
             case RowNumber():
                 return f"next({self.once('iter(range(1 << 62))')})"
             case IndexRange():

@@ -24,6 +24,7 @@ incremental_sort  a sort that streams from an index
 distinct          duplicate elimination
 grouping          hash and sort aggregation for COLLECT
 aggregation       batched aggregation for COLLECT
+scripts           the statements of a script
 windows           WINDOW
 size_checks       the limits on the values of an inline query
 profiling         rows and time per step

@@ -9,7 +9,7 @@ are skipped. Must not know: which names and functions exist, or values at run ti
     token_stream                  the parser's position in the tokens
     names, clauses                grammar shared by several rules
     operands, accessors, expressions
-    destructuring, graph, modifications, operations
+    destructuring, graph, modifications, operations, scripts
     depth                         the tree depth limit that later stages rely on
     syntax_errors, lexer_errors   error messages, with hints for common mistakes
 """
@@ -20,11 +20,12 @@ from themis_server.query.parser.depth import DEPTH_MAX, check_depth
 from themis_server.query.parser.expressions import expression
 from themis_server.query.parser.keywords import CONTEXT_WORDS, RESERVED_WORDS
 from themis_server.query.parser.operations import query, subquery
+from themis_server.query.parser.scripts import script
 from themis_server.query.parser.token_stream import TokenStream
 from themis_server.query.parser.tokens import tokenize
-from themis_server.query.tree import Query
+from themis_server.query.tree import Query, Script
 
-__all__ = ["CONTEXT_WORDS", "RESERVED_WORDS", "parse"]
+__all__ = ["CONTEXT_WORDS", "RESERVED_WORDS", "parse", "parse_script"]
 
 
 def parse(text: str) -> Query:
@@ -36,6 +37,15 @@ def parse(text: str) -> Query:
     tokens = tokenize(text)
     tree = query(TokenStream(tokens, expression, subquery))
     # Every node takes at least one token, so a short query cannot be too deep.
+    if len(tokens.kinds) > DEPTH_MAX:
+        check_depth(tree)
+    return tree
+
+
+def parse_script(text: str) -> Script:
+    """Like `parse`, for a script. Every query is also a script."""
+    tokens = tokenize(text, is_script=True)
+    tree = script(tokens)
     if len(tokens.kinds) > DEPTH_MAX:
         check_depth(tree)
     return tree

@@ -5,14 +5,14 @@ from __future__ import annotations
 from typing import Final
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.tree import Node, Query
+from themis_server.query.tree import Node
 from themis_server.query.walk import children
 
 DEPTH_MAX: Final = 500
 """The maximum tree depth. Each operator in a chain such as `a + b + c` adds a level."""
 
 
-def check_depth(query: Query) -> None:
+def check_depth(query: Node) -> None:
     """Raise `QueryError` if the tree is deeper than `DEPTH_MAX`."""
     level: list[Node] = [query]
     for _ in range(DEPTH_MAX):

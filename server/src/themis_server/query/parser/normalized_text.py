@@ -24,6 +24,8 @@ def normalize(text: str) -> tuple[str, list[str]]:
     out = [_Token("start", "", False)] * 3
     for match in TOKEN.finditer(text):
         kind, word = match.lastgroup or "", match[match.lastindex or 0]
+        if word == ";":
+            kind = "operator"
         if kind in ("end", "unreadable"):
             break
         follows_blank = len(match[0]) > len(word)
@@ -40,6 +42,8 @@ def normalize(text: str) -> tuple[str, list[str]]:
             kind, follows_blank = _VALUE, out[start].follows_blank
             del out[start:]
         out.append(_Token(kind, word, follows_blank))
+    while out[-1].kind == ";":
+        out.pop()
     shown = "".join([" " * one.follows_blank + ("?" if one.kind == _VALUE else one.text) for one in out])
     return shown.strip(), [one.kind and one.text for one in out]
 

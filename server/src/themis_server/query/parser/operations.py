@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Final
 
 from themis_server.query.errors import Number, QueryError
@@ -108,9 +108,17 @@ def _for(reader: TokenStream) -> list[Operation]:
     return [For(variable=names[0], source=source, search=search, options=options(reader), at=at), *parts]
 
 
-def _let(reader: TokenStream) -> list[Operation]:
+def definitions(reader: TokenStream) -> tuple[Let, ...]:
+    """Parse any number of LET operations."""
+    found: list[Let] = []
+    while reader.kind == "LET":
+        found += _let(reader)
+    return tuple(found)
+
+
+def _let(reader: TokenStream) -> list[Let]:
     at = reader.advance()
-    found: list[Operation] = []
+    found: list[Let] = []
     while True:
         name, parts = target(reader)
         reader.expect("=", '"=" and a value')
@@ -202,7 +210,7 @@ def _return(reader: TokenStream) -> list[Operation]:
     return [Return(value=expression(reader), distinct=distinct, at=at)]
 
 
-_OPERATIONS: Final[dict[str, Callable[[TokenStream], list[Operation]]]] = {
+_OPERATIONS: Final[dict[str, Callable[[TokenStream], Sequence[Operation]]]] = {
     "FOR": _for,
     "LET": _let,
     "FILTER": _filter,

@@ -49,8 +49,8 @@ class Tokens(NamedTuple):
     """The offset of each token; `end` is directly after the last one."""
 
 
-def tokenize(text: str) -> Tokens:
-    """Split a query into tokens.
+def tokenize(text: str, *, is_script: bool = False) -> Tokens:
+    """Split a query into tokens. In a script, a semicolon is an operator.
 
     Raises:
         QueryError: the query is empty or contains an invalid token.
@@ -65,7 +65,7 @@ def tokenize(text: str) -> Tokens:
         value: str | int | float = word
         if group == "name":
             kind = _KINDS.get(word.upper(), group)
-        elif group == "operator":
+        elif group == "operator" or (is_script and word == ";"):
             kind = word
         elif group == "text" or group == "quoted":
             kind, value = group, unescape(word[1:-1], at + 1)

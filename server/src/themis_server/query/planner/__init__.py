@@ -1,6 +1,7 @@
 """The planner: turns a syntax tree into a logical plan, resolving names and bind parameters.
 
 builder           operations -> steps
+scripts           the statements of a script -> one plan
 steps             the step and expression nodes of a plan
 resolver          names -> variables, collections and functions
 scopes            variable visibility

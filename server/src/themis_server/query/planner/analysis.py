@@ -18,6 +18,7 @@ from themis_server.query.planner.steps import (
     Parameter,
     RowKeys,
     Scan,
+    ScriptStatement,
     SourceTracking,
     Spellings,
     Step,
@@ -120,13 +121,38 @@ def is_constant(node: Node) -> bool:
 def _is_pure_itself(node: Node) -> bool:
     if isinstance(node, Call):
         return FUNCTIONS[node.name].is_pure or node.name == CLOCK
-    return (
-        not node.is_volatile if isinstance(node, Scan) else not isinstance(node, Modify | GraphSearch | OrderingCheck)
-    )
+    if isinstance(node, Scan):
+        return not node.is_volatile
+    return not isinstance(node, Modify | GraphSearch | OrderingCheck | ScriptStatement)
+
+
+def is_script(plan: Block) -> bool:
+    """Whether a plan is that of a script."""
+    return any(isinstance(child, ScriptStatement) for child in children(plan.steps[0]))
+
+
+def statement_block(step: Step) -> Block | None:
+    """If a step is a statement of a script that is one query, or `FIRST(query)` or the like, return that query."""
+    match step:
+        case Compute(_, ScriptStatement(value)) | Unnest(_, ScriptStatement(value)):
+            blocks = list(_outermost_blocks(value))
+            return blocks[0] if len(blocks) == 1 and isinstance(blocks[0], Block) else None
+    return None
+
+
+def _outermost_blocks(node: Node) -> Iterator[Node]:
+    """Yield the subqueries of an expression, and the array operators that may repeat one."""
+    if isinstance(node, Block | Expansion | Match):
+        yield node
+    else:
+        for child in children(node):
+            yield from _outermost_blocks(child)
 
 
 def has_writing_subquery(step: Step) -> bool:
     """Whether a step has a subquery that writes. If so, no input row may be dropped early."""
+    if (own := statement_block(step)) is not None:
+        return any(map(has_writing_subquery, own.steps))
     return any(isinstance(found, Modify) and found is not step for found in nodes(step))
 
 

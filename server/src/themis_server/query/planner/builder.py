@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-import msgspec
+from msgspec.structs import replace
 
 from themis_server.query.aggregates import AGGREGATES
 from themis_server.query.errors import Number, QueryError
@@ -17,6 +17,7 @@ from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.reference_equality import ReferenceEquality
 from themis_server.query.planner.resolver import CollectionResolver, Resolver
 from themis_server.query.planner.scopes import Scopes
+from themis_server.query.planner.scripts import ScriptBuilder
 from themis_server.query.planner.search_clause import SearchTranslator
 from themis_server.query.planner.steps import (
     AggregateCall,
@@ -31,8 +32,10 @@ from themis_server.query.planner.steps import (
     OrderKey,
     Result,
     Scan,
+    ScriptStatement,
     Sort,
     Step,
+    Subplan,
     Unnest,
     Variable,
     Window,
@@ -52,6 +55,7 @@ from themis_server.query.tree import (
     Query,
     Remove,
     Return,
+    Script,
     SortKey,
     Traverse,
     Update,
@@ -86,13 +90,15 @@ class PlanBuilder:
         self._modifications = ModifyBuilder(self._scopes, self._resolve, self.collections, self._options)
         self._graphs = GraphSearchBuilder(self._scopes, self._resolve, self.collections, self._options, parameters)
 
-    def plan(self, query: Query, *, may_split: bool = False) -> Block:
+    def plan(self, query: Query | Script, *, may_split: bool = False) -> Block:
         """Return the logical plan of a query. `may_split`: parts of it may run as fragments."""
         equality = ReferenceEquality(self._parameters, self.collections, self._scopes.new, may_split=may_split)
         return equality.rewrite(self.block(query))
 
-    def block(self, query: Query) -> Block:
+    def block(self, query: Query | Script) -> Block:
         """Return the steps of a query or subquery, in which references are compared like any other values."""
+        if isinstance(query, Script):
+            return ScriptBuilder(self._scopes, self._resolve, self.collections, self._constant).block(query)
         for collection in query.collections:
             self.collections.require(collection)
         self._scopes.open()
@@ -292,9 +298,13 @@ class PlanBuilder:
 
 def with_full_count(block: Block) -> Block:
     """Return a plan whose last LIMIT also counts the rows it drops, for `full_count`."""
+    match block.steps:
+        case [*earlier, Unnest(row, ScriptStatement(Subplan(query)) as last), result]:
+            counted = replace(last, value=Subplan(with_full_count(query)))
+            return replace(block, steps=(*earlier, Unnest(row, counted), result))
     limits = [at for at, step in enumerate(block.steps) if isinstance(step, Limit)]
     if not limits:
         return block
     steps = list(block.steps)
-    steps[limits[-1]] = msgspec.structs.replace(steps[limits[-1]], full_count=True)
-    return msgspec.structs.replace(block, steps=tuple(steps))
+    steps[limits[-1]] = replace(steps[limits[-1]], full_count=True)
+    return replace(block, steps=tuple(steps))

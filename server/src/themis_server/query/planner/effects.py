@@ -21,6 +21,7 @@ from themis_server.query.planner.steps import (
     Modify,
     OrderingCheck,
     Parameter,
+    ScriptStatement,
     Speculative,
     Subplan,
     Unnest,
@@ -59,13 +60,13 @@ def with_failing_warnings(warnings_fail: bool, plan: Callable[[], T]) -> T:
 
 
 def has_effect(node: Node) -> bool:
-    """Whether a step or expression has an assertion, or a subquery that writes."""
+    """Whether a step or expression has an assertion, a statement of a script, or a subquery that writes."""
     return any(_is_assertion(one) or (isinstance(one, Modify) and one is not node) for one in nodes(node))
 
 
 def _is_assertion(node: Node) -> bool:
     if not isinstance(node, Call):
-        return isinstance(node, OrderingCheck)
+        return isinstance(node, OrderingCheck | ScriptStatement)
     name = node.name
     if name in _DYNAMIC_CALLS and isinstance(called := node.arguments[0], Literal):
         name = str(called.value).upper()

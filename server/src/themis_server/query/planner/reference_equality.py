@@ -54,6 +54,7 @@ from themis_server.query.planner.steps import (
     PathSearch,
     Result,
     Scan,
+    ScriptStatement,
     Sort,
     Step,
     Subplan,
@@ -290,7 +291,7 @@ class ReferenceEquality:
                 return self._member(inputs[0], key)
             case Subplan():
                 return nested(inputs[0])
-            case Spread() | Member():
+            case Spread() | Member() | ScriptStatement():
                 return inputs[-1]
             case Array():
                 return _array_lineage(node, inputs)

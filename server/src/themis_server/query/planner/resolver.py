@@ -89,6 +89,10 @@ class CollectionResolver:
         self.written[found.name] = found
         return found
 
+    def end_statement(self) -> None:
+        """Let the next statement of a script use the collections that were written so far."""
+        self.written.clear()
+
     def _find_or_placeholder(self, node: Name | BindCollection) -> Collection:
         name = self._name(node)
         return self.find(name) or Collection(0, name, self._store.namespace, _MODEL)

@@ -41,6 +41,7 @@ from themis_server.query.planner.steps import (
     OrderKey,
     Result,
     Scan,
+    ScriptStatement,
     Subplan,
     Unnest,
     Variable,
@@ -64,7 +65,7 @@ from themis_server.query.tree import (
     Ternary,
     Unary,
 )
-from themis_server.query.walk import children, map_children
+from themis_server.query.walk import children, map_children, nodes
 
 _EQUALITY: Final = frozenset({"==", "!=", "IN", "NOT IN", "!"})
 _DIGESTS: Final = frozenset({"HASH", "MD5", "SHA1", "SHA256", "SHA512", "CRC32", "FNV64", "TO_BASE64", "TO_HEX"})
@@ -175,6 +176,10 @@ class _Analysis:
                 return CLEAN
             case Binary() | Quantified() | Unary() | OrderKey():
                 return self._consume(self._operands(node))
+            case ScriptStatement(value):
+                taint = self.taint(value)
+                self._reads_uncommitted |= any(isinstance(one, Modify) for one in nodes(value))
+                return taint
             case Block(steps):
                 taints = [self.taint(step) for step in steps]
                 return nested(taints[-1]) if taints else CLEAN

@@ -79,6 +79,13 @@ class Forced(Node, frozen=True):
     outcome: Node
 
 
+class ScriptStatement(Node, frozen=True):
+    """The value of the statement of a script with a `number` from 1. It is evaluated once, in its turn."""
+
+    value: Node
+    number: int
+
+
 class RowChecker(Protocol):
     """The part of an `OrderingCheck` that the optimizer does not see."""
 

@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from themis_server.query.planner.analysis import is_script, statement_block
 from themis_server.query.planner.revisions import computes_with_revisions
 from themis_server.query.planner.steps import (
     Block,
@@ -27,7 +28,7 @@ from themis_server.query.planner.steps import (
     Variable,
 )
 from themis_server.query.tree import Attribute, Call, Literal, Member, Node, Object
-from themis_server.query.walk import children, map_children, nodes
+from themis_server.query.walk import NodeT, children, map_children, nodes
 
 _ROW_WISE: Final = (Scan, Unnest, Filter, Compute, Sort)
 _READERS: Final = frozenset({"DOCUMENT", "COLLECTION_COUNT", "BM25", "TFIDF", "CALL", "APPLY"})
@@ -57,6 +58,7 @@ class WriteSummary(NamedTuple):
     """Whether the query may see the effect of one of its writes."""
     has_upsert: bool
     ignores_errors: bool
+    """Whether it skips the rows that violate a constraint. A script refuses to."""
     computes_with_revisions: bool
     computes_with_read_revisions: bool
     """The same if the documents that it reads are uncommitted too."""
@@ -72,8 +74,8 @@ def summarize_writes(block: Block) -> WriteSummary:
         _independent(block, changes) if changes else None,
         any([change is not block.steps[-1] or change.kind == "upsert" for change in changes]),
         any([change.kind == "upsert" for change in changes]),
-        any([change.options.ignore_errors for change in changes]),
-        any([change.kind != "remove" for change in changes]) and computes_with_revisions(block),
+        any([change.options.ignore_errors for change in changes]) and not is_script(block),
+        any([change.kind != "remove" or is_script(block) for change in changes]) and computes_with_revisions(block),
         computes_with_revisions(block, reads_uncommitted=True),
         any([change.options.allow_phantoms for change in changes]),
     )
@@ -81,15 +83,22 @@ def summarize_writes(block: Block) -> WriteSummary:
 
 def with_volatile_scans(block: Block) -> Block:
     """Mark the scans of collections that a subquery writes, since these may change between rows."""
-    outermost = {id(step) for step in block.steps}
-    names = {change.collection.name for change in modifications(block) if id(change) not in outermost}
+    if not is_script(block):
+        return _with_volatile_scans(block, block)
+    steps = [_with_volatile_scans(step, statement_block(step) or block) for step in block.steps]
+    return msgspec.structs.replace(block, steps=tuple(steps))
+
+
+def _with_volatile_scans(statement: NodeT, query: Block) -> NodeT:
+    outermost = {id(step) for step in query.steps}
+    names = {change.collection.name for change in modifications(statement) if id(change) not in outermost}
 
     def marked(node: Node) -> Node:
         if isinstance(node, Scan) and node.collection.name in names:
             return msgspec.structs.replace(node, is_volatile=True)
         return map_children(node, marked)
 
-    return map_children(block, marked) if names else block
+    return map_children(statement, marked) if names else statement
 
 
 def has_distinct_targets(steps: Sequence[Step], change: Modify) -> bool:

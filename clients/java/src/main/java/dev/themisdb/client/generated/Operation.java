@@ -190,6 +190,20 @@ public enum Operation {
       Routing.ANY,
       true),
 
+  /** Run several AQL statements as one transaction. */
+  RUN_SCRIPT(
+      "runScript",
+      "POST",
+      "/transactions/script",
+      List.of(),
+      List.of(),
+      List.of("Idempotency-Key"),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      false),
+
   /** Begin a read-only transaction, or one that keeps conflicting. */
   BEGIN_TRANSACTION(
       "beginTransaction",

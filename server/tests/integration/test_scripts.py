@@ -1,0 +1,190 @@
+"""Scripts on a real node. The oracle is an interactive transaction with the same statements."""
+
+from __future__ import annotations
+
+from random import Random
+from string import Template
+
+import pytest
+
+from server.tests.integration.cases import name
+from server.tests.process import Fleet
+from themis import ApiError, ForeignKeyDefinition, QueryError, QueryWarning, ThemisClient
+from tools.matrices import seeds
+
+pytestmark = pytest.mark.core
+
+ITEMS = "FOR i IN items SORT i._key RETURN UNSET(i, '_rev')"
+STATE = [ITEMS.replace("items", collection) for collection in ("items", "parts", "links")]
+READS = [
+    "RETURN DOCUMENT(items, 'k$A').n",
+    "FOR i IN items FILTER i._key IN ['k$A', 'k$B'] SORT i._key RETURN [i.n, i.color]",
+    "FOR i IN items FILTER i.n == $A SORT i._key RETURN i._key",
+    "FOR i IN items FILTER i.n >= $A SORT i.n DESC, i._key LIMIT 3 RETURN i._key",
+    "FOR i IN items FILTER i.n == $A || i._key == 'k$B' SORT i._key RETURN i._key",
+    "FOR i IN items FILTER i.n < $A COLLECT WITH COUNT INTO c RETURN c",
+    "FOR i IN items COLLECT n = i.n RETURN n",
+    "RETURN [LENGTH(items), LENGTH(parts), MAX(FOR i IN items RETURN i.n)]",
+    "FOR p IN parts FOR i IN items FILTER i._key == p.item SORT p._key RETURN [p._key, i.n]",
+    "FOR p IN parts FOR i IN items FILTER i.color == p.color COLLECT WITH COUNT INTO c RETURN c",
+    "FOR p IN parts SORT p._key RETURN [DOCUMENT(items, p.item).n, SUM(FOR i IN items RETURN i.n)]",
+    "FOR v IN 1..2 OUTBOUND 'items/k$A' links SORT v._key RETURN [v._key, v.n]",
+]
+WRITES = [
+    "INSERT {_key: 'k$A', n: $B} INTO items OPTIONS {overwriteMode: 'replace'} RETURN [OLD.n, NEW.color]",
+    "UPSERT {_key: 'k$A'} INSERT {n: $B} UPDATE {n: OLD.n + 1} IN items RETURN NEW.n",
+    "FOR i IN items FILTER i.n <= $A SORT i._key UPDATE i WITH {n: (i.n + $B) % 8, color: '$B'} IN items RETURN OLD.n",
+    "FOR i IN items FILTER i._key == 'k$A' REMOVE i IN items RETURN OLD.n",
+    "FOR i IN items FILTER i.n == $A REMOVE i IN items",
+    "FOR i IN items FILTER i._key == 'k$B' UPSERT {_key: 'p$A'} INSERT {item: i._key} UPDATE {item: i._key} IN parts",
+    "FOR k IN 1..2 RETURN (FOR i IN items FILTER i._key == 'k$A' UPDATE i WITH {n: i.n + k} IN items RETURN NEW.n)",
+    "INSERT {_key: 'e$A-$B', _from: 'items/k$A', _to: 'items/k$B'} INTO links OPTIONS {ignoreErrors: true} RETURN 1",
+]
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    with Fleet(tmp_path_factory.mktemp("scripts")) as fleet:
+        yield fleet.start()
+
+
+@pytest.fixture
+def db(node):
+    with ThemisClient(f"http://127.0.0.1:{node.port}", name(), model="document", timeout=120) as client:
+        add_items(client)
+        yield client
+
+
+def add_items(db):
+    db.query("FOR n IN 0..5 INSERT {_key: CONCAT('k', n), n} INTO items")
+
+
+def add_parts(db, on_delete):
+    db.query("FOR n IN 0..5 INSERT {_key: CONCAT('p', n), item: CONCAT('k', n % 4), color: 'red'} INTO parts")
+    if on_delete:
+        key = ForeignKeyDefinition(fields=["item"], references="items", on_delete=on_delete)
+        db.set_schema("parts", {}, foreign_keys=[key])
+
+
+def random_statement(random: Random) -> str:
+    template = Template(random.choice(random.choice([READS, WRITES])))
+    return template.substitute(A=random.randrange(7), B=random.randrange(7))
+
+
+@pytest.mark.parametrize("on_delete", [None])
+def test_a_script_reads_and_writes_what_an_interactive_transaction_does(db, on_delete):
+    oracle = db.with_options(namespace=name())
+    add_items(oracle)
+    for client in (db, oracle):
+        add_parts(client, on_delete)
+        client.create_collection("links", "graph")
+        client.query("INSERT {_key: 'e', _from: 'items/k0', _to: 'items/k1'} INTO links")
+        client.create_index("items", ["n"], wait=True)
+        client.set_schema("items", {"properties": {"color": {"default": "red"}}})
+    for seed in seeds(6):
+        random = Random(f"{seed} {on_delete}")
+        statements = [random_statement(random) for _ in range(10)]
+        script = "".join([f"LET r{at} = ({one});\n" for at, one in enumerate(statements)])
+        script += f"RETURN [{', '.join([f'r{at}' for at in range(len(statements))])}]"
+        for _ in ("on a worker", "inline"):
+            with oracle.transaction() as tx:
+                expected = list(map(tx.query, statements))
+            assert db.run_script(script) == [expected], script
+            assert list(map(db.query, STATE)) == list(map(oracle.query, STATE)), script
+
+
+def test_later_statements_use_definitions_and_share_parameters(db):
+    script = """
+        LET {n} = DOCUMENT(items, @key), size = @size - 1;; // a comment; with a semicolon
+        LET [text] = ["a;b"];
+        WITH items FOR i IN items FILTER i.n < n UPDATE i WITH {text} IN items;
+        LET local = 1 UPDATE "k0" WITH {local} IN @@where;
+        LET local = 2 FOR i IN items FILTER i.text == text SORT i.n LIMIT size RETURN [i.n, i.local, local];
+    """
+    rows = db.with_options(full_count=True, batch_size=1).run_script(script, {"@where": "items"}, key="k4", size=3)
+    assert rows == [[0, 1, 2], [1, None, 2]]
+    assert (rows.stats.writes_executed, rows.stats.full_count) == (5, 4)
+
+
+@pytest.mark.parametrize("last", ["LET a = 1", "ASSERT(true, '')", "FOR i IN items FILTER false LIMIT 0 RETURN i"])
+def test_statements_run_although_nothing_uses_them(db, last):
+    assert db.run_script(f"LET one = FIRST(FOR i IN items UPDATE i WITH {{n: 9}} IN items RETURN 1); {last}") == []
+    assert db.query("FOR i IN items RETURN DISTINCT i.n") == [9]
+
+
+FAILURES = {
+    "ASSERT(DOCUMENT(items, 'k1').n == 1, 'changed')": (1593, 1, "changed"),
+    "LET unused = (FOR x IN 5 RETURN x)": (1563, 15, "array"),
+    "INSERT {_key: 'k2'} INTO items": (1210, 1, "already exists"),
+    "UPDATE 'none' WITH {} IN items": (1202, 1, "no document"),
+    "LET a = NEW": (1203, 9, "unknown variable"),
+    "LET a = 1; LET a = 2": (1511, 12, "already declared"),
+    "LET a = @none": (1551, 9, "no value"),
+    "LET a = (1; LET b = 2)": (1501, 11, "expected"),
+    "FOR i IN items RETURN i": (1501, 16, "only the last statement"),
+    "ASSERT(true, '') || 1": (1501, 1, "has the form"),
+    "INSERT {} INTO items OPTIONS {allowPhantoms: true}": (1539, 1, "allowPhantoms"),
+    "INSERT {} INTO items OPTIONS {ignoreErrors: true}": (9, 1, "ignoreErrors"),
+}
+
+
+def test_a_failure_has_its_position_and_writes_nothing(db):
+    db.create_index("items", ["n"], unique=True, wait=True)
+    before = db.query(ITEMS)
+    for statement, (number, column, words) in FAILURES.items():
+        with pytest.raises(ApiError, match=words) as failed:
+            db.run_script(f"UPDATE 'k1' WITH {{n: 7}} IN items;\n{statement};\nRETURN 1")
+        problem = failed.value.problem
+        assert (problem["error_num"], problem["line"], problem["column"]) == (number, 2, column), statement
+    assert db.query(ITEMS) == before
+
+
+def test_constraints_hold_at_the_commit(db):
+    db.create_index("items", ["n"], unique=True, wait=True)
+    swap = "UPDATE 'k1' WITH {n: 2} IN items; UPDATE 'k2' WITH {n: @n} IN items"
+    with pytest.raises(ApiError) as failed:
+        db.run_script(f"INSERT {{}} INTO log OPTIONS {{ignoreErrors: true}}; {swap}", n=3)
+    assert failed.value.code == "unique_violation"
+    db.run_script(swap, n=1)
+    assert [item["n"] for item in db.query(ITEMS)] == [0, 2, 1, 3, 4, 5]
+
+
+def test_a_warning_names_its_statement(db):
+    with pytest.warns(QueryWarning):
+        rows = db.run_script("LET a = 1; LET b = a / 0; RETURN WARN(b, 'no b')")
+    assert [warning.message[:12] for warning in rows.warnings] == ["statement 2:", "statement 3:"]
+
+
+def test_a_new_revision_can_be_returned_but_not_computed_with(db):
+    script = "UPDATE 'k1' WITH {n: 7} IN items; LET found = (FOR i IN items FILTER i.n == 7 RETURN i); RETURN "
+    assert db.run_script(script + "found[0]._rev") == db.query("RETURN DOCUMENT(items, 'k1')._rev")
+    with pytest.raises(QueryError, match="needs a new _rev"):
+        db.run_script(script + "MD5(found[0]._rev)")
+
+
+def test_a_write_may_not_depend_on_a_misordered_string_of_an_earlier_statement(db):
+    db.query("UPDATE 'k1' WITH {n: '1.00'} IN items")
+    with pytest.raises(QueryError) as failed:
+        db.run_script("LET large = (FOR i IN items FILTER i.n > 100 RETURN i); FOR i IN large REMOVE i IN items")
+    assert failed.value.error_num == 1561
+
+
+def test_the_number_of_statements_is_limited(db):
+    step = "FOR i IN items FILTER i._key == 'k0' UPDATE i WITH {n: i.n + 1} IN items;"
+    assert db.run_script(step * 99 + "RETURN DOCUMENT(items, 'k0').n") == [99]
+    with pytest.raises(QueryError, match="more than 100 statements"):
+        db.run_script(step * 101)
+
+
+def test_a_query_still_has_one_statement_after_its_text_ran_as_a_script(db):
+    text = "LET a = 1; INSERT {a} INTO items"
+    for _ in range(3):
+        db.run_script(text)
+    with pytest.raises(QueryError, match="one query at a time"):
+        db.with_options(atomic=True).query(text)
+
+
+def test_a_script_can_be_profiled(db):
+    rows = db.with_options(profile=True).run_script("REMOVE 'k0' IN items; FOR i IN items FILTER i.n < 2 RETURN i.n")
+    assert rows == [1]
+    assert "STATEMENT(2, " in str(rows.plan)
