@@ -181,6 +181,7 @@ nav:
       - Conversion: internals/conversion.md
       - Space reclamation: internals/space.md
       - Query execution: internals/queries.md
+      - Prepared statements: internals/prepared-statements.md
       - The planner: internals/planner.md
       - Ordered scans: internals/ordered-scans.md
       - Scatter-gather: internals/scatter-gather.md

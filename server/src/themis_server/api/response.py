@@ -10,6 +10,7 @@ from collections.abc import Awaitable, Callable
 from http import HTTPStatus
 from typing import Final, TypeAlias
 
+import msgspec
 from aiohttp.helpers import rfc822_formatted_time
 from aiohttp.http import HttpVersion11
 
@@ -25,28 +26,25 @@ _LARGE_BYTES: Final = 256 << 10
 _STATUS_LINES: Final = {status.value: f"HTTP/1.1 {status.value} {status.phrase}\r\n" for status in HTTPStatus}
 
 
-class Response:
+class Response(msgspec.Struct, eq=False):
     """The response that a handler returns.
 
     `head` holds extra header lines, each ending in CRLF. The caller must ensure that their values contain no control
     characters.
     """
 
-    __slots__ = ("body", "closes", "head", "media_type", "reserved_bytes", "status", "stream", "waited_s")
-
-    def __init__(self, status: int, body: bytes = b"", head: str = "", media_type: str = JSON) -> None:
-        self.status = status
-        self.body = body
-        self.head = head
-        self.media_type = media_type
-        self.closes = False
-        """Whether to close the connection after this response, regardless of keep-alive."""
-        self.reserved_bytes = 0
-        """Bytes charged to the response budget until the client has received it."""
-        self.stream: Stream | None = None
-        """Replaces `body` when the length is unknown. Called once, unless the request is a HEAD."""
-        self.waited_s = 0.0
-        """Time spent long-polling at the client's request; excluded from the latency metric."""
+    status: int
+    body: bytes = b""
+    head: str = ""
+    media_type: str = JSON
+    closes: bool = False
+    """Whether to close the connection after this response, regardless of keep-alive."""
+    reserved_bytes: int = 0
+    """Bytes charged to the response budget until the client has received it."""
+    stream: Stream | None = None
+    """Replaces `body` when the length is unknown. Called once, unless the request is a HEAD."""
+    waited_s: float = 0.0
+    """Time spent long-polling at the client's request; excluded from the latency metric."""
 
     def encode(self, request: Request) -> bytes:
         """Serialize the response to a request."""

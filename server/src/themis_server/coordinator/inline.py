@@ -32,6 +32,7 @@ from themis_server.coordinator.inline_store import (
     Prefetched,
     ViewOutdated,
 )
+from themis_server.coordinator.prepared import TEXT_MAX, PreparedStatements, text_max
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.result_cache import RUNTIME_MIN_S
 from themis_server.coordinator.statements import InlineHistory, StatementCache
@@ -49,30 +50,23 @@ from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.execution.write_buffer import NotAtomic
 from themis_server.query.execution.writer import Conflict
 from themis_server.query.inline_engine import Evaluation, evaluate
-from themis_server.query.parameterization import parameterize
 from themis_server.query.parser.shapes import split_literals
-from themis_server.query.planning import SCRIPT_CHARACTERS_MAX, Plan, Statement, plan_query
+from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.scatter.store import LongReadError, ScatterStore, SpeculationLimitError
+from themis_server.query.store import Collection
 from themis_server.query.transactions.recording_store import RestartError
 from themis_server.query.transactions.statement import record_reads
 from themis_server.shard.scatter import LocalReader
-from themis_server.storage import exact_json
 from themis_server.storage.engine import EngineError
 from themis_server.worker.api_models import query_extra
 from themis_server.worker.messages import Rows
 
-TEXT_MAX: Final = 2048
-"""After parameterization."""
 PARAMS_BYTES_MAX: Final = 64 << 10
 RESULT_BYTES_MAX: Final = 256 << 10
 _ATTEMPTS_MAX: Final = 4
 _TRANSACTION_SLICES: Final = 3
 """For an atomic statement, or one of a transaction: conflicts would build up while a worker starts it again."""
-_READS_GROWTH_MAX: Final = 2
-_READS_DECAY: Final = 0.9
-_READS_SLACK: Final = 32
-_UNESTIMATED_READS_MAX: Final = 500
 _PLAIN_EXTRA: Final = (
     b'{"warnings":[],"stats":{"writes_executed":%d,"writes_ignored":%d,"documents_scanned":%d,'
     b'"documents_looked_up":%d,"execution_time_s":%.6f,"memory_bytes_max":0}}'
@@ -94,13 +88,36 @@ _SEED_BITS: Final = 128
 _RANDOM: Final = SystemRandom()
 """Shared by all callers, so it must not be predictable."""
 
-_decode_params: Final = exact_json.decode_object
 _encode: Final = msgspec.json.Encoder().encode
 _log = get_logger(__name__).limited()
 
 Barrier = Callable[[ReadSession, QueryRequest], Awaitable[bool]]
 """Runs a read barrier on the local replicas of a query's shards; returns whether all have passed it."""
-_LookedUp = dict[tuple[int, RoutedLookup], RoutedMatches | None]
+
+
+class _Execution(msgspec.Struct):
+    """What the attempts of one request share."""
+
+    request: QueryRequest
+    reads: ReadSession
+    history: InlineHistory
+    committer: InlineCommitter
+    prefetched: Prefetched = {}
+    looked_up: dict[tuple[int, RoutedLookup], RoutedMatches | None] = {}
+
+    def store(self, sources: InlineSources, budget: ReadBudget) -> InlineStore:
+        request, prefers_barrier = self.request, self.history.needs_barrier
+        return InlineStore(
+            request.namespace,
+            sources,
+            request,
+            self.reads,
+            self.prefetched,
+            budget,
+            self.committer,
+            prefers_barrier,
+            self.looked_up,
+        )
 
 
 class _Attempt(msgspec.Struct):
@@ -120,6 +137,7 @@ class InlineExecutor:
         self, statements: StatementCache, sources: InlineSources, barrier: Barrier, time_slice: TimeSlice, clock: Clock
     ) -> None:
         self._statements = statements
+        self._prepared = PreparedStatements(sources.gateway)
         self._sources = sources
         self._barrier = barrier
         self._time_slice = time_slice
@@ -142,7 +160,7 @@ class InlineExecutor:
 
     def _may_run(self, request: QueryRequest) -> bool:
         return (
-            (len(request.text) <= TEXT_MAX or sum(map(len, split_literals(request.text)[0])) <= _text_max(request))
+            (len(request.text) <= TEXT_MAX or sum(map(len, split_literals(request.text)[0])) <= text_max(request))
             and len(request.params) <= PARAMS_BYTES_MAX
             and request.idempotency_key is None
             and not (request.explain or request.profile)
@@ -158,24 +176,21 @@ class InlineExecutor:
         """
         if history.skip() and not request.prefer_inline:
             return None
-        prefetched: Prefetched = {}
         deadline_s = self._clock.monotonic_s() + request.runtime_s
-        looked_up: _LookedUp = {}
         committer = InlineCommitter(self._sources.gateway, self._sources.check_document, request, reads)
+        execution = _Execution(request, reads, history, committer)
         if history.needs_barrier:
             await reads.sync_local_replicas(request.fragment_shards)
         for _ in range(_ATTEMPTS_MAX):
             try:
                 if reads.scatters and not request.fragment_shards:
-                    attempt = await self._scattered_attempt(request, reads, committer, deadline_s)
+                    attempt = await self._scattered_attempt(execution, deadline_s)
                 else:
-                    attempt = await self._attempt_with_lookups(
-                        request, reads, committer, prefetched, looked_up, history
-                    )
+                    attempt = await self._local_attempt(execution)
             except ProbeError as failure:
                 raise failure.error from None
             except NeedsFetch as missing:
-                if await _prefetch(missing, reads, prefetched):
+                if await _prefetch(missing, reads, execution.prefetched):
                     continue
                 break
             except BarrierRequired:
@@ -206,93 +221,50 @@ class InlineExecutor:
             if isinstance(committed, bytes):
                 history.needs_barrier &= not isinstance(attempt.evaluation.commit, DirectWrite)
                 return _rows(attempt, committed)
-            prefetched.clear()
-            looked_up.clear()
-            if committed is Uncommitted.NEEDS_WORKER or (left_s := deadline_s - self._clock.monotonic_s()) <= 0:
+            execution.prefetched.clear()
+            execution.looked_up.clear()
+            if committed is Uncommitted.NEEDS_WORKER or self._clock.monotonic_s() >= deadline_s:
                 return None
-            request = msgspec.structs.replace(request, runtime_s=left_s)
         self._statements.record_failure(request, history)
         return None
 
-    async def _attempt_with_lookups(
-        self,
-        request: QueryRequest,
-        reads: ReadSession,
-        committer: InlineCommitter,
-        prefetched: Prefetched,
-        looked_up: _LookedUp,
-        history: InlineHistory,
-    ) -> _Attempt:
-        """Make an attempt, again after each routed lookup that it has to wait for."""
-        while True:
-            try:
-                return self._attempt(request, reads, committer, prefetched, looked_up, history)
-            except LookupRequiredError as required:
-                collection, lookup = required.collection, required.lookup
-            # With local replicas, one barrier for the node costs less than a request each for claim and holder.
-            history.needs_barrier |= lookup.route.is_unique and reads.has_local_replicas
-            if len(looked_up) > ROUTED_LOOKUPS_MAX:
-                raise NeedsWorker
-            found = await self._sources.gateway.routed.lookup(reads, collection, lookup)
-            looked_up[collection.id, lookup] = found
-            if found is not None and lookup.route.is_unique:  # a write reads its document again
-                prefetched.update({(collection.id, uuid): stored for uuid, stored in found.pairs})
-
-    def _attempt(
-        self,
-        request: QueryRequest,
-        reads: ReadSession,
-        committer: InlineCommitter,
-        prefetched: Prefetched,
-        looked_up: _LookedUp,
-        history: InlineHistory,
-    ) -> _Attempt:
+    async def _local_attempt(self, execution: _Execution) -> _Attempt:
         """Estimates cost as much as a short query. So repeat the last plan, unless it then reads far more."""
+        history = execution.history
         last = history.last_choices
         while True:
-            reads_max = _READS_GROWTH_MAX * history.last_reads + _READS_SLACK
-            if reads_max > _UNESTIMATED_READS_MAX:
-                last.space = None
             is_repeated = last.space is not None
-            budget = ReadBudget(self._time_slice, reads_max if is_repeated else inf)
-            store = InlineStore(
-                self._sources,
-                request,
-                reads,
-                prefetched,
-                budget,
-                prefers_barrier=history.needs_barrier,
-                looked_up=looked_up,
-                committer=committer,
-            )
+            budget = ReadBudget(self._time_slice, history.reads_max if is_repeated else inf)
+            now_ms = execution.request.now_ms or self._clock.unix_ms()
             try:
-                attempt = self._evaluate(request, store, committer, request.now_ms or self._clock.unix_ms(), last)
+                attempt = self._evaluate(execution, execution.store(self._sources, budget), now_ms, last)
+            except LookupRequiredError as required:
+                await self._look_up(execution, required.collection, required.lookup)
             except NeedsWorker:
                 last.space = None
                 if not is_repeated:
                     raise
             else:
-                history.last_reads = max(budget.reads, _READS_DECAY * history.last_reads if is_repeated else 0)
-                if attempt.plan.alternatives is None and attempt.plan.default_block is None:
-                    last.space = None
+                if last.space is not None:
+                    history.record_reads(attempt.plan, budget.reads, is_repeated=is_repeated)
                 return attempt
 
-    async def _scattered_attempt(
-        self, request: QueryRequest, reads: ReadSession, committer: InlineCommitter, deadline_s: float
-    ) -> _Attempt:
+    async def _look_up(self, execution: _Execution, collection: Collection, lookup: RoutedLookup) -> None:
+        """Make a routed lookup for the next evaluation."""
+        # With local replicas, one barrier for the node costs less than a request each for claim and holder.
+        execution.history.needs_barrier |= lookup.route.is_unique and execution.reads.has_local_replicas
+        if len(execution.looked_up) > ROUTED_LOOKUPS_MAX:
+            raise NeedsWorker
+        found = await self._sources.gateway.routed.lookup(execution.reads, collection, lookup)
+        execution.looked_up[collection.id, lookup] = found
+        if found is not None and lookup.route.is_unique:  # a write reads its document again
+            execution.prefetched.update({(collection.id, uuid): stored for uuid, stored in found.pairs})
+
+    async def _scattered_attempt(self, execution: _Execution, deadline_s: float) -> _Attempt:
         """Every evaluation gets the same time and random numbers, so that it asks for what the last one lacked."""
-        base = InlineStore(
-            self._sources,
-            request,
-            reads,
-            {},
-            ReadBudget(self._time_slice),
-            prefers_barrier=False,
-            looked_up={},
-            committer=committer,
-        )
+        base, reads = execution.store(self._sources, ReadBudget(self._time_slice)), execution.reads
         now_ms, seed = self._clock.unix_ms(), _RANDOM.getrandbits(_SEED_BITS)
-        evaluate_on = partial(self._evaluate, request, base, committer, now_ms, LastChoices(), seed=seed)
+        evaluate_on = partial(self._evaluate, execution, base, now_ms, LastChoices(), seed=seed)
         try:
             async with asyncio.timeout(deadline_s - self._clock.monotonic_s()):
                 return await evaluate_in_rounds(evaluate_on, base, reads, self._sources.gateway.routed)
@@ -301,29 +273,27 @@ class InlineExecutor:
 
     def _evaluate(
         self,
-        request: QueryRequest,
+        execution: _Execution,
         store: InlineStore,
-        committer: InlineCommitter,
         now_ms: int,
         last: LastChoices,
         scatter: ScatterStore | None = None,
         seed: int = 0,
     ) -> _Attempt:
-        clock, time_slice = self._clock, self._time_slice
+        request, clock, time_slice = execution.request, self._clock, self._time_slice
         run = Run(
             scatter or store,
             now_ms=now_ms,
             random=_RANDOM,
             fails_on_warning=request.fail_on_warning,
             warnings_max=request.max_warning_count,
-            statistics=store.statistics,
+            statistics=self._sources.gateway.statistics.for_query(execution.reads.shard_map),
         )
         try:
             with time_slice.times(_TRANSACTION_SLICES if request.validates_reads else 1):
-                statement = _statement(request, scatters=scatter is not None)
                 if request.validates_reads:
                     record_reads(run, store, request.transaction)
-                plan = plan_query(statement, run, last)
+                plan, params = self._prepared.bind(request, execution.reads, store, run, last)
                 if not plan.can_inline or (request.validates_reads and plan.writes.allows_phantoms):
                     raise NeedsWorker
                 if seed and plan.depends_on is None:
@@ -333,10 +303,10 @@ class InlineExecutor:
                 evaluation = evaluate(
                     plan,
                     run,
-                    statement.params,
+                    params,
                     rows_max=request.rows_max,
                     bytes_max=self._bytes_max,
-                    admits_direct=committer.admits,
+                    admits_direct=execution.committer.admits,
                     transaction=request.transaction,
                 )
         finally:
@@ -344,30 +314,6 @@ class InlineExecutor:
         execution_s = clock.monotonic_s() - started_s
         cost_s = execution_s if execution_s < RUNTIME_MIN_S else time_slice.counted_s()
         return _Attempt(store, plan, run, evaluation, execution_s, cost_s)
-
-
-def _text_max(request: QueryRequest) -> int:
-    return SCRIPT_CHARACTERS_MAX if request.is_script else TEXT_MAX
-
-
-def _statement(request: QueryRequest, *, scatters: bool) -> Statement:
-    given, is_fragment = (request.text, _decode_params(request.params)), bool(request.fragment_shards)
-    text, params = given if is_fragment else parameterize(*given)  # all nodes must derive the same fragment
-    if len(text) > _text_max(request):
-        raise NeedsWorker
-    return Statement(
-        text,
-        params,
-        full_count=request.full_count,
-        fail_on_warning=request.fail_on_warning,
-        rules=request.rules,
-        is_fragment=is_fragment,
-        is_snapshot=request.is_snapshot,
-        is_inline=True,
-        scatters=scatters,
-        is_script=request.is_script,
-        transaction=request.transaction,
-    )
 
 
 async def _prefetch(missing: NeedsFetch, reads: ReadSession, prefetched: Prefetched) -> bool:

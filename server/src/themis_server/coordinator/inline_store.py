@@ -26,7 +26,6 @@ from themis_server.indexes.secondary.ordered import in_batches
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.indexing.claims import follow_claim
-from themis_server.query.statistics import Statistics
 from themis_server.query.store import (
     Collection,
     Graph,
@@ -120,6 +119,7 @@ class InlineStore(msgspec.Struct, eq=False):
     fragment_count = 1
     has_all_data = True
 
+    namespace: str
     _sources: InlineSources
     _request: QueryRequest
     _reads: ReadSession
@@ -128,7 +128,8 @@ class InlineStore(msgspec.Struct, eq=False):
     committer: InlineCommitter
     prefers_barrier: bool = False
     looked_up: Mapping[tuple[int, RoutedLookup], RoutedMatches | None] = {}
-    namespace: str = ""
+    resolved: dict[str, Collection | None] = {}
+    """The collections of the namespace that this evaluation has resolved."""
     speculative: list[SpeculativeRead] = []
     """The attempt counts only once `ReadSession.confirm` has accepted these."""
     _reader: InlineReader | None = None
@@ -136,14 +137,6 @@ class InlineStore(msgspec.Struct, eq=False):
     """Set once the reader has passed the guard."""
     _single_reads: int = 0
     _routed_lookups: int = 0
-
-    def __post_init__(self) -> None:
-        self.namespace = self._request.namespace
-
-    @property
-    def statistics(self) -> Statistics:
-        """New statistics, for one evaluation."""
-        return self._sources.gateway.statistics.for_query(self._reads.shard_map)
 
     def close(self) -> None:
         """Release the view."""
@@ -172,6 +165,9 @@ class InlineStore(msgspec.Struct, eq=False):
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
         """Find a collection in the local catalog. Only a worker can tell that there is none."""
+        is_own = not namespace or namespace == self.namespace
+        if is_own and name in self.resolved:
+            return self.resolved[name]
         is_fragment = bool(self._request.fragment_shards)
         found = self._reads.find_cached(namespace or self.namespace, name, finds_rows=not is_fragment)
         if found is None or (is_fragment and slot_of(found.id) is not None):
@@ -179,6 +175,8 @@ class InlineStore(msgspec.Struct, eq=False):
         if found.key_fields:  # no worker may ever run a query of this tenant
             gateway = self._sources.gateway
             gateway.schemas.check_conformance_soon(gateway.catalog_sync.catalog.by_id[found.id])
+        if is_own:
+            self.resolved[name] = found
         return found
 
     def graph(self, name: str) -> Graph | None:

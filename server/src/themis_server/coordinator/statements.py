@@ -2,7 +2,7 @@
 
 Applications send the same statement again and again, with different bind parameters or literals. The cache saves
 validating the request options again (`api`), and records whether a statement can run inline (`inline`). Compiled plans
-are cached by `query.planning`.
+are kept by `prepared`.
 """
 
 from __future__ import annotations
@@ -16,10 +16,15 @@ from themis_server.coordinator.result_cache import RUNTIME_MIN_S
 from themis_server.lru import LruCache
 from themis_server.query.cost.choices import LastChoices
 from themis_server.query.parser.shapes import split_literals
+from themis_server.query.planning import Plan
 
 _TEMPLATES_MAX: Final = 512
 _HISTORIES_MAX: Final = 1 << 15
 _SKIPS_MAX: Final = 1023
+_READS_GROWTH_MAX: Final = 2
+_READS_DECAY: Final = 0.9
+_READS_SLACK: Final = 32
+_UNESTIMATED_READS_MAX: Final = 500
 _CHEAPER: Final = 4
 """An execution that reads this many times fewer documents than one over the budget is worth an attempt."""
 
@@ -40,6 +45,17 @@ class InlineHistory:
     """The most values and index entries that recent attempts with those choices have read."""
     _skips: int = 0
     _next_skips: int = 0
+
+    @property
+    def reads_max(self) -> float:
+        """How much an attempt may read that repeats the last choices."""
+        return _READS_GROWTH_MAX * self.last_reads + _READS_SLACK
+
+    def record_reads(self, plan: Plan, reads: int, *, is_repeated: bool) -> None:
+        """Record what the last choices have read. They are not repeated if that dwarfs the cost of estimates."""
+        self.last_reads = max(reads, _READS_DECAY * self.last_reads if is_repeated else 0)
+        if self.reads_max > _UNESTIMATED_READS_MAX or (plan.alternatives is None and plan.default_block is None):
+            self.last_choices.space = None
 
     def skip(self) -> bool:
         """Whether this execution goes straight to a worker."""

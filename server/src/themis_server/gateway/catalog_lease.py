@@ -46,6 +46,10 @@ class CatalogLease:
         self._until_s = math.inf
         self._collection_until_s: dict[int, float] = {}
 
+    def covers_all(self) -> bool:
+        """Whether the metadata store has renewed the lease."""
+        return self._now_s() < self._until_s
+
     def covers(self, collection: int) -> bool:
         """Whether this node has seen every acknowledged rename of a collection."""
         now_s = self._now_s()

@@ -36,18 +36,17 @@ def advance_session(session: dict[str, int], versions: Mapping[str, int]) -> Non
                 session[shard_id] = version
 
 
-class Provenance:
+class Provenance(msgspec.Struct, eq=False):
     """The replicas that served one request. The response is as weak and as stale as the worst of them."""
 
-    def __init__(self, me: str) -> None:
-        self.local_node_id = me
-        """This node."""
-        self.nodes: set[str] = set()
-        self.shards: set[str] = set()
-        self._role = 0
-        self._lag_ms: int | None = 0
-        self.session: dict[str, int] = {}
-        """Shard id -> the version seen."""
+    local_node_id: str
+    """This node."""
+    nodes: set[str] = set()
+    shards: set[str] = set()
+    _role: int = 0
+    _lag_ms: int | None = 0
+    session: dict[str, int] = {}
+    """Shard id -> the version seen."""
 
     def add(self, served: ServedBy) -> None:
         """Record a response; the session keeps each shard's highest version."""

@@ -80,6 +80,18 @@ class CollectionHandle(msgspec.Struct, frozen=True, gc=False):
             bindings.ids[name.namespace, name.collection] = self.collection.id
 
 
+class Resolution(msgspec.Struct, frozen=True):
+    """The collections of one namespace that a statement has resolved for reading. It grants nothing."""
+
+    namespace: str
+    ids: dict[tuple[str, str], int]
+    """As in `Bindings`."""
+    generation: int
+    """That of the catalog."""
+    min_version: float
+    """That of the context."""
+
+
 class Resolver:
     """Resolves names in this node's catalog, which may lag, and checks with the metadata store before it fails."""
 
@@ -134,6 +146,29 @@ class Resolver:
         if context.usage is not None:
             context.usage.add(collection.namespace, collection.name, is_write=_ROLES[action] != "reader")
         return CollectionHandle(context, name, action, collection, self._catalog.revision)
+
+    def repeat(self, context: RequestContext, earlier: Resolution) -> bool:
+        """Do for a statement what `resolve_cached` would for each name; return whether the results are the same."""
+        if earlier.generation != self._catalog.generation:
+            return False
+        assert context.bindings is not None
+        bound = context.bindings.ids
+        if (
+            not earlier.ids
+            or (bound and bound != earlier.ids)
+            or context.usage is not None
+            or context.consistency.snapshot is not None
+            or context.min_version < earlier.min_version
+            or not self._lease.covers_all()
+        ):
+            return self._resolves_each(context, earlier)
+        if not self._access.admits(context.principal, "reader", earlier.namespace):
+            return False
+        bound.update(earlier.ids)
+        return True
+
+    def _resolves_each(self, context: RequestContext, earlier: Resolution) -> bool:
+        return all(self.resolve_cached(context, QualifiedName(*name), Action.READ) for name in earlier.ids)
 
     async def resolve(self, context: RequestContext, name: CollectionName, action: Action) -> CollectionHandle:
         """Resolve a name.

@@ -93,8 +93,12 @@ class SchemaMonitor:
         return status
 
 
-def _is_check_due(schema: Schema, now_s: float) -> bool:
-    is_open = schema.may_have_orphans or (
+def is_unsettled(schema: Schema) -> bool:
+    """Whether a check of conformance may still change what queries assume of the rows."""
+    return schema.may_have_orphans or (
         bool(schema.primary_key or schema.record.foreign_keys) and not schema.all_conform
     )
-    return is_open and now_s >= schema.conformance_checked_s + _KEY_CHECK_INTERVAL_S
+
+
+def _is_check_due(schema: Schema, now_s: float) -> bool:
+    return is_unsettled(schema) and now_s >= schema.conformance_checked_s + _KEY_CHECK_INTERVAL_S

@@ -11,6 +11,8 @@ from collections.abc import Callable, Sequence
 from itertools import chain
 from typing import Final, NamedTuple
 
+import msgspec
+
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.routing.rerouting import PageRequest
@@ -77,18 +79,15 @@ class StatisticsService:
         return QueryStatistics(self._shards, shard_map, self._samples, self._now_s)
 
 
-class QueryStatistics:
+class QueryStatistics(msgspec.Struct, eq=False):
     """A `query.statistics.Statistics`. It never waits, and raises `NeedsWorker` for what only `load` can provide."""
 
-    def __init__(
-        self, shards: Shards, shard_map: ShardMap, samples: LruCache[int, _CachedSample], now_s: Callable[[], float]
-    ) -> None:
-        self._shards = shards
-        self._shard_map = shard_map
-        self._samples = samples
-        self._now_s = now_s
-        self._parts: dict[int, _LocalPart] = {}
-        self._remote: dict[int, _CachedSample] = {}
+    _shards: Shards
+    _shard_map: ShardMap
+    _samples: LruCache[int, _CachedSample]
+    _now_s: Callable[[], float]
+    _parts: dict[int, _LocalPart] = {}
+    _remote: dict[int, _CachedSample] = {}
 
     async def load(self, collection: Collection) -> None:
         """Fetch the size and a sample of a collection of which this node has no shard."""

@@ -15,6 +15,8 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from itertools import chain
 from typing import Final
 
+import msgspec
+
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.read_session import ReadSession
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
@@ -29,18 +31,16 @@ LookUp = Callable[[ReadSession, Sequence[RoutedLookup]], Awaitable[Mapping[Route
 class _VectorRecorder(Provenance):
     """Also keeps the highest dependencies apart from the versions that were read."""
 
-    def __init__(self, me: str, shards: Mapping[int, str]) -> None:
-        """`shards` are those of the values, by Raft group."""
-        super().__init__(me)
-        self._value_shards = shards
-        self.vector: dict[int, int] = {}
-        self.mutual: list[tuple[int, int]] = []
-        """The dependencies of those shards on each other."""
+    value_shards: Mapping[int, str] = {}
+    """The shards of the values, by Raft group."""
+    vector: dict[int, int] = msgspec.field(default_factory=dict)
+    mutual: list[tuple[int, int]] = msgspec.field(default_factory=list)
+    """The dependencies of those shards on each other."""
 
     def add_dependencies(self, vector: VersionVector, shard_ids: tuple[str, ...] = ()) -> None:
         super().add_dependencies(vector)
         self.vector = dict(sorted([*self.vector.items(), *vector]))
-        shards = self._value_shards
+        shards = self.value_shards
         self.mutual += [
             (group, version) for group, version in vector if group in shards and (shards[group],) != shard_ids
         ]
@@ -61,7 +61,7 @@ async def read_unions(
     # The reader of copies merges ordered matches and adds up counts.
     pending = {one: [one] if one.is_one_key and not one.route.is_unique else one.by_value() for one in unions}
     recorded = reads.latest()
-    recorded.provenance = recorder = _VectorRecorder(reads.provenance.local_node_id, shards)
+    recorded.provenance = recorder = _VectorRecorder(reads.provenance.local_node_id, value_shards=shards)
     await recorded.read(hidden, b"".join(keys))
     for _ in range(_ATTEMPTS_MAX if are_keys else 1):
         before, attempted, pending = recorder.vector, pending, {}

@@ -94,6 +94,8 @@ class Catalog:
         """Chooses the slot of a namespace that its first collection creates; None for a hashed one."""
         self.changed_at = 0
         """The revision of its last change, which every node reaches. `revision` may be that of other metadata."""
+        self.generation = 0
+        """Counts the changes of this copy, so that nothing derived from it needs a list of those that matter."""
         self.subscribers: list[set[int]] = []
         """Each gets the id of every collection that is created, changed or dropped."""
         self.namespaces: dict[str, Namespace] = {}
@@ -143,6 +145,7 @@ class Catalog:
                 ErrorCode.METADATA_UNAVAILABLE,
                 "the only available copy of the catalog is older than the one this node has loaded",
             )
+        self.generation += 1
         self._notify(*self.by_id)
         self.ids.clear()
         self.namespaces, self.collections, self.by_prefix, self.by_id, self.indexes = {}, {}, {}, {}, {}
@@ -212,6 +215,7 @@ class Catalog:
         return collection and collection.revision
 
     def _apply(self, key: str, data: bytes | None, revision: int) -> None:
+        self.generation += 1
         if key.startswith(self.graphs.root):
             self._stale_keys.add(key.removeprefix(self.graphs.root).partition("/")[0])
         if key.startswith(_NAMESPACES):

@@ -50,7 +50,7 @@ from themis_server.query.planner.steps import Block
 from themis_server.query.planner.vector_searches import VectorSearch, vector_searches
 from themis_server.query.planner.write_analysis import WriteSummary, summarize_writes, with_volatile_scans
 from themis_server.query.run import WARNINGS_MAX, Run
-from themis_server.query.store import Collection, Graph
+from themis_server.query.store import Collection, Graph, Store
 from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.query.walk import nodes
 from themis_server.storage.placement import slot_of
@@ -153,16 +153,24 @@ _plan_cache: Final[LruCache[tuple[Any, ...], Plan]] = LruCache(PLAN_CACHE_SIZE)
 _templates: Final[LruCache[tuple[Any, ...], tuple[PlanTemplate[Plan], ...]]] = LruCache(PLAN_CACHE_SIZE, weigh=len)
 
 
-def plan_query(statement: Statement, run: Run, last: LastChoices | None = None) -> Plan:
+def plan_query(statement: Statement, run: Run) -> Plan:
     """Return the plan of a statement, and add its planning warnings to the run.
-
-    The `last` choices are repeated if they are for the same default plan, and otherwise replaced.
 
     Raises:
         QueryError: the query is invalid.
     """
+    return cheapest_plan(_cached_plan(statement, run), statement, run, LastChoices())
+
+
+def default_plan(statement: Statement, run: Run) -> tuple[Plan, PlanVariants]:
+    """Like `plan_query` without statistics. The variants tell which other bind parameters get the same plan."""
     plan = _cached_plan(statement, run)
-    return plan if plan.alternatives is None else _cheapest(plan, statement, run, last or LastChoices(), _cached_plan)
+    return plan, _variants.get(_cache_key(statement, run.store, ())) or ONE_VARIANT
+
+
+def cheapest_plan(default: Plan, statement: Statement, run: Run, last: LastChoices) -> Plan:
+    """Choose among the alternatives of a plan. The `last` choices are repeated if they are for it, or else replaced."""
+    return _cheapest(default, statement, run, last, _cached_plan)
 
 
 def _cheapest(
@@ -186,9 +194,9 @@ def _cheapest(
     return make(statement, quiet, last.choices, default)
 
 
-def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default: Plan | None = None) -> Plan:
-    params, store = statement.params, run.store
-    key = (
+def _cache_key(statement: Statement, store: Store, choices: Choices) -> tuple[Any, ...]:
+    params = statement.params
+    return (
         choices,
         statement.text,
         statement.rules,
@@ -206,6 +214,11 @@ def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default:
         *params,
         *map(_class_of, params.values()),
     )
+
+
+def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default: Plan | None = None) -> Plan:
+    params, store = statement.params, run.store
+    key = _cache_key(statement, store, choices)
     variants = _variants.get(key) or ONE_VARIANT
     variant = variants.key(key, params)
     plan = _plan_cache.get((variant, store.namespace))

@@ -10,28 +10,27 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Final
 
+import msgspec
+
 from themis_server.gateway.provenance import Provenance
 
 _current: Final[ContextVar[RoutingTrace | None]] = ContextVar("routing_trace", default=None)
 current_trace: Final = _current.get
 
 
-class RoutingTrace:
+class RoutingTrace(msgspec.Struct, eq=False):
     """The requests of one query. Within `with trace:` those of the task, and of tasks that it starts, are recorded.
 
     Several tasks may be in such blocks at once, but blocks do not nest.
     """
 
-    __slots__ = ("_nodes", "_provenance", "_rounds", "_shards", "completed")
-
-    def __init__(self, provenance: Provenance) -> None:
-        """`provenance` has the local reads, which need no request."""
-        self._provenance = provenance
-        self._shards: set[str] = set()
-        self._nodes: set[str] = set()
-        self._rounds = 0
-        self.completed = 0
-        """The last round that has been answered. Requests that start before the next answer share one round."""
+    _provenance: Provenance
+    """Has the local reads, which need no request."""
+    _shards: set[str] = set()
+    _nodes: set[str] = set()
+    _rounds: int = 0
+    completed: int = 0
+    """The last round that has been answered. Requests that start before the next answer share one round."""
 
     def __enter__(self) -> None:
         _current.set(self)

@@ -7,6 +7,8 @@ from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Se
 from itertools import chain, compress
 from typing import Any, Final
 
+import msgspec
+
 from themis_server._generated.names import InvalidName, key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.query.execution.documents import FieldReader
@@ -181,23 +183,23 @@ class CachedScan:
             self._cached = cached
 
 
-class KeyLookup:
+class KeyLookup(msgspec.Struct, eq=False):
     """Looks up documents by key, and after many lookups reads them like a scan, or loads the collection."""
 
-    def __init__(self, run: Run, collection: Collection, read: Read) -> None:
-        self._run = run
-        self._collection = collection
-        self._read = read
-        self._lookups = 0
-        self._lookups_max: float = _LOOKUPS_MIN
-        self._all: dict[bytes, bytes] | None = None
+    _run: Run
+    _collection: Collection
+    _read: Read
+    _lookups: int = 0
+    _lookups_max: float = 0
+    _all: dict[bytes, bytes] | None = None
 
     def __call__(self, keys: Any) -> Iterable[Any]:
         """Return the entities for a key or an array of keys. The caller's filter checks the keys again."""
         if keys is ALL_KEYS:
             return scan_collection(self._run, self._collection, self._read)
-        uuids = uuids_of(keys if keys.__class__ is list else [keys])
-        if len(uuids) > KEYS_FIRST:
+        if keys.__class__ is not list:
+            return () if (uuid := uuid_of(keys)) is None else self._read(self.pairs([uuid]))
+        if len(uuids := uuids_of(keys)) > KEYS_FIRST:
             return chain.from_iterable(map(self._read, self._pages(uuids)))
         return self._read(self.pairs(uuids)) if uuids else ()
 
@@ -220,18 +222,22 @@ class KeyLookup:
         """Return the existing entities among the given uuids, which stand for this many separate lookups."""
         run, collection = self._run, self._collection
         self._lookups += lookups
+        if self._lookups <= _LOOKUPS_MIN:
+            run.stats.documents_looked_up += len(uuids)
+            found = run.store.fetch(collection, uuids)
+        else:
+            found = self._fetch_as_scanned(uuids)
+            if run.on_key_reads is not None:
+                run.on_key_reads(collection, uuids, found)
+        return [(uuid, stored) for uuid, stored in zip(uuids, found, strict=True) if stored is not None]
+
+    def _fetch_as_scanned(self, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         if self._all is None and self._lookups > self._lookups_max:
             self._read_all()
-        found: Sequence[bytes | None]
         if self._all is not None:
-            found = [self._all.get(uuid) for uuid in uuids]
-        else:
-            run.stats.documents_looked_up += len(uuids)
-            fetch = run.store.fetch if self._lookups <= _LOOKUPS_MIN else run.store.fetch_as_scanned
-            found = fetch(collection, uuids)
-        if self._lookups > _LOOKUPS_MIN and run.on_key_reads is not None:
-            run.on_key_reads(collection, uuids, found)
-        return [(uuid, stored) for uuid, stored in zip(uuids, found, strict=True) if stored is not None]
+            return list(map(self._all.get, uuids))
+        self._run.stats.documents_looked_up += len(uuids)
+        return self._run.store.fetch_as_scanned(self._collection, uuids)
 
     def unload(self) -> None:
         """Free the loaded collection, if there is one."""

@@ -108,6 +108,8 @@ def key_in(collection: str, value: Any, namespace: str) -> Any:
 
 
 def _key_of_address(collection: str, value: Any, namespace: str) -> Any:
+    if value.__class__ is str and "/" not in value and ":" not in value and len(value) <= NAME_BYTES_MAX:
+        return _cached_uuid(value)
     return canonical_key(key_in(collection, value, namespace))
 
 
