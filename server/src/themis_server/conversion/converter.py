@@ -20,7 +20,7 @@ from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.maintenance.min_version import MinVersion
 from themis_server.metadata import change_logs, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Collection, collection_key, indexes_key, schema_key, stored_ids
-from themis_server.metadata.catalog_records import ChangeLog, Conversion, ConversionHistory, Namespace
+from themis_server.metadata.catalog_records import ChangeLog, Conversion, ConversionHistory, Namespace, NamespaceRecord
 from themis_server.metadata.store import Delete, Put
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.change_log import ORIGIN
@@ -155,7 +155,7 @@ class Converter:
             operations: list[Put | Delete] = [*taken.puts, Put(key, _encode(record)), *deletes]
             await self._records.commit(namespace, {**taken.compares, key: original.revision}, operations)
         if namespace.record.slot != conversion.slot:
-            moved = namespace._replace(record=replace(namespace.record, slot=conversion.slot))
+            moved = namespace._replace(record=self._moved(namespace.record, conversion.slot))
             await self._records.store(moved, conversion)
             return
         await self._drain.wait(namespace.name, _QUERIES_S)
@@ -208,6 +208,13 @@ class Converter:
         for pair in pairs:
             await copier.refill(*pair)
         return await fence(namespace)
+
+    def _moved(self, record: NamespaceRecord, slot: int | None) -> NamespaceRecord:
+        now_ms = self._clock.unix_ms()
+        former = [(earlier, until_ms) for earlier, until_ms in record.former_slots if now_ms < until_ms]
+        former.append((record.slot, now_ms + self._gateway.transaction_service.limits.idempotency_retention_ms))
+        colocates_keys = record.colocates_keys or self._catalog.colocates_keys()
+        return replace(record, slot=slot, former_slots=tuple(former), colocates_keys=colocates_keys)
 
     def _converted(self, original: Collection, conversion: Conversion) -> ConversionHistory:
         now_ms, earlier = self._clock.unix_ms(), original.record.converted or ConversionHistory(original.id, 0, ())

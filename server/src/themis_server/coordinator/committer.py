@@ -22,7 +22,6 @@ from themis_server.gateway.idempotency_keys import IdempotencyKey
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.growth import size_of_write
-from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS
 from themis_server.gateway.transactions.placeholders import Placeholders
@@ -106,7 +105,7 @@ class Committer:
         self._check_document = check_document
         self._context = context
         self.record: QueryRecord | None = None
-        """That of the query's idempotency key, which is read before anything is locked or committed."""
+        """That of the query's idempotency key."""
         self._locked: Transaction | None = None
         self._reservation: ReservationToken | None = None
         self._schemas: dict[int, int] = {}
@@ -185,7 +184,7 @@ class Committer:
             )
         elif keys:
             record = self.record
-            anchor = min(map(entity_placement, keys)) if record is None else identity_of(record.name, b"").anchor
+            anchor = min(map(entity_placement, keys)) if record is None else record.identity(b"").anchor
             self._locked = await self._service.begin_locked(context, anchor, keys, lease_ms)
         if self._is_closed:
             self._unlock()
@@ -306,9 +305,11 @@ class Committer:
             reads=reads,
             reservation=b"" if self._reservation is None else self._reservation.id,
         )
+        if self.record is not None:
+            self.record.require_current(writes=bool(items))
         if receipt is not None:
             assert self.record is not None
-            identity = identity_of(self.record.name, receipt.fingerprint)
+            identity = self.record.identity(receipt.fingerprint)
             options = options._replace(
                 identity=identity, value=self.record.stamped(receipt.value), pool=self.record.pool
             )
@@ -329,6 +330,8 @@ class Committer:
             raise
         else:
             self.is_in_doubt = False
+            if report.replayed and items and report.value == options.value:  # its own attempt, whose answer was lost
+                report = msgspec.structs.replace(report, replayed=False, items=items)
             self.is_committed = not report.replayed and (report.is_success or all(map(_has_succeeded, report.results)))
             return report
         finally:
@@ -357,6 +360,8 @@ class Committer:
         if collection.id <= 0:
             await self._require_room(collection.namespace, writes)
         handle = await self.resolve(collection)
+        if self.record is not None:
+            self.record.require_current(writes=True)
         if key is not None and 0 < collection.id != handle.collection.id:  # a part in the journal of an earlier request
             raise outcome_unknown(f"{collection.name} was replaced since an earlier request with this idempotency key")
         updates = frozenset([handle.collection.id.to_bytes(4) + one.uuid for one in changes if one.is_update])

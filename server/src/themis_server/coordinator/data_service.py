@@ -149,7 +149,7 @@ class QueryDataService:
         """Whether the worker may read this node's files, instead of pages through the gateway."""
         self.reads = reads
         self._namespace = request.namespace
-        self._key_origin = request.key_origin
+        self._record_of = partial(QueryRecord, services.gateway, request)
         self._runtime_per_write_s = request.runtime_per_write_s
         self.namespace_id = services.gateway.access.namespace_id(request.namespace)
         self.namespaces: set[NamespaceId] = set()
@@ -471,9 +471,7 @@ class QueryDataService:
         self.reads.refresh()
 
     async def _swap_record(self, request: RecordSwap) -> bytes:
-        record = self.transaction.record or QueryRecord(
-            self._services.gateway, self._namespace, request.key, self._key_origin
-        )
+        record = self.transaction.record or self._record_of(request.key)
         self.transaction.record = record
         access, principal = self._services.gateway.access, self.reads.context.principal
         if request.expected is not None:

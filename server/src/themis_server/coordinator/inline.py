@@ -162,7 +162,10 @@ class InlineExecutor:
         return (
             (len(request.text) <= TEXT_MAX or sum(map(len, split_literals(request.text)[0])) <= text_max(request))
             and len(request.params) <= PARAMS_BYTES_MAX
-            and request.idempotency_key is None
+            and (
+                request.idempotency_key is None
+                or not (request.transaction or request.fragment_shards or request.is_snapshot)
+            )
             and not (request.explain or request.profile)
             and (not request.is_snapshot or request.is_in_read_only_transaction)
             and self._sources.limits.inline_s > 0
@@ -215,9 +218,9 @@ class InlineExecutor:
             if attempt.store.speculative and not await reads.confirm(attempt.store.speculative):
                 continue
             self._statements.record_success(request, history, attempt.cost_s)
-            if attempt.evaluation.commit is None:
+            if attempt.evaluation.commit is None and request.idempotency_key is None:
                 return _rows(attempt, attempt.evaluation.json)
-            committed = await committer.commit(attempt.evaluation)
+            committed = await committer.commit(attempt.evaluation, attempt.plan, attempt.run)
             if isinstance(committed, bytes):
                 history.needs_barrier &= not isinstance(attempt.evaluation.commit, DirectWrite)
                 return _rows(attempt, committed)

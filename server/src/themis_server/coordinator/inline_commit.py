@@ -1,7 +1,13 @@
-"""Commits what an inline query has evaluated. Only success ends here: a worker reports why a write is refused."""
+"""Commits what an inline query has evaluated. Only success ends here: a worker reports why a write is refused.
+
+Under an idempotency key the query runs as if the key were new, and its commit creates the record. If there is one, the
+commit has no effect, and a worker replays it. A worker also decides on any failure, which an earlier request with the
+key may have caused.
+"""
 
 from __future__ import annotations
 
+import secrets
 from enum import Enum, auto
 from functools import cached_property
 from typing import Final
@@ -10,6 +16,7 @@ import msgspec
 
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.coordinator.committer import Committer, DocumentCheck
+from themis_server.coordinator.query_record import QueryRecord
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.entities import NotWritten, Written
@@ -20,11 +27,22 @@ from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedNam
 from themis_server.gateway.retry import is_rejection
 from themis_server.query.commit import Commit, commit_of
 from themis_server.query.execution.direct_write import DirectWrite
+from themis_server.query.execution.journal import (
+    SEED_BITS,
+    committed_result,
+    describe_request,
+    fingerprint_of,
+    finished_record,
+)
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.execution.write_buffer import with_revisions
 from themis_server.query.inline_engine import Evaluation
 from themis_server.query.planner.steps import Modify
-from themis_server.query.store import Collection, CommitResult, CommitStatus
+from themis_server.query.planning import Plan
+from themis_server.query.run import Run
+from themis_server.query.store import Collection, CommitResult, CommitStatus, Receipt
+from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.storage import exact_json
 from themis_server.storage.writes import Write, WriteOp
 
 _OPS: Final = {"put": WriteOp.PUT, "patch": WriteOp.PATCH, "delete": WriteOp.DELETE}
@@ -45,6 +63,7 @@ class InlineCommitter:
     allows_direct = True
     """Cleared once the query has to read what it writes (see `query.execution.direct_write`)."""
     _conflicts = 0
+    _receipt: Receipt | None = None
     _handle: CollectionHandle
     """The collection of a plain write, as the last evaluation saw it."""
 
@@ -60,44 +79,94 @@ class InlineCommitter:
     def transaction(self) -> Committer:
         """What commits transactions; raises `NeedsWorker` if the caller may not write."""
         gateway, request = self._gateway, self._request
-        if not gateway.access.allows(request.principal, "writer", request.namespace):
+        if not self._may_write():
             raise NeedsWorker
         context = msgspec.structs.replace(self._reads.context, deadline_s=gateway.deadline_in(request.runtime_s))
         return Committer(gateway, self._check_document, context)
+
+    def _may_write(self) -> bool:
+        return self._gateway.access.allows(self._request.principal, "writer", self._request.namespace)
 
     def admits(self, step: Modify) -> bool:
         """Whether the caller may make a direct write, and nothing needs the stored document."""
         return self.allows_direct and self._resolve(step.collection)
 
-    async def commit(self, evaluation: Evaluation) -> bytes | Uncommitted:
+    async def commit(self, evaluation: Evaluation, plan: Plan, run: Run) -> bytes | Uncommitted:
         """Commit an evaluation, and return its rows with the new revisions.
 
         Raises:
             ThemisServerError: a shard is unavailable, or the outcome is unknown.
         """
         staged = evaluation.commit
-        assert staged is not None
+        prefix = b"" if staged is None else staged.prefix
+        if (key := self._request.idempotency_key) is not None:
+            if not plan.writes.collections:
+                await self._refuse_reuse(key)
+                return evaluation.json
+            recorded = committed_result(run, b"[%b]" % evaluation.json, prefix)
+            value = finished_record(secrets.randbits(SEED_BITS), run.now_ms, recorded)
+            self._receipt = Receipt(key, self._fingerprint, value)
         if isinstance(staged, DirectWrite):
             uuid, name = uuid_to_bytes(staged.key.uuid), staged.key.name if staged.document else ""
             write = Write(_OPS[staged.op], staged.collection.id, uuid, staged.document, staged.versions, name=name)
-            result = await self._write_plainly(write)
-            if result is None or result.status is not CommitStatus.COMMITTED:
+            result = await self._write_directly(staged.collection, write)
+            if result is None or result.status not in (CommitStatus.COMMITTED, CommitStatus.REPLAYED):
                 self.allows_direct = False
                 return Uncommitted.EVALUATE_AGAIN
+        elif staged is None:
+            result = await self._commit(Commit({}, ()))
         else:
             result = await self._commit(
                 commit_of(staged.collections, staged.operations, is_observed=staged.is_observed, reads=staged.reads)
             )
         if result.status is CommitStatus.COMMITTED:
-            return with_revisions(evaluation.json, staged.prefix, result.versions) if staged.prefix else evaluation.json
+            return with_revisions(evaluation.json, prefix, result.versions) if prefix else evaluation.json
         self._reads.refresh()
         self._conflicts += 1
         may_repeat = result.status is CommitStatus.CONFLICT and self._conflicts < _CONFLICTS_MAX
         return Uncommitted.EVALUATE_AGAIN if may_repeat else Uncommitted.NEEDS_WORKER
 
+    async def _write_directly(self, collection: Collection, write: Write) -> CommitResult | None:
+        if len(write.document) > self._gateway.writes.commands.limits.document_bytes_max:
+            return None
+        if self._receipt is None:
+            return await self._write_plainly(write)
+        return await self._commit_once(Commit({collection.id: collection}, [write]), self._receipt)
+
     async def _commit(self, commit: Commit) -> CommitResult:
+        if self._receipt is not None:
+            return await self._commit_once(commit, self._receipt)
         result = await self._write_plainly(commit.writes[0]) if self._is_plain(commit) else None
         return result or await self.transaction.commit(commit, self._reads.provenance)
+
+    async def _commit_once(self, commit: Commit, receipt: Receipt) -> CommitResult:
+        # A retry must not create a collection that was dropped since.
+        if min(commit.collections, default=1) <= 0 or not self._may_write():
+            return CommitResult(CommitStatus.REFUSED)
+        record = self.transaction.record = QueryRecord(self._gateway, self._request, receipt.key)
+        if record.may_be_elsewhere and await record.read(receipt.fingerprint):
+            return CommitResult(CommitStatus.REPLAYED)
+        try:
+            return await self.transaction.commit(
+                msgspec.structs.replace(commit, receipt=receipt), self._reads.provenance
+            )
+        except ThemisServerError as error:
+            if error.code in (ErrorCode.OUTCOME_UNKNOWN, ErrorCode.NO_LEADER):
+                raise
+            return CommitResult(CommitStatus.REFUSED)
+
+    async def _refuse_reuse(self, key: str) -> None:
+        """Raise idempotency_key_reused if a query that only reads has the key of one that wrote."""
+        request = self._request
+        if self._may_write() and request.key_origin is not KeyOrigin.GENERATED:
+            await QueryRecord(self._gateway, request, key).read(self._fingerprint)
+
+    @property
+    def _fingerprint(self) -> bytes:
+        request = self._request
+        return fingerprint_of(
+            describe_request(request.namespace, request.text, exact_json.decode_object(request.params))
+        )
 
     def _is_plain(self, commit: Commit) -> bool:
         """Whether a commit is no more than one conditional write."""
@@ -116,8 +185,6 @@ class InlineCommitter:
 
     async def _write_plainly(self, write: Write) -> CommitResult | None:
         """Return None if the write is refused: in a transaction another error may take precedence."""
-        if len(write.document) > self._gateway.writes.commands.limits.document_bytes_max:
-            return None
         try:
             if write.document:
                 self._check_document(write.document)

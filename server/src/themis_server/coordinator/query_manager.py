@@ -195,7 +195,7 @@ class QueryManager:
         if rounds:
             reads.trace.complete(rounds)
         if history is not None:
-            if history.execution_s >= RUNTIME_MIN_S:
+            if history.execution_s >= RUNTIME_MIN_S and request.idempotency_key is None:
                 cached = await self._look_up(request, reads)
             if cached is None or cached.rows is None:
                 rows = await self._run_inline(request, reads, history)
@@ -250,8 +250,9 @@ class QueryManager:
         token = secrets.token_hex(_TOKEN_BYTES)
         if request.is_snapshot and request.consistency.snapshot is None:
             return await self._run_in_snapshot(request, token, reads.trace.completed)
-        if request.idempotency_key is not None:  # only a worker checks the key's earlier use
-            query, batch = await self._first_batch(request, token, reads)
+        if request.idempotency_key is not None:  # a cached result would skip the check of its earlier use
+            query, batch = await self._first_batch(request, token, reads, spent_s)
+            self._inline.register(request, query.complete_result)
             return FirstResponse(batch.body, await self._session_of(query), query.is_replay)
         if cached is None:
             cached = await self._look_up(request, reads)

@@ -1,51 +1,104 @@
 """Stores the journal of a query's idempotency key, for one namespace and not for later ones of its name.
 
+A retry may write other documents than the first request, or none, so the place of the record must not depend on them.
+It is the slot of a colocated namespace, where one log entry has both writes and record; otherwise the hash of the key.
+
 A record cannot be deleted. So that of a dropped namespace serves as a pointer, to a name that is derived from it.
 """
 
 from __future__ import annotations
 
+from themis_server.coordinator.request import QueryRequest
+from themis_server.errors import namespace_converted, outcome_unknown
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.idempotency_keys import query_pool_id
+from themis_server.gateway.records import identity_of
+from themis_server.gateway.transactions.service import Identity
 from themis_server.query.execution.journal import namespace_of, with_namespace
-from themis_server.statemachine.record_pools import KeyOrigin
 
 
 class QueryRecord:
     """One request's access to the record. Event loop only; methods raise `ThemisServerError`."""
 
-    def __init__(self, gateway: Gateway, namespace: str, key: str, origin: KeyOrigin) -> None:
+    def __init__(self, gateway: Gateway, request: QueryRequest, key: str) -> None:
         self._gateway = gateway
-        self._namespace = namespace
-        self.pool = query_pool_id(origin, namespace)
-        self.name = key
-        """Of the record; final after the first read."""
+        self._namespace = request.namespace
+        self._is_script = request.is_script
+        self._key = key
+        self._now_ms = gateway.writes.commands.now_ms()
+        self.pool = query_pool_id(request.key_origin, request.namespace)
+        self._slots = self._current_slots()
+        self._slot = self._slots[0]
+        self._name = self._first_name(self._slot)
         self._written: dict[bytes, bytes] = {}
         """The worker's last value, and how it was stored."""
+
+    def _current_slots(self) -> list[int | None]:
+        """Return where new records go, and then where those from before a conversion are; None stands for the hash."""
+        namespace = self._gateway.catalog_sync.catalog.namespaces.get(self._namespace)
+        if namespace is None or not (namespace.record.colocates_keys or self._is_script):
+            return [None]
+        former = [slot for slot, until_ms in namespace.record.former_slots if self._now_ms < until_ms]
+        return [namespace.record.slot, *former, None] if former else [namespace.record.slot]
+
+    def _first_name(self, slot: int | None) -> str:
+        return self._key if slot is None else f"{self._key}\nin {self._namespace}"  # namespaces may share a slot
+
+    @property
+    def may_be_elsewhere(self) -> bool:
+        """Whether a commit could miss the record of an earlier request, so that `read` must come first."""
+        return len(self._slots) > 1
+
+    def identity(self, fingerprint: bytes) -> Identity:
+        """Return the identity of a commit that creates the record, or else is replayed."""
+        return identity_of(self._name, fingerprint, self._slot)
+
+    def require_current(self, *, writes: bool) -> None:
+        """Raise unless a retry would look where this request records. Written collections must be resolved by now."""
+        if writes and self._slot != self._slots[0]:
+            raise outcome_unknown("the namespace was converted since an earlier request with this idempotency key")
+        is_lagging = writes and self._namespace not in self._gateway.catalog_sync.catalog.namespaces
+        if is_lagging or self._current_slots() != self._slots:
+            raise namespace_converted(self._namespace)  # the query starts again
 
     def stamped(self, value: bytes) -> bytes:
         """Return a value as it is stored."""
         return with_namespace(value, self._created_ms())
 
     async def read(self, fingerprint: bytes) -> bytes:
-        """Return the value; empty if there is none."""
-        records = self._gateway.records
-        while created_ms := namespace_of(found := await records.swap(self.name, fingerprint, None, b"")):
+        """Find the record, and return its value; empty if there is none."""
+        if self._namespace not in self._gateway.catalog_sync.catalog.namespaces:
+            await self._gateway.catalog_sync.confirm_if_available()
+        self._slots = self._current_slots()
+        # The hash comes last: it may have the abandoned record of a request that began before its namespace existed.
+        for slot in sorted(dict.fromkeys(self._slots), key=lambda slot: slot is None):
+            name, found = await self._read_in(slot, fingerprint)
+            if found or slot == self._slots[0]:
+                self._slot, self._name = slot, name
+            if found:
+                return found
+        return b""
+
+    async def _read_in(self, slot: int | None, fingerprint: bytes) -> tuple[str, bytes]:
+        records, name = self._gateway.records, self._first_name(slot)
+        while created_ms := namespace_of(found := await records.swap(name, fingerprint, None, b"", slot)):
             sync = self._gateway.catalog_sync
             # A replay needs no metadata store, but only the store can tell that the query must run again.
             await (sync.confirm_if_available() if created_ms == self._created_ms() else sync.confirm_all())
             if created_ms == self._created_ms():
                 break
             # Renew it, since it must last as long as the next.
-            await records.swap(self.name, fingerprint, found, found, pool=self.pool)
-            self.name += f"\n{created_ms}"
-        return found
+            await records.swap(name, fingerprint, found, found, slot, self.pool)
+            name += f"\n{created_ms}"
+        return name, found
 
     async def swap(self, fingerprint: bytes, expected: bytes, wanted: bytes) -> bytes:
         """Set the value if it is the expected one; return the value afterwards."""
+        if not expected:
+            self.require_current(writes=False)
         stored = self.stamped(wanted)
         found = await self._gateway.records.swap(
-            self.name, fingerprint, self._written.get(expected, expected), stored, pool=self.pool
+            self._name, fingerprint, self._written.get(expected, expected), stored, self._slot, self.pool
         )
         if found != stored:
             return found

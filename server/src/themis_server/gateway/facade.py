@@ -82,6 +82,7 @@ class Gateway:
         self.router = router = Router(shards.routing.topology)
         self.placement = NamespacePlacement(catalog_sync.catalog, shards.routing.topology, default_placement)
         catalog_sync.catalog.default_slot = self.placement.new_slot
+        catalog_sync.catalog.colocates_keys = lambda: self.router.has(Feature.COLOCATED_KEYS)
         catalog_sync.catalog.barrier.all_write_marker = lambda: router.has(Feature.CHANGE_MARKER)
         self.access = AccessControl(catalog_sync, clock)
         self.catalog_lease = lease = CatalogLease(catalog_sync, router, shards.write_fence, clock)

@@ -57,6 +57,7 @@ class Feature(Enum):
     DEFERRED_ITEMS = "idempotency records of deferred and invalid batch items", "0.5"
     TRUNCATE_AND_RENAME = "truncate and rename", "0.5"
     COLOCATION = "colocated namespaces", "0.5"
+    COLOCATED_KEYS = "idempotency records of queries in the shard of their namespace", "0.6"
     METADATA_OVERFLOW = "metadata changes above etcd's request size", "0.6"
     CHANGE_MARKER = "catalog barriers that read one key", "0.5"
     COMPLETE_BACKUPS = "backups of users and of dropped collections", "0.5"

@@ -92,6 +92,7 @@ class Catalog:
         self.ids = IdAllocator(store)
         self.default_slot: Callable[[], int | None] = lambda: None
         """Chooses the slot of a namespace that its first collection creates; None for a hashed one."""
+        self.colocates_keys: Callable[[], bool] = lambda: False
         self.changed_at = 0
         """The revision of its last change, which every node reaches. `revision` may be that of other metadata."""
         self.generation = 0
@@ -378,12 +379,16 @@ class Catalog:
 
     async def add_namespace(self, name: str, record: NamespaceRecord, extras: TransactionExtras) -> Namespace:
         """Create a namespace from a record whose slot, if any, was just chosen; or raise namespace_exists."""
-        compares, puts = {_NAMESPACES + name: 0}, [Put(_NAMESPACES + name, msgspec.json.encode(record))]
+        compares, puts = {_NAMESPACES + name: 0}, [self._put_new(name, record)]
         if record.slot is not None:
             reserved = self.ids.reserve(record.slot)
             compares, puts = compares | reserved.compares, [*puts, *reserved.puts]
         await self.commit(compares, puts, extras, lambda: self._check_namespace_absent(name))
         return self.namespace(name)
+
+    def _put_new(self, name: str, record: NamespaceRecord) -> Put:
+        record = msgspec.structs.replace(record, colocates_keys=record.slot is not None and self.colocates_keys())
+        return Put(_NAMESPACES + name, msgspec.json.encode(record))
 
     def _check_namespace_absent(self, name: str) -> None:
         if name in self.namespaces:
@@ -429,7 +434,7 @@ class Catalog:
         compares = {**taken.compares, key: 0, parent_key: 0 if namespace is None else namespace.revision}
         ops = [*taken.puts, Put(key, msgspec.json.encode(record))]
         if namespace is None:
-            ops.append(Put(parent_key, msgspec.json.encode(NamespaceRecord(NamespaceOptions(), now_ms, slot=slot))))
+            ops.append(self._put_new(prefix.namespace, NamespaceRecord(NamespaceOptions(), now_ms, slot=slot)))
         elif namespace.record.quota is not None and not staged_for:
             # The comparisons fail if a collection or the quota comes between.
             siblings = f"{_COLLECTIONS}{namespace.name}/"

@@ -79,6 +79,10 @@ class NamespaceRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """If it is colocated: where its new collections go (see `storage.placement`)."""
     conversion: Conversion | None = None
     """The current or last one."""
+    colocates_keys: bool = False
+    """Whether `slot` has the idempotency records of its queries. Release 0.5 places them by the hash of the key."""
+    former_slots: tuple[tuple[int | None, int], ...] = ()
+    """Its slots before recent conversions, each with the time (Unix ms) until which it may have such records."""
 
 
 class NamespaceId(NamedTuple):

@@ -11,7 +11,7 @@ import msgspec
 
 from themis_server.query.cost.plan_estimates import estimate_scans
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.journal import Journal
+from themis_server.query.execution.journal import Journal, describe_request
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.explain import ExplainedStep, explain_steps, format_plan, number_steps
 from themis_server.query.index_advisor import IndexSuggestion, suggest_indexes
@@ -34,7 +34,6 @@ from themis_server.query.transactions.recording_store import Validator
 from themis_server.query.transactions.statement import record_reads, reporting_reads
 from themis_server.query.vector_check import check_searches, checked_rows
 from themis_server.query.write_executor import SEED_BITS, WriteExecutor, replay_result
-from themis_server.storage import exact_json
 
 __all__ = ["Explanation", "QueryExecution", "Statement", "Stats", "execute_query", "explain"]
 
@@ -175,7 +174,7 @@ def _open_journal(statement: Statement, run: Run) -> Journal | None:
     if statement.idempotency_key is None:
         return None
     assert isinstance(run.store, WritingStore)
-    request = exact_json.rounding_encoder("sorted")([run.store.namespace, statement.text, statement.params])
+    request = describe_request(run.store.namespace, statement.text, statement.params)
     seed = run.random.getrandbits(SEED_BITS)
     return Journal(run.store, statement.idempotency_key, request, seed=seed, now_ms=run.now_ms)
 

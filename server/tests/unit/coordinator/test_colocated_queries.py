@@ -164,6 +164,17 @@ async def test_after_a_lost_answer_a_read_is_repeated_and_a_write_is_not(tenant,
     assert await tenant.rows(INCREMENT, idempotency_key="once") == await tenant.rows(COUNTER) == [before + 2]
 
 
+@pytest.mark.parametrize("namespace", ["app", "twin"])
+async def test_duplicates_that_reach_all_nodes_at_once_write_once(tenant, namespace):
+    (before,) = await tenant.rows(COUNTER, namespace=namespace)
+    options = {"namespace": namespace, "idempotency_key": f"everywhere in {namespace}", "prefer_inline": True}
+
+    answers = await asyncio.gather(*[node.run(INCREMENT, **options) for node in tenant.nodes])
+
+    assert [one["results"] for one in answers] == [[before + 1]] * 5
+    assert await tenant.rows(COUNTER, namespace=namespace) == [before + 1]
+
+
 async def test_queries_stop_waiting_for_a_paused_leader_once_there_is_another(tenant, monkeypatch):
     before, routing, waiting = await tenant.rows(COUNTER), tenant.outsider.node.gateway.routing, set()
 

@@ -12,16 +12,18 @@ and no other request can resume it.
 from __future__ import annotations
 
 import zlib
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from hashlib import blake2b
-from typing import Final
+from typing import Any, Final
 
 import msgspec
 
-from themis_server.query.run import Stats
+from themis_server.query.run import Run, Stats
 from themis_server.query.store import Collection, Mutation, Receipt, Refusal, WritingStore
+from themis_server.storage import exact_json
 
 RECORD_BYTES_MAX: Final = 1 << 20
+SEED_BITS: Final = 63
 _BATCHES_MAX: Final = 64
 """The record is rewritten for each batch."""
 
@@ -63,6 +65,7 @@ class SupersededError(Exception):
 
 
 _encode: Final = msgspec.msgpack.Encoder().encode
+_encode_sorted: Final = exact_json.rounding_encoder("sorted")
 _decode: Final = msgspec.msgpack.Decoder(_Record).decode
 
 
@@ -87,6 +90,27 @@ def compress_rows(json: Iterable[bytes]) -> bytes | None:
     return bytes(packed) if len(packed) <= RECORD_BYTES_MAX else None
 
 
+def describe_request(namespace: str, text: str, params: Mapping[str, Any]) -> bytes:
+    """Return what a retry has in common with the first request: options may differ."""
+    return _encode_sorted([namespace, text, params])
+
+
+def fingerprint_of(request: bytes) -> bytes:
+    """Return the stored digest of `describe_request`."""
+    return blake2b(request, digest_size=16).digest()
+
+
+def committed_result(run: Run, rows: bytes, prefix: bytes) -> Result:
+    """Return the result for a commit to record. `rows` is a JSON array, perhaps with placeholders of that prefix."""
+    warnings = [(int(number), detail) for number, detail in run.warnings]
+    return Result(run.stats, warnings, compress_rows([rows]), placeholder_prefix=prefix if prefix in rows else b"")
+
+
+def finished_record(seed: int, now_ms: int, result: Result) -> bytes:
+    """Return the record of a query that has ended."""
+    return _encode(_Record(seed, now_ms, result=result))
+
+
 class Journal:
     """One request's view of the journal."""
 
@@ -97,7 +121,7 @@ class Journal:
         """
         self._store = store
         self._key = key
-        self._fingerprint = blake2b(request, digest_size=16).digest()
+        self._fingerprint = fingerprint_of(request)
         self._request_id = seed
         self._stored = store.swap_record(key, self._fingerprint, None, b"")
         self.record = _decode(self._stored) if self._stored else _Record(seed, now_ms)
@@ -114,9 +138,7 @@ class Journal:
 
     def receipt(self, result: Result) -> Receipt:
         """Return the record with which a commit finishes the journal."""
-        return Receipt(
-            self._key, self._fingerprint, _encode(_Record(self.record.seed, self.record.now_ms, result=result))
-        )
+        return Receipt(self._key, self._fingerprint, finished_record(self.record.seed, self.record.now_ms, result))
 
     def recorded_versions(self) -> list[int]:
         """Return the versions of the commit that finished the journal. They are stored beside the record."""

@@ -1,0 +1,186 @@
+"""A short statement under an idempotency key: what it costs, and that it writes once whatever a retry evaluates."""
+
+import asyncio
+import signal
+from itertools import count
+from types import SimpleNamespace
+
+import pytest
+import pytest_asyncio
+
+from server.tests.unit.conversion.converting import Tenant
+from server.tests.unit.coordinator.query_cluster import QueryNode
+from server.tests.unit.inprocess import InProcess, prefix, refused
+from server.tests.unit.moving import moving
+from themis_server.errors import ErrorCode, outcome_unknown
+from themis_server.gateway.records import identity_of
+from themis_server.statemachine.data import DataMachine
+from themis_server.storage import keys
+from themis_server.worker.pool import WorkerPool
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+INCREMENT = "LET c = DOCUMENT('jobs/j1') UPDATE c WITH {n: c.n + 1} IN jobs RETURN [NEW.n, NEW._rev]"
+PATCH = "UPDATE 'j1' WITH {at: RAND()} IN jobs"
+INSERT = "INSERT {n: 0} INTO jobs RETURN NEW"
+TAKE = "FOR j IN jobs FILTER j.n == @n LIMIT 1 REMOVE j IN jobs RETURN OLD._key"
+_numbers = count()
+
+
+class App:
+    """A new namespace with eight jobs."""
+
+    def __init__(self, server: QueryNode, namespace: str = "") -> None:
+        self.server, self.node, self.namespace = server, server.node, namespace or f"app{next(_numbers)}"
+
+    async def create(self, placement: str):
+        slot = self.node.topology.shard_map.slots("shard_001")[next(_numbers)] if placement == "colocated" else None
+        self.node.catalog.default_slot = lambda: slot
+        await self.node.catalog.ensure(prefix("jobs", self.namespace), 5)
+        await self.run("FOR i IN 1..8 INSERT {_key: CONCAT('j', i), n: 0} INTO jobs")
+        return self
+
+    async def run(self, text, key=None, params=None, **options):
+        options = {"namespace": self.namespace, "prefer_inline": True, **options}
+        found = await self.server.run(text, params, idempotency_key=key and f"{self.namespace}-{key}", **options)
+        return found["results"], found["extra"]["stats"]["writes_executed"], found["extra"]["warnings"]
+
+    async def jobs(self):
+        return (await self.run("FOR j IN jobs SORT j._key RETURN j"))[0]
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def server(tmp_path_factory):
+    handler = signal.getsignal(signal.SIGALRM)
+    async with InProcess() as node:
+        await node.go_by_newest_rules()
+        workers = WorkerPool(tmp_path_factory.mktemp("keys"), idle_max=8, keep_bytes_max=1 << 30)
+        made = QueryNode(SimpleNamespace(wires={node.me.node_id: None}, topology=node.topology), node, workers)
+        yield made
+        await made.manager.close(0)
+    signal.signal(signal.SIGALRM, handler)
+
+
+@pytest_asyncio.fixture(params=["colocated", "hashed"], loop_scope="module")
+async def app(server, request):
+    return await App(server).create(request.param)
+
+
+@pytest.mark.parametrize(("placement", "entries_max"), [("colocated", 1), ("hashed", 3)])
+@pytest.mark.parametrize("options", [{}, {"atomic": True}, {"atomic": True, "is_script": True}])
+async def test_a_key_needs_no_worker_and_in_one_shard_no_entry(server, monkeypatch, placement, entries_max, options):
+    app, entries, apply = await App(server).create(placement), [], DataMachine.apply
+    monkeypatch.setattr(DataMachine, "apply", lambda *args: entries.append(args) or apply(*args))
+    for text in (INCREMENT, PATCH, INSERT):
+        await app.run(text, f"first {text}", prefer_inline=False, **options)
+        await app.jobs()  # waits for the intents
+        on_workers, before = server.count("ended"), len(entries)
+
+        await app.run(text, text, prefer_inline=False, **options)
+
+        await app.jobs()
+        assert server.count("ended") == on_workers
+        assert 1 <= len(entries) - before <= entries_max
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        INCREMENT,
+        PATCH,
+        INSERT,
+        TAKE.replace("@n", "0"),
+        "FOR j IN jobs REMOVE j IN jobs RETURN 1 / j.n",
+        "INSERT {_key: 'new'} INTO jobs",
+        "REMOVE 'j1' IN jobs",
+        "LET j = DOCUMENT('jobs/j1') FILTER ASSERT(j.n == 0, 'taken') UPDATE j WITH {n: 1} IN jobs",
+    ],
+)
+async def test_a_retry_that_would_write_elsewhere_or_nothing_or_fail_gets_the_first_result(app, text):
+    first, jobs = await app.run(text, "k"), await app.jobs()
+
+    assert first[1]
+    for options in ({}, {"atomic": True}):
+        assert await app.run(text, "k", **options) == first
+    assert await app.jobs() == jobs
+
+
+async def test_a_request_that_wrote_nothing_or_failed_stays_so(app):
+    await app.run(TAKE, "none", {"n": 1})
+    failure = await refused(app.run("REMOVE 'late' IN jobs", "failed"), ErrorCode.ENTITY_NOT_FOUND)
+    await app.run("INSERT {_key: 'late', n: 1} INTO jobs")
+
+    assert await app.run(TAKE, "none", {"n": 1}) == ([], 0, [])
+    assert (await refused(app.run("REMOVE 'late' IN jobs", "failed"), failure.code)).detail == failure.detail
+    assert len(await app.jobs()) == 9
+
+
+async def test_concurrent_duplicates_write_once(app):
+    results = await asyncio.gather(*[app.run(INSERT, "k") for _ in range(3)])
+
+    assert results == results[:1] * 3
+    assert len(await app.jobs()) == 9
+
+
+async def test_another_request_with_the_key_is_refused(app):
+    await app.run(TAKE, "k", {"n": 0})
+    jobs = await app.jobs()
+
+    for text, params in ((TAKE, {"n": 1}), (PATCH, None), ("RETURN 1", None)):
+        await refused(app.run(text, "k", params), ErrorCode.IDEMPOTENCY_KEY_REUSED)
+    assert await app.jobs() == jobs
+
+
+async def test_a_commit_whose_answer_is_lost_ends_without_a_worker(server, monkeypatch):
+    app = await App(server).create("colocated")
+    transact, on_workers = app.node.shards.transact, server.count("ended")
+
+    async def lose_answer(*args):
+        monkeypatch.undo()
+        await transact(*args)
+        return [outcome_unknown("lost")]
+
+    monkeypatch.setattr(app.node.shards, "transact", lose_answer)
+    rows, _, _ = await app.run(INCREMENT, "k")
+
+    assert app.node.shards.transact == transact
+    assert rows == [[1, (await app.jobs())[0]["_rev"]]]
+    assert server.count("ended") == on_workers
+
+
+async def test_a_namespace_from_before_the_upgrade_keeps_the_records_where_the_previous_release_looks(
+    server, monkeypatch
+):
+    monkeypatch.setattr(server.node.catalog, "colocates_keys", lambda: False)
+    app = await App(server).create("colocated")
+    monkeypatch.undo()
+
+    await app.run(INSERT, "k")
+
+    digest, _, anchor = identity_of(f"{app.namespace}-k", b"")
+    assert app.node.state.get(keys.idempotency(app.node.topology.groups[app.node.gateway.router.owner(anchor)], digest))
+
+
+@pytest.mark.parametrize("text", [INSERT, "INSERT {} INTO jobs RETURN LENGTH(NEW._rev)"])
+async def test_a_statement_that_creates_its_colocated_namespace_writes_once(server, text):
+    app, slot = App(server), next(_numbers) + 1000
+    server.node.catalog.default_slot = lambda: slot
+
+    assert await app.run(text, "k") == await app.run(text, "k")
+    assert len(await app.jobs()) == 1
+
+
+async def test_keys_outlast_conversions_and_moves(server):
+    app, results = await App(server, "app").create("hashed"), {}
+    for step, placement in enumerate(("colocated", "hashed", "colocated")):
+        results[f"k{step}"] = await app.run(INSERT, f"k{step}")
+        await Tenant(app.node).convert(placement)
+        assert {key: await app.run(INSERT, key) for key in results} == results
+
+    results["moved"], namespaces = await app.run(INSERT, "moved"), app.node.gateway.placement
+    source = app.node.topology.groups[namespaces.shard_of(namespaces.slots["app"])]
+    async with moving(app.node) as control:
+        await control.move(source, source % 4 + 1)
+
+    assert {key: await app.run(INSERT, key) for key in results} == results
+    assert len(await app.jobs()) == 12
