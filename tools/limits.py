@@ -95,7 +95,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("regular expression", "query.values.icu:SIZE_MAX", "characters"),
         Limit(
             "writes in parts before a whole query is evaluated again",
-            "query.execution.write_log:LOG_BYTES_MAX",
+            "query.writes.write_log:LOG_BYTES_MAX",
             "bytes",
         ),
         Limit("writes or rows kept under an idempotency key", "query.execution.journal:RECORD_BYTES_MAX", "bytes"),

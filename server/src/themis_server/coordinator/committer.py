@@ -191,6 +191,7 @@ class Committer:
 
     async def last_write(self, request: LastWriteRequest) -> int:
         """Return the digest of a collection's last writes."""
+        self._gateway.require(Feature.TRANSACTION_QUERIES)
         handle = await self.resolve(request.collection, Action.READ)
         return await self._gateway.scanner.last_write(handle.collection.id)
 

@@ -47,16 +47,14 @@ from themis_server.query.engine import QueryExecution
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.direct_write import DirectWrite, NotDirectError
 from themis_server.query.execution.size_checks import NeedsWorker
-from themis_server.query.execution.write_buffer import NotAtomic
-from themis_server.query.execution.writer import Conflict
 from themis_server.query.inline_engine import Evaluation, evaluate
 from themis_server.query.parser.shapes import split_literals
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.scatter.store import LongReadError, ScatterStore, SpeculationLimitError
 from themis_server.query.store import Collection
-from themis_server.query.transactions.recording_store import RestartError
 from themis_server.query.transactions.statement import record_reads
+from themis_server.query.writes.retries import Conflict, NotAtomic, RestartError
 from themis_server.shard.scatter import LocalReader
 from themis_server.storage.engine import EngineError
 from themis_server.worker.api_models import query_extra
@@ -295,7 +293,7 @@ class InlineExecutor:
         try:
             with time_slice.times(_TRANSACTION_SLICES if request.validates_reads else 1):
                 if request.validates_reads:
-                    record_reads(run, store, request.transaction)
+                    record_reads(run, request.transaction)
                 plan, params = self._prepared.bind(request, execution.reads, store, run, last)
                 if not plan.can_inline or (request.validates_reads and plan.writes.allows_phantoms):
                     raise NeedsWorker

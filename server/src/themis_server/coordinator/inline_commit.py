@@ -14,7 +14,6 @@ from typing import Final
 
 import msgspec
 
-from themis_server._generated.urn import uuid_to_bytes
 from themis_server.coordinator.committer import Committer, DocumentCheck
 from themis_server.coordinator.query_record import QueryRecord
 from themis_server.coordinator.request import QueryRequest
@@ -25,7 +24,7 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.retry import is_rejection
-from themis_server.query.commit import Commit, commit_of
+from themis_server.query.commit import Commit
 from themis_server.query.execution.direct_write import DirectWrite
 from themis_server.query.execution.journal import (
     SEED_BITS,
@@ -35,17 +34,16 @@ from themis_server.query.execution.journal import (
     finished_record,
 )
 from themis_server.query.execution.size_checks import NeedsWorker
-from themis_server.query.execution.write_buffer import with_revisions
 from themis_server.query.inline_engine import Evaluation
 from themis_server.query.planner.steps import Modify
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, CommitResult, CommitStatus, Receipt
+from themis_server.query.writes.placeholders import with_revisions
 from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.storage import exact_json
 from themis_server.storage.writes import Write, WriteOp
 
-_OPS: Final = {"put": WriteOp.PUT, "patch": WriteOp.PATCH, "delete": WriteOp.DELETE}
 _CONFLICTS_MAX: Final = 2
 """After this many a worker takes over, which can lock the documents."""
 
@@ -107,18 +105,14 @@ class InlineCommitter:
             value = finished_record(secrets.randbits(SEED_BITS), run.now_ms, recorded)
             self._receipt = Receipt(key, self._fingerprint, value)
         if isinstance(staged, DirectWrite):
-            uuid, name = uuid_to_bytes(staged.key.uuid), staged.key.name if staged.document else ""
-            write = Write(_OPS[staged.op], staged.collection.id, uuid, staged.document, staged.versions, name=name)
-            result = await self._write_directly(staged.collection, write)
+            result = await self._write_directly(staged.collection, staged.write)
             if result is None or result.status not in (CommitStatus.COMMITTED, CommitStatus.REPLAYED):
                 self.allows_direct = False
                 return Uncommitted.EVALUATE_AGAIN
         elif staged is None:
             result = await self._commit(Commit({}, ()))
         else:
-            result = await self._commit(
-                commit_of(staged.collections, staged.operations, is_observed=staged.is_observed, reads=staged.reads)
-            )
+            result = await self._commit(staged.commit)
         if result.status is CommitStatus.COMMITTED:
             return with_revisions(evaluation.json, prefix, result.versions) if prefix else evaluation.json
         self._reads.refresh()

@@ -425,4 +425,4 @@ class InlineStore(msgspec.Struct, eq=False):
 
     gather = collections = points = _needs_worker
     commit = write = back_off = swap_record = lock = unlock = lock_documents = _needs_worker
-    commit_part = extend_time_limit = constraints = requirements = children = last_write = _needs_worker
+    extend_time_limit = constraints = requirements = children = last_write = _needs_worker

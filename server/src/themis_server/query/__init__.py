@@ -18,7 +18,8 @@ the unoptimized one.
     cost/, statistics   cost-based choices among plans, and what they are estimated from
     codegen/            plan -> Python function
     execution/          the operators that generated code calls
-    write_executor      write queries: conflict retries and idempotency
+    writes/             write queries: the write set, commit policies and retries
+    transactions/       the read set, and statements of open transactions
     parts/              write queries that exceed one transaction
     ordering_checks/    fails the writes that misordered numeric strings would cause
     constraints         what they can find out about unique indexes and foreign keys
@@ -27,7 +28,7 @@ the unoptimized one.
     explain             EXPLAIN output and row estimates
     unused_indexes      why a scan does not use an index
     index_advisor       the indexes that a statement lacks
-    store               the data access protocol
+    store               the data access protocol; `writing_store` adds what commit policies need
     run                 per-execution state: store, time, randomness, warnings
     values/             ordering, equality, truthiness and casts
     functions/          built-in functions, one family per file

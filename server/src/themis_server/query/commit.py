@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, Final
 
 import msgspec
 
-from themis_server.query.store import Collection, Operation, Receipt
+from themis_server.query.store import Collection, Receipt
 from themis_server.query.transactions.reads import StatementReads
-from themis_server.storage.writes import Write, WriteOp
-
-_OPS: Final = {"put": WriteOp.PUT, "delete": WriteOp.DELETE, "check": WriteOp.CHECK}
+from themis_server.storage.writes import Write
 
 
 class Commit(msgspec.Struct, frozen=True, array_like=True):
@@ -33,18 +30,3 @@ class Commit(msgspec.Struct, frozen=True, array_like=True):
     is_dry_run: bool = False
     cascades_max: int | None = None
     """Cascades to more documents than this are a conflict."""
-
-
-def commit_of(collections: Sequence[Collection], operations: Sequence[Operation], **options: Any) -> Commit:
-    """Return the commit of some operations."""
-    ids = [one.id if one.id > 0 else -1 - at for at, one in enumerate(collections)]
-    return Commit(
-        dict(zip(ids, collections, strict=True)),
-        [
-            Write(_OPS[one.kind], ids[one.collection], one.uuid, one.document, (one.version,), name=one.name)
-            for one in operations
-        ],
-        [at for at, one in enumerate(operations) if one.is_update],
-        {number: at for at, one in enumerate(operations) for number in one.placeholders},
-        **options,
-    )

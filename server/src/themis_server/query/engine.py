@@ -11,12 +11,11 @@ import msgspec
 
 from themis_server.query.cost.plan_estimates import estimate_scans
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.journal import Journal, describe_request
+from themis_server.query.execution.journal import SEED_BITS, Journal, describe_request
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.explain import ExplainedStep, explain_steps, format_plan, number_steps
 from themis_server.query.index_advisor import IndexSuggestion, suggest_indexes
 from themis_server.query.parameterization import parameterize
-from themis_server.query.parts.executor import Compiler
 from themis_server.query.planner.data_access import AccessPattern, reads_several
 from themis_server.query.planner.steps import Block
 from themis_server.query.planning import CACHED_CHARACTERS_MAX, Plan, Statement, plan_query
@@ -28,12 +27,12 @@ from themis_server.query.scatter.short_reads import may_be_short, short_or_split
 from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.statistics import StatisticsSource
-from themis_server.query.store import Store, WritingStore
+from themis_server.query.store import Store
 from themis_server.query.transactions.execution import validated_rows
-from themis_server.query.transactions.recording_store import Validator
 from themis_server.query.transactions.statement import record_reads, reporting_reads
 from themis_server.query.vector_check import check_searches, checked_rows
-from themis_server.query.write_executor import SEED_BITS, WriteExecutor, replay_result
+from themis_server.query.writes.executor import WriteExecutor, replay_result
+from themis_server.query.writing_store import WritingStore
 
 __all__ = ["Explanation", "QueryExecution", "Statement", "Stats", "execute_query", "explain"]
 
@@ -104,7 +103,7 @@ def execute_query(
     if journal is not None and journal.record.result is not None:
         return QueryExecution(replay_result(journal, run), run, run.stats, changes_data=True)
     if statement.validates_reads:
-        record_reads(run, cast("Validator", store), statement.transaction)
+        record_reads(run, statement.transaction)
     if statement.parameterizes:
         statement = _parameterized(statement, run)
     with reporting_reads(run, statement.transaction):
@@ -127,7 +126,7 @@ def execute_query(
         rows = validated_rows(statement, run, plan, profiler, journal)
     elif changes_data:
         check_searches(run, plan.vector_searches, statement.params)
-        rows = _run_writes(plan, run, compiler, journal, atomic=statement.atomic)
+        rows = WriteExecutor(run, plan, compiler, journal, must_be_atomic=statement.atomic).rows()
     elif plan.vector_searches:
         rows = checked_rows(read, run, plan.vector_searches, statement.params)
     else:
@@ -173,15 +172,9 @@ def _open_journal(statement: Statement, run: Run) -> Journal | None:
     """Return the journal for the statement's idempotency key. Options may differ between retries."""
     if statement.idempotency_key is None:
         return None
-    assert isinstance(run.store, WritingStore)
     request = describe_request(run.store.namespace, statement.text, statement.params)
     seed = run.random.getrandbits(SEED_BITS)
-    return Journal(run.store, statement.idempotency_key, request, seed=seed, now_ms=run.now_ms)
-
-
-def _run_writes(plan: Plan, run: Run, compiler: Compiler, journal: Journal | None, *, atomic: bool) -> Iterator[Any]:
-    assert isinstance(run.store, WritingStore)
-    yield from WriteExecutor(run, run.store, plan, compiler, journal, must_be_atomic=atomic).rows()
+    return Journal(cast("WritingStore", run.store), statement.idempotency_key, request, seed=seed, now_ms=run.now_ms)
 
 
 def explain(

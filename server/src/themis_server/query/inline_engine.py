@@ -7,17 +7,17 @@ from typing import Any
 
 import msgspec
 
-from themis_server.query.atomic_executor import AtomicExecutor, StagedCommit, encode_rows
 from themis_server.query.execution.direct_write import DirectWrite, NotDirectError, staged_writes
 from themis_server.query.execution.size_checks import NeedsWorker
-from themis_server.query.execution.write_buffer import Findings
 from themis_server.query.planner.steps import Modify
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
-from themis_server.query.store import WritingStore
 from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.query.transactions.statement import evaluate_statement
 from themis_server.query.vector_check import check_searches, checked_rows
+from themis_server.query.writes.atomic import AtomicPolicy, StagedCommit, encode_rows
+from themis_server.query.writes.context import WriteContext
+from themis_server.query.writes.tracking_store import begin_evaluation
 
 
 class Evaluation(msgspec.Struct):
@@ -45,7 +45,6 @@ def evaluate(
     encoded: list[bytes] = []
 
     def evaluate_rows() -> list[Any]:
-        run.clear_shared()
         encoded.extend(_encode(plan.program(run, params), rows_max, bytes_max))
         return list(map(msgspec.Raw, encoded))
 
@@ -61,18 +60,18 @@ def evaluate(
         return Evaluation(b",".join(encoded), len(encoded))
     for step in () if plan.writes.computes_with_revisions else plan.block.steps:
         if isinstance(step, Modify) and step.is_direct and admits_direct(step):
-            run.begin_evaluation()
+            if run.recorder is not None:
+                begin_evaluation(run, run.recorder.store, run.recorder, None)
             encoded = _encode(plan.program(run, params), rows_max, bytes_max)
             if run.recorder is not None and run.recorder.reads():
                 raise NotDirectError
             return Evaluation(b",".join(encoded), len(encoded), *staged_writes(run))
-    store: WritingStore = run.store  # type: ignore[assignment]  # checking the protocol costs as much as the query
-    if store.transaction_limits is None or plan.writes.exclusive:
+    if plan.writes.exclusive:
         raise NeedsWorker
+    policy = AtomicPolicy(WriteContext(run, plan.writes), evaluate_rows)
     check_searches(run, plan.vector_searches, params)
-    findings = Findings(run.key_random)
-    commit = AtomicExecutor(run, store, plan.writes, store.transaction_limits, None, findings).stage(evaluate_rows)
-    return Evaluation(b",".join(encoded), len(encoded), commit if commit.operations or commit.reads else None)
+    staged = policy.stage()
+    return Evaluation(staged.rows[1:-1], len(encoded), staged if staged.commit.writes or staged.commit.reads else None)
 
 
 def _encode(rows: Iterable[Any], rows_max: int, room: int) -> list[bytes]:

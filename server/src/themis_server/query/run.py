@@ -16,7 +16,7 @@ from themis_server.query.statistics import Statistics
 from themis_server.query.store import Collection, Store
 
 if TYPE_CHECKING:  # it computes index entries, whose expressions need a `Run`
-    from themis_server.query.transactions.recording_store import RecordingStore
+    from themis_server.query.transactions.read_set import ReadSet
 
 T = TypeVar("T")
 
@@ -62,8 +62,8 @@ class Run(msgspec.Struct, eq=False):
 
     scatter: ScatterStore | None = None
     """The store below any that tracks writes, if it reads by probes."""
-    recorder: RecordingStore | None = None
-    """Set if a commit validates the reads."""
+    recorder: ReadSet | None = None
+    """Set if a commit validates all reads."""
     uncommitted_revision: str = ""
     """In an open transaction, a regular expression for the placeholders of revisions."""
     effects: bytes = b""
@@ -109,13 +109,6 @@ class Run(msgspec.Struct, eq=False):
         other.random, other.stats, other._shared = Random(0), Stats(), {}
         other.fails_on_warning, other.warnings, other.report_change = False, [], _ignore
         return other
-
-    def begin_evaluation(self) -> None:
-        """If reads are recorded, start again with none; raises `RestartError`."""
-        if self.recorder is not None:
-            self.recorder.begin_evaluation()
-            if self.scatter is not None and not self.scatter.is_speculative:
-                self.scatter.cache.invalidate()  # it is older than the reservation, and than the last writes
 
     def estimated_count(self, collection: Collection) -> int:
         """Return the size of a collection for choosing an access path. No result may depend on it."""

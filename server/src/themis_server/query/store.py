@@ -1,4 +1,4 @@
-"""The `Store` protocol, through which the query engine reads and writes data, and its value types.
+"""The `Store` protocol, through which the query engine reads data, and its value types.
 
 The caller supplies the store, so the same plan runs in a node, in a worker process and in a test.
 """
@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from enum import IntEnum
-from typing import Any, Literal, NamedTuple, Protocol, TypeAlias, TypeVar, runtime_checkable
+from typing import Any, NamedTuple, Protocol, TypeAlias, TypeVar
 
 import msgspec
 import numpy as np
@@ -16,7 +16,6 @@ import numpy.typing as npt
 from themis_server.indexes.columnar.packed_references import PackedReferences
 from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
-from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.schema.keys import KeyField
 from themis_server.timeseries.fills import Fill
@@ -29,7 +28,7 @@ class Collection(msgspec.Struct, frozen=True):
     """The catalog entry of a collection, as the query engine needs it."""
 
     id: int
-    """0 if it does not exist yet, and -1 if it has only uncommitted writes. A write creates it, where allowed."""
+    """0 if it does not exist yet, and negative if it has only uncommitted writes. A write creates it, where allowed."""
     name: str
     namespace: str
     model: str
@@ -110,21 +109,6 @@ class TransactionLimits(msgspec.Struct, frozen=True, array_like=True):
     """The largest result row that can be sent."""
 
 
-class Operation(msgspec.Struct, frozen=True, array_like=True):
-    """A write or a check in a transaction. It requires the entity to have `version`; 0: not to exist."""
-
-    collection: int
-    """A position in the transaction's list of collections."""
-    kind: Literal["put", "delete", "check"]
-    uuid: bytes
-    version: int
-    document: bytes = b""
-    name: str = ""
-    is_update: bool = False
-    placeholders: tuple[int, ...] = ()
-    """The numbers that stand for its new version in the documents of other operations."""
-
-
 class Receipt(msgspec.Struct, frozen=True, array_like=True):
     """The record that a commit creates under an idempotency key. If the key has one, nothing is committed."""
 
@@ -146,13 +130,13 @@ class CommitStatus(IntEnum):
 
 
 class CommitResult(msgspec.Struct, frozen=True, array_like=True):
-    """The result of a commit. Operations are given by their positions."""
+    """The result of a commit. Writes are given by their positions."""
 
     status: CommitStatus
     versions: list[int] = []
-    """The new version of each put, and 0 for other operations. After a replay, those of the recorded commit."""
+    """The new version of each put, and 0 for other writes. After a replay, those of the recorded commit."""
     changed: list[int] = []
-    """Some operations whose entities have another version."""
+    """Some writes whose entities have another version."""
     refusals: dict[int, Refusal] = {}
 
 
@@ -468,105 +452,4 @@ class Store(Protocol):
 
     def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:
         """Read points of time series."""
-        ...
-
-
-@runtime_checkable
-class WritingStore(Store, Protocol):
-    """A store that can be written."""
-
-    @property
-    def transaction_limits(self) -> TransactionLimits | None:
-        """None if the store has no transactions, as during an upgrade."""
-        ...
-
-    def commit(
-        self,
-        collections: Sequence[Collection],
-        operations: Sequence[Operation],
-        receipt: Receipt | None,
-        *,
-        is_observed: bool,
-    ) -> CommitResult:
-        """Apply all operations, which are on distinct entities, or none; then release the locks of documents.
-
-        With `is_observed` the documents must have come from `apply_schema`, if their collection has a schema.
-        """
-        ...
-
-    def commit_part(
-        self,
-        collections: Sequence[Collection],
-        operations: Sequence[Operation],
-        *,
-        is_dry_run: bool = False,
-        cascades_max: int | None = None,
-    ) -> CommitResult:
-        """Like an observed `commit`, after which the query goes on. A dry run only tells how it would end.
-
-        Cascades to more than `cascades_max` other documents are a conflict.
-        """
-        ...
-
-    def extend_time_limit(self, writes: int) -> None:
-        """Give the query the time that it has earned by staging more writes."""
-        ...
-
-    def constraints(self, collections: Sequence[Collection]) -> Sequence[Constraints]:
-        """Return the constraints of each collection."""
-        ...
-
-    def requirements(
-        self, collection: Collection, changes: Sequence[tuple[bytes | None, bytes | None]]
-    ) -> Sequence[Requirements]:
-        """Return what constraints require of changes, each given as the JSON before and after."""
-        ...
-
-    def children(self, parents: Sequence[bytes], written: Sequence[int]) -> Iterator[Child]:
-        """Yield the children of documents, which are given by their entity keys.
-
-        Of children that restrict and that neither a cascade nor a write to the `written` collections could remove,
-        some may be left out.
-        """
-        ...
-
-    def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
-        """Validate documents without writing them. Return each with its defaults; empty if it gets none."""
-        ...
-
-    def lock_documents(
-        self, collections: Sequence[Collection], keys: Sequence[tuple[int, bytes]], evaluation_s: float
-    ) -> None:
-        """Try to lock these documents, and no others, for an evaluation of that length; then read the latest data.
-
-        A key is a position in `collections` and a uuid.
-        """
-        ...
-
-    def write(
-        self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
-    ) -> Sequence[WriteOutcome]:
-        """Apply mutations in order; with `atomic`, all or none within each shard.
-
-        With an idempotency `key` they are applied at most once, and a retry returns the same outcomes.
-        """
-        ...
-
-    def back_off(self) -> bool:
-        """Wait after a conflict, then switch to the latest data. Returns False if the deadline is near."""
-        ...
-
-    def swap_record(self, key: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
-        """Compare-and-swap the record of an idempotency key; with `expected` None, only read it.
-
-        Returns the resulting value, empty if there is none. A record with a different fingerprint fails the query.
-        """
-        ...
-
-    def lock(self, collections: Sequence[str]) -> None:
-        """Acquire exclusive query locks on the collections, then switch to the latest data."""
-        ...
-
-    def unlock(self) -> None:
-        """Release the locks. They are also released when the query ends."""
         ...

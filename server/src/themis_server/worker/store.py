@@ -15,7 +15,7 @@ from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.vector_segment import vector_name
-from themis_server.query.commit import commit_of
+from themis_server.query.commit import Commit
 from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting, Target
@@ -28,8 +28,6 @@ from themis_server.query.store import (
     FragmentRows,
     Graph,
     Mutation,
-    Operation,
-    Receipt,
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
@@ -475,35 +473,12 @@ class NodeStore:
             self._backoff.reset(written * self._runtime_per_write_s)
         return outcomes
 
-    def commit(
-        self,
-        collections: Sequence[Collection],
-        operations: Sequence[Operation],
-        receipt: Receipt | None,
-        *,
-        is_observed: bool,
-        reads: StatementReads | None = None,
-    ) -> CommitResult:
+    def commit(self, commit: Commit) -> CommitResult:
         """Commit a transaction."""
-        request = commit_of(collections, operations, receipt=receipt, is_observed=is_observed, reads=reads)
-        return replies.COMMIT_RESULT.decode(self._call(CommitRequest(self._channel.next_number(), request)))
-
-    def commit_part(
-        self,
-        collections: Sequence[Collection],
-        operations: Sequence[Operation],
-        *,
-        is_dry_run: bool = False,
-        cascades_max: int | None = None,
-    ) -> CommitResult:
-        """Commit one of several transactions."""
-        request = commit_of(
-            collections, operations, is_observed=True, is_part=True, is_dry_run=is_dry_run, cascades_max=cascades_max
-        )
-        result = replies.COMMIT_RESULT.decode(self._call(CommitRequest(self._channel.next_number(), request)))
-        if result.status is CommitStatus.COMMITTED and not is_dry_run:
+        result = replies.COMMIT_RESULT.decode(self._call(CommitRequest(self._channel.next_number(), commit)))
+        if commit.is_part and result.status is CommitStatus.COMMITTED and not commit.is_dry_run:
             self.view.reads_one_state = False
-            self._backoff.reset(len(operations) * self._runtime_per_write_s)
+            self._backoff.reset(len(commit.writes) * self._runtime_per_write_s)
         return result
 
     def extend_time_limit(self, writes: int) -> None:

@@ -7,7 +7,7 @@ import pytest
 from server.tests.unit.coordinator.database import Database, is_commit
 from server.tests.unit.gateway.references import RESTRICT, foreign_key
 from server.tests.unit.inprocess import InProcess
-from themis_server.query.transactions import recording_store
+from themis_server.query.transactions import read_set
 from themis_server.query.transactions.reads import READS_MAX
 from themis_server.worker.write_messages import RequirementsRequest
 
@@ -53,7 +53,7 @@ async def test_a_row_is_written_if_the_cause_of_its_violation_goes_first(write, 
 
 @pytest.mark.parametrize("reads_max", [5, READS_MAX])
 async def test_the_first_row_with_a_free_value_and_a_parent_is_written(monkeypatch, reads_max):
-    monkeypatch.setattr(recording_store, "READS_MAX", reads_max)
+    monkeypatch.setattr(read_set, "READS_MAX", reads_max)
     async with InProcess() as node:
         db = Database(node)
         await db.unique("children", "n")

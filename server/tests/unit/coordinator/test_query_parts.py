@@ -15,7 +15,8 @@ from server.tests.unit.query.helpers import tight_space
 from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.query.errors import Number, QueryError, RefusedWriteError, UnsupportedError
-from themis_server.query.parts import compact, staging
+from themis_server.query.parts import compact
+from themis_server.query.writes import records
 from themis_server.worker.channel import RequestError
 from themis_server.worker.messages import Fetch
 from themis_server.worker.write_messages import DocumentLock, RequirementsRequest
@@ -136,8 +137,8 @@ async def test_a_move_loses_no_concurrent_write(text, seed):
     ),
 )
 async def test_parts_give_the_result_of_one_transaction(text, tmp_path, monkeypatch):
-    monkeypatch.setattr(staging, "_BLOCK_BYTES", 200)
-    monkeypatch.setattr(staging, "_MEMORY_SHARE", 4000)
+    monkeypatch.setattr(records, "_BLOCK_BYTES", 200)
+    monkeypatch.setattr(records, "_MEMORY_SHARE", 4000)
     monkeypatch.setattr(compact, "_MEMORY_SHARE", 1 << 15)
     results = []
     for writes_max in (ALL, FEW):

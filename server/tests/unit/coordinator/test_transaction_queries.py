@@ -29,16 +29,13 @@ from themis_server.metadata.access import UserRecord
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
-from themis_server.query.execution import overlay
-from themis_server.query.store import Store, WritingStore
-from themis_server.query.transactions.overlay_store import OverlayStore
-from themis_server.query.transactions.pending import OpenTransaction
+from themis_server.query.store import Store
 from themis_server.query.transactions.reads import READS_MAX, StatementReads
-from themis_server.query.transactions.recording_store import RecordingStore
+from themis_server.query.writes import overlay
+from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.security.rights import Grant, Principal
 from themis_server.shard import lock_queue, snapshot_views
 from themis_server.statemachine.command import WriteOp
-from themis_server.worker.store import NodeStore
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -406,11 +403,8 @@ async def test_what_cannot_be_validated_is_refused_by_name(app, text, name):
     assert name in (await refused(app.tx().query(text), ErrorCode.QUERY_UNSUPPORTED)).detail
 
 
-async def test_both_stores_decide_on_every_method_of_the_protocol():
-    base = NodeStore(None, "app", (), lambda: None)
-    recording = RecordingStore(base, base, None)
-    assert isinstance(OverlayStore(recording, OpenTransaction(0)), WritingStore)
-    assert {name for name in vars(Store) if not name.startswith("_")} <= vars(RecordingStore).keys()
+async def test_the_tracking_store_decides_on_every_method_of_the_protocol():
+    assert {name for name in vars(Store) if not name.startswith("_")} <= vars(TrackingStore).keys()
 
 
 async def test_every_node_reads_a_pinned_snapshot_by_index_until_newer_ones_displace_it(app, monkeypatch):

@@ -23,6 +23,7 @@ from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.ranking import Measure, Ranking, nulls, pages
 from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
+from themis_server.query.commit import Commit
 from themis_server.query.constraints import Constraints
 from themis_server.query.execution.documents import decoder
 from themis_server.query.indexing.extractor import EntryExtractor
@@ -34,8 +35,6 @@ from themis_server.query.store import (
     FragmentRows,
     Graph,
     Mutation,
-    Operation,
-    Receipt,
     Refusal,
     SeriesPoints,
     SeriesQuery,
@@ -51,6 +50,7 @@ from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.schema.keys import KeyField
 from themis_server.storage import values
 from themis_server.storage.keys import entity_prefix
+from themis_server.storage.writes import WriteOp
 from themis_server.worker.columns import MergedColumns
 from themis_server.worker.fulltext import MergedTextIndex
 
@@ -328,60 +328,55 @@ class MemoryStore:
         raise AssertionError("no collection has a schema")
 
     def lock_documents(
-        self, collections: Sequence[Collection], keys: Sequence[tuple[int, bytes]], evaluation_s: float
+        self,
+        collections: Sequence[Collection],
+        keys: Sequence[tuple[int, bytes]],
+        evaluation_s: float,
+        *reserved: object,
     ) -> None:
         """Record the locks; a test's concurrent writers may respect them."""
         self.locked = {uuid for _, uuid in keys}
 
-    def commit(
-        self,
-        collections: Sequence[Collection],
-        operations: Sequence[Operation],
-        receipt: Receipt | None,
-        *,
-        is_observed: bool,
-    ) -> CommitResult:
-        """Apply all operations or none."""
+    def last_write(self, collection: Collection) -> int:
+        """Return a digest of the whole collection."""
+        return hash(tuple(self.stored[collection.name].items()))
+
+    def commit(self, commit: Commit) -> CommitResult:
+        """Apply all writes or none. A dry run only looks for violations. Of ranges, it validates whole collections."""
+        operations, receipt = commit.writes, commit.receipt
+        named = [(commit.collections[one.collection].name, one) for one in operations]
+        if commit.is_dry_run:
+            refusals = self._violations([(name, one.uuid, one.document) for name, one in named])
+            return CommitResult(CommitStatus.REFUSED if refusals else CommitStatus.COMMITTED, refusals=refusals)
         if operations:
             self.before_write()
         self.locked = set()
         if receipt is not None and self.records.get(receipt.key):
             return CommitResult(CommitStatus.REPLAYED, self.versions.get(receipt.key, []))
-        named = [(collections[one.collection].name, one) for one in operations]
+        for read in commit.reads.collections if commit.reads else ():
+            if any(one.digest != self.last_write(self.collection(read.name)) for one in read.ranges if not one.spans):
+                return CommitResult(CommitStatus.CONFLICT)
         found = [self.stored.get(name, {}).get(one.uuid) for name, one in named]
         current = [0 if stored is None else values.version_of(stored) for stored in found]
-        if changed := [at for at, one in enumerate(operations) if one.version != current[at]]:
+        if changed := [at for at, one in enumerate(operations) if not one.accepts(current[at])]:
             return CommitResult(CommitStatus.CONFLICT, changed=changed)
         if refusals := self._violations([(name, one.uuid, one.document) for name, one in named]):
             return CommitResult(CommitStatus.REFUSED, refusals=refusals)
         versions, revisions = [], {}
         for name, one in named:
-            if one.kind == "put":
+            if one.op == WriteOp.PUT:
                 self.create(name, model=self.models.get(name, "document"))
                 self.version += 1
-                revisions.update({b"%d" % placeholder: b"%d" % self.version for placeholder in one.placeholders})
+                own = [number for number, at in commit.placeholders.items() if at == len(versions)]
+                revisions.update({b"%d" % placeholder: b"%d" % self.version for placeholder in own})
                 document = re.sub(rb"8\d{18}", lambda found: revisions.get(found[0], found[0]), one.document)
                 self.stored[name][one.uuid] = values.pack(self.version, document, one.name)
-            elif one.kind == "delete":
+            elif one.op == WriteOp.DELETE:
                 del self.stored[name][one.uuid]
-            versions.append(self.version if one.kind == "put" else 0)
+            versions.append(self.version if one.op == WriteOp.PUT else 0)
         if receipt is not None:
             self.records[receipt.key], self.versions[receipt.key] = receipt.value, versions
         return CommitResult(CommitStatus.COMMITTED, versions)
-
-    def commit_part(
-        self,
-        collections: Sequence[Collection],
-        operations: Sequence[Operation],
-        *,
-        is_dry_run: bool = False,
-        cascades_max: int | None = None,
-    ) -> CommitResult:
-        """Commit, or only look for violations."""
-        if not is_dry_run:
-            return self.commit(collections, operations, None, is_observed=True)
-        refusals = self._violations([(collections[one.collection].name, one.uuid, one.document) for one in operations])
-        return CommitResult(CommitStatus.REFUSED if refusals else CommitStatus.COMMITTED, refusals=refusals)
 
     def extend_time_limit(self, writes: int) -> None:
         """There is no time limit."""

@@ -15,7 +15,7 @@ from server.tests.unit.query.test_write_executor import BOTH_WAYS, KEYED, KEYS, 
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.query.errors import Number, QueryError, RefusedWriteError, UnsupportedError
-from themis_server.query.execution.write_buffer import with_revisions
+from themis_server.query.writes.placeholders import with_revisions
 
 
 def bank(*keys: str, **limits: int) -> MemoryStore:
@@ -116,11 +116,14 @@ def test_a_document_read_by_key_is_unchanged_at_the_commit(other: str) -> None:
     assert rows("RETURN DOCUMENT('c/a').n", store) == [0]
 
 
-def test_too_many_reads_to_check_are_reported() -> None:
-    text = "LET found = DOCUMENT(c, @keys) INSERT {n: LENGTH(found)} INTO log"
-    assert run_query(text, bank(writes_max=12), {"keys": KEYS}).warnings == []
-    told = run_query(text, bank(writes_max=11), {"keys": KEYS})
-    assert (told.warnings, told.execution.stats.writes_in_parts) == ([Number.RESOURCE_LIMIT], False)
+@pytest.mark.parametrize("writes_max", [12, 11, 6, 5])
+@pytest.mark.parametrize("target", ["log", "c"])
+def test_reads_by_key_are_validated_however_many_they_are(writes_max: int, target: str) -> None:
+    store = bank(writes_max=writes_max)
+    before_write(store, 0, "REMOVE 'k3' IN c")
+    text = f"LET found = DOCUMENT(c, @keys) INSERT {{n: LENGTH(found)}} INTO {target} RETURN NEW.n"
+    told = run_query(text, store, {"keys": KEYS})
+    assert (told.rows, told.warnings, told.execution.stats.writes_in_parts) == ([11], [], False)
 
 
 def test_a_conflict_repeats_the_query_with_the_same_random_values() -> None:

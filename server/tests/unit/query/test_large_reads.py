@@ -9,18 +9,19 @@ from pathlib import Path
 import pytest
 
 from server.tests.unit.query.helpers import ample_space, people, run_query
-from themis_server.query.execution import input_progress, read_set
+from themis_server.query.execution import input_progress
 from themis_server.query.parts import compact
 from themis_server.query.spill.space import SpillSpace
+from themis_server.query.writes import seen_versions
 from themis_server.worker.read_progress import ReadProgress
 
 
 def test_a_spilled_read_set_takes_little_memory_and_finds_conflicts(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(read_set, "_RECENT_MAX", 1000)
+    monkeypatch.setattr(seen_versions, "_RECENT_MAX", 1000)
     monkeypatch.setattr(compact, "_DICTIONARY_MAX", 10)
-    read = read_set.ReadSet(SpillSpace(tmp_path, 1 << 18, lambda: 0, lambda *_: None))
+    read = seen_versions.SeenVersions(SpillSpace(tmp_path, 1 << 18, lambda: 0, lambda *_: None))
     uuids, versions = [number.to_bytes(16) for number in range(40_000)], list(range(1 << 50, (1 << 50) + 40_000))
     read.begin_scan()
     tracemalloc.start()

@@ -15,8 +15,9 @@ import pytest
 from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution import journal, read_set, write_log
+from themis_server.query.execution import journal
 from themis_server.query.store import Collection
+from themis_server.query.writes import seen_versions, write_log
 
 RULES = pytest.mark.parametrize("rules", [(), ("-all",)])
 BOTH_WAYS = pytest.mark.parametrize("atomic", [False, True])
@@ -349,8 +350,8 @@ def test_an_upsert_whose_document_is_gone_inserts(search: str, other: str, atomi
 
 
 def test_a_packed_read_set_retains_versions(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(read_set, "_RECENT_MAX", 2)
-    read, uuids = read_set.ReadSet(), [bytes([number]) * 16 for number in range(6)]
+    monkeypatch.setattr(seen_versions, "_RECENT_MAX", 2)
+    read, uuids = seen_versions.SeenVersions(), [bytes([number]) * 16 for number in range(6)]
     for version, uuid in enumerate(uuids[:5], 1):
         read.record_reads([uuid], [version])
     read.record_reads(uuids[:1], [9])

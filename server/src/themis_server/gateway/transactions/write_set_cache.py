@@ -16,8 +16,8 @@ from themis_server.gateway.context import RequestContext
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.pending_writes import PendingWrites, ReplayContext
 from themis_server.lru import LruCache
-from themis_server.query.execution.write_buffer import PREFIXES
 from themis_server.query.transactions.pending import OpenTransaction, parse_write_set_name
+from themis_server.query.writes.placeholders import PREFIXES
 
 T = TypeVar("T")
 

@@ -31,9 +31,5 @@ profiling         rows and time per step
 writer, upsert    write operations
 input_progress    the time that a write earns by collecting its input
 example_index     the hash index of an UPSERT
-tracking_store    the store of a write query, which tracks its reads
-read_set          the versions that a write query has read
-write_log         the writes that it has committed
-remainder         the writes that are left after a conflict
-journal           the replicated record of its idempotency key
+journal           the replicated record of a query's idempotency key
 """

@@ -8,23 +8,24 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from typing import Any, Final, Literal
-from uuid import UUID
+from typing import Final
 
 import msgspec
 
-from themis_server._generated.names import InvalidName, Key, key_of
-from themis_server._generated.urn import uuid_to_bytes
-from themis_server.query.execution.remainder import Row
+from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
+from themis_server.query.errors import QueryError
 from themis_server.query.execution.row_buffer import RowBuffer
-from themis_server.query.execution.tracking_store import TrackingStore
-from themis_server.query.execution.write_buffer import PREFIXES, first_placeholder
-from themis_server.query.execution.writer import Document, Writer, without_system
+from themis_server.query.execution.writer import Writer, random_uuid, target_key, without_system
 from themis_server.query.planner.steps import Modify, ModifyOptions
 from themis_server.query.run import Run
-from themis_server.query.store import Collection, Mutation, WritingStore
+from themis_server.query.store import Collection, Mutation
+from themis_server.query.writes.context import writing_store
+from themis_server.query.writes.pending_write import Document, Row
+from themis_server.query.writes.placeholders import first_placeholder, random_prefix
+from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.schema.keys import InvalidPrimaryKey, row_key
 from themis_server.storage import exact_json
+from themis_server.storage.writes import Write, WriteOp
 
 _ABSENT: Final = (0,)
 _PRESENT: Final = (-1,)
@@ -38,14 +39,10 @@ class NotDirectError(Exception):
 class DirectWrite(msgspec.Struct):
     """A write for the caller to make."""
 
-    op: Literal["put", "patch", "delete"]
     collection: Collection
-    key: Key
-    versions: tuple[int, ...] | None
-    """The precondition (see `statemachine.command.Write`)."""
-    document: bytes = b""
+    write: Write
     prefix: bytes = b""
-    """Of the placeholder for its revision, if the rows may have one (see `write_buffer`)."""
+    """Of the placeholder for its revision, if the rows may have one."""
 
 
 def staged_writes(run: Run) -> list[DirectWrite]:
@@ -54,8 +51,8 @@ def staged_writes(run: Run) -> list[DirectWrite]:
 
 
 def write_document(run: Run, step: Modify, row: Row, *, returns_rows: bool) -> Iterable[Row]:
-    """Write one input row of a `Writer`, and return (old, new). It is direct unless the run tracks its writes."""
-    if isinstance(run.store, TrackingStore):
+    """Write one input row of a `Writer`, and return (old, new). It is direct unless the run has a write set."""
+    if isinstance(run.store, TrackingStore) and run.store.writes is not None:
         writer = Writer(run, step.collection, step.options, returns_rows=returns_rows)
         rows = RowBuffer(run).extend([row])
         if step.kind == "insert":
@@ -65,47 +62,40 @@ def write_document(run: Run, step: Modify, row: Row, *, returns_rows: bool) -> I
         return writer.update(rows, are_distinct=False, replaces=step.kind == "replace")
     try:
         write, document = _prepare(run, step, row)
-    except (InvalidName, InvalidPrimaryKey):
+    except (QueryError, InvalidPrimaryKey):
         raise NotDirectError from None
-    staged_writes(run).append(write)
+    staged_writes(run).append(direct := DirectWrite(step.collection, write))
     run.stats.writes_executed += 1
     if not returns_rows:
         return ()
-    return [(None, None if document is None else _new_document(run, write, document))]
+    return [(None, None if document is None else _new_document(run, direct, document))]
 
 
-def _prepare(run: Run, step: Modify, row: Row) -> tuple[DirectWrite, Document | None]:
+def _prepare(run: Run, step: Modify, row: Row) -> tuple[Write, Document | None]:
     collection, options, target = step.collection, step.options, row[0]
     if step.kind == "remove":
-        return DirectWrite("delete", collection, _key(target), _required_version(row, options)), None
+        return Write(WriteOp.DELETE, collection.id, target_key(target)[0], b"", _required_version(row, options)), None
     if row[-1].__class__ is not dict:
         raise NotDirectError
     document = without_system(row[-1])
+    expect: tuple[int, ...] | None
     if step.kind == "insert":
-        key = _new_key(run, collection, target) if target.get("_key") is None else _key(target)
-        overwrites = options.overwrite == "replace" and options.ignore_revisions
-        return DirectWrite(
-            "put", collection, key, None if overwrites else _ABSENT, exact_json.encode(document)
-        ), document
-    key, versions = _key(target), _required_version(row, options)
-    if step.kind == "replace":
-        return DirectWrite("put", collection, key, versions, exact_json.encode(document)), document
+        uuid, name = _new_key(run, collection, target) if target.get("_key") is None else target_key(target)
+        expect = None if options.overwrite == "replace" and options.ignore_revisions else _ABSENT
+    else:
+        (uuid, name), expect = target_key(target), _required_version(row, options)
+    if step.kind != "update":
+        return Write(WriteOp.PUT, collection.id, uuid, exact_json.encode(document), expect, name=name), document
     if not _is_merge_patch(document, options):
         raise NotDirectError
-    return DirectWrite("patch", collection, key, versions, exact_json.encode(document)), {}
+    return Write(WriteOp.PATCH, collection.id, uuid, exact_json.encode(document), expect, name=name), {}
 
 
-def _key(target: Any) -> Key:
-    key = target.get("_key") if target.__class__ is dict else target
-    if key.__class__ is not str:
-        raise NotDirectError
-    return key_of(key)
-
-
-def _new_key(run: Run, collection: Collection, document: Document) -> Key:
-    if collection.primary_key:
-        return row_key(document, collection.primary_key)
-    return Key(str(UUID(int=run.key_random.getrandbits(128), version=4)), "")
+def _new_key(run: Run, collection: Collection, document: Document) -> tuple[bytes, str]:
+    if not collection.primary_key:
+        return random_uuid(run.key_random.getrandbits(128)), ""
+    uuid, name = row_key(document, collection.primary_key)
+    return uuid_to_bytes(uuid), name
 
 
 def _required_version(row: Row, options: ModifyOptions) -> tuple[int, ...]:
@@ -129,15 +119,17 @@ def _is_merge_patch(change: Document, options: ModifyOptions) -> bool:
     return True
 
 
-def _new_document(run: Run, write: DirectWrite, document: Document) -> Document:
-    collection, (uuid, name) = write.collection, write.key
-    if not name and write.versions != _ABSENT:
+def _new_document(run: Run, direct: DirectWrite, document: Document) -> Document:
+    collection, write = direct.collection, direct.write
+    if not write.name and write.expect != _ABSENT:
         raise NotDirectError  # the document may have a name, which is its `_key`
     if collection.has_schema:
-        store: WritingStore = run.store  # type: ignore[assignment]  # checking the protocol is slow
-        (completed,) = store.apply_schema(collection, [Mutation(uuid_to_bytes(uuid), name, write.document)])
+        (completed,) = writing_store(run).apply_schema(collection, [Mutation(write.uuid, write.name, write.document)])
         if completed:
-            write.document, document = completed, exact_json.decode_object(completed)
-    prefix = run.key_random.choice(PREFIXES)
-    write.prefix, key = b"%d" % prefix, name or uuid
+            direct.write, document = (
+                msgspec.structs.replace(write, document=completed),
+                exact_json.decode_object(completed),
+            )
+    prefix = random_prefix(run.key_random)
+    direct.prefix, key = b"%d" % prefix, write.name or uuid_from_bytes(write.uuid)
     return {"_key": key, "_id": f"{collection.name}/{key}", "_rev": str(first_placeholder(prefix)), **document}

@@ -31,12 +31,12 @@ from themis_server.query.execution.numeric_strings import (
 from themis_server.query.execution.routed_scan import claimed_spellings, routed, routed_spellings, routed_union
 from themis_server.query.execution.scan import Read, scan_pages
 from themis_server.query.execution.size_checks import NeedsWorker, check_value_size
-from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.indexing.extractor import field_value
 from themis_server.query.run import Run
 from themis_server.query.scatter.probes import Selection
 from themis_server.query.store import Collection
 from themis_server.query.values.timestamps import counterpart, other_lengths
+from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.storage import attributes, exact_json
 from themis_server.storage.pages import Pair, paged
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from themis_server.query.store import WritingStore
+from themis_server.query.writing_store import WritingStore
 
 _STEP_ROWS: Final = 1000
 _ROWS_MAX: Final = 50_000_000

@@ -18,8 +18,10 @@ from typing import Any, Final
 
 import msgspec
 
+from themis_server.query.commit import Commit
 from themis_server.query.run import Run, Stats
-from themis_server.query.store import Collection, Mutation, Receipt, Refusal, WritingStore
+from themis_server.query.store import Collection, Mutation, Receipt, Refusal
+from themis_server.query.writing_store import WritingStore
 from themis_server.storage import exact_json
 
 RECORD_BYTES_MAX: Final = 1 << 20
@@ -47,7 +49,7 @@ class Result(msgspec.Struct, frozen=True, array_like=True):
     error: tuple[int, str, int | None] | None = None
     refusal: Refusal | None = None
     placeholder_prefix: bytes = b""
-    """Set if the rows were recorded by a commit, with placeholders for its versions (see `write_buffer`)."""
+    """Set if the rows were recorded by a commit, with placeholders for its versions (see `placeholders`)."""
 
 
 class _Record(msgspec.Struct, frozen=True, array_like=True):
@@ -143,7 +145,7 @@ class Journal:
     def recorded_versions(self) -> list[int]:
         """Return the versions of the commit that finished the journal. They are stored beside the record."""
         receipt = Receipt(self._key, self._fingerprint, self._stored)
-        return self._store.commit((), (), receipt, is_observed=False).versions
+        return self._store.commit(Commit({}, (), receipt=receipt)).versions
 
     def reload(self) -> None:
         """Read the record again."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from functools import lru_cache
 from itertools import chain, compress
 from typing import Any, Final
 
@@ -270,6 +271,13 @@ def uuid_of(key: Any) -> bytes | None:
     if key.__class__ is not str:
         return None
     try:
-        return uuid_to_bytes(key_of(key).uuid)
+        return parse_key(key)[0]
     except InvalidName:
         return None
+
+
+@lru_cache(_KEYS_MAX)
+def parse_key(key: str) -> tuple[bytes, str]:
+    """Return the uuid and the name of a `_key`; raises `InvalidName`. A query often reads a key and then writes it."""
+    uuid, name = key_of(key)
+    return uuid_to_bytes(uuid), name

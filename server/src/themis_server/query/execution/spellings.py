@@ -10,7 +10,6 @@ from typing import Any, Final
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.documents import DocumentReader
-from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.query.values.arrays import distinct
@@ -22,6 +21,7 @@ from themis_server.query.values.canonical import (
     key_as_text,
     key_in,
 )
+from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.schema.keys import KeyField, key_of_values, key_spellings
 
 _VERSION_AT: Final = 14
@@ -98,7 +98,7 @@ def _hashed_texts(run: Run, reference: Conversion, uuids: Sequence[str]) -> list
     guesses = run.scatter.guesses if run.scatter else 0
     texts: dict[str, str] = {}
     if run.recorder is not None and parent.id > 0:  # a name always has the same UUID, so no write conflicts with that
-        texts = _key_texts(run.recorder.fetch_unrecorded, parent, uuids)
+        texts = _key_texts(run.recorder.store.fetch, parent, uuids)
     if unnamed := [uuid for uuid in uuids if texts.get(uuid, uuid) == uuid]:
         texts |= _key_texts(run.store.fetch, parent, unnamed)
     if reference.child and not (run.scatter and run.scatter.guesses > guesses):

@@ -17,21 +17,18 @@ from itertools import islice, product
 from operator import itemgetter
 from typing import Any, Final, NamedTuple
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.indexes.secondary.key_encoding import is_exact_scalar
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.access import attribute
 from themis_server.query.execution.example_index import ExampleIndex, example_key
 from themis_server.query.execution.index_scan import IndexScanner
-from themis_server.query.execution.remainder import Row
 from themis_server.query.execution.row_buffer import RowBuffer
-from themis_server.query.execution.scan import as_stored, scan_collection, uuid_of, uuids_of
+from themis_server.query.execution.scan import as_stored, parse_key, scan_collection, uuid_of, uuids_of
 from themis_server.query.execution.spellings import UnknownSpellingsError, stored_spellings
-from themis_server.query.execution.tracking_store import TrackingStore
-from themis_server.query.execution.write_log import BATCH_MAX
-from themis_server.query.execution.writer import Conflict, Document, PendingWrite, Writer
+from themis_server.query.execution.writer import Writer
 from themis_server.query.indexing.evaluation import evaluator_of
 from themis_server.query.indexing.extractor import field_value
+from themis_server.query.parts.staging import StagingArea
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.planner.upsert_index import UpsertIndex, upsert_index
 from themis_server.query.run import Run
@@ -39,6 +36,11 @@ from themis_server.query.store import Collection, Refusal
 from themis_server.query.values.arrays import distinct
 from themis_server.query.values.canonical import Conversion, Form, converter, key_as_text, key_in
 from themis_server.query.values.casts import to_bool
+from themis_server.query.writes.pending_write import Document, PendingWrite, Row
+from themis_server.query.writes.retries import Conflict
+from themis_server.query.writes.tracking_store import TrackingStore
+from themis_server.query.writes.write_log import BATCH_MAX
+from themis_server.query.writes.write_set import BufferedWrites
 from themis_server.storage.pages import Pair
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -85,7 +87,7 @@ class Upserter(Writer):
         self._index = None if chosen is None else _IndexLookup(run, self.collection, paths, self._forms, chosen)
         self._hash_index: ExampleIndex | None = None
         self._input = RowBuffer(run)
-        self._batch: dict[str, tuple[PendingWrite, _Upsert]] = {}
+        self._batch: dict[bytes, tuple[PendingWrite, _Upsert]] = {}
         self._unwritten: set[Any] = set()
         """The example values of buffered writes, which the secondary index does not have yet."""
         self._taken: dict[int, str] = {}
@@ -115,7 +117,7 @@ class Upserter(Writer):
     def _would_outgrow_memory(self) -> bool:
         """Whether a secondary index would: its entries for staged writes do not spill, unlike the hash index."""
         spill, needed = self.run.spill, len(self._input) * _LIMIT_BYTES_PER_STAGED_ENTRY
-        return self.store.staged is not None and spill is not None and needed > spill.memory_bytes_max
+        return isinstance(self.writes, StagingArea) and spill is not None and needed > spill.memory_bytes_max
 
     def _read_ahead(self, rows: Iterator[Row]) -> Iterator[Row]:
         """Search for many rows in one round. A write may invalidate the results; then fewer are read ahead."""
@@ -155,7 +157,7 @@ class Upserter(Writer):
             if found is None:
                 self._create(row)
             else:
-                self._update_match(found, row)
+                self._update_match(found, "", row)
                 self._unwritten.add(self._example_key(row.search))
 
     def _upsert_indexed(self, index: _IndexLookup, row: _Upsert) -> bool:
@@ -164,7 +166,7 @@ class Upserter(Writer):
         if self._example_key(values) in self._unwritten:
             self._flush()
         found = index.candidates(values)
-        if found is not None and any(uuid_from_bytes(uuid) in self._batch for uuid, _ in found):
+        if found is not None and any(uuid in self._batch for uuid, _ in found):
             self._flush()
             found = index.candidates(values)
         if found is None:
@@ -177,7 +179,7 @@ class Upserter(Writer):
             self._create(row)
             self._unwritten.add(self._example_key(self._values_of(self.require_object(row.document))))
         else:
-            pending = self._update_match(old["_key"], row)
+            pending = self._update_match(*parse_key(old["_key"]), row)
             with suppress(QueryError):  # raised again when the document is written
                 self._unwritten.add(self._example_key(self._values_of(pending.make(old))))
         return True
@@ -190,13 +192,13 @@ class Upserter(Writer):
         if found is None:
             self._create(row)
         else:
-            pending = self._update_match(found["_key"], row)
+            pending = self._update_match(*parse_key(found["_key"]), row)
             pending.precondition = lambda old: old is not None and old["_rev"] == found["_rev"]
 
     # Searching
 
-    def _find_match(self, values: list[Any]) -> str | None:
-        """Return the key of the first document that matches the example."""
+    def _find_match(self, values: list[Any]) -> bytes | None:
+        """Return the uuid of the first document that matches the example."""
         if self._key_at is not None:
             return self._with_key(values, self._key_at)
         if self._hash_index is None:
@@ -206,21 +208,18 @@ class Upserter(Writer):
             with self.store.untracked():
                 for uuid, stored in scan_collection(self.run, self.collection):
                     self._update_hash_index(uuid, self.documents.whole(uuid, stored))
-        found = self._hash_index.first(self._canonical(values))
-        return None if found is None else uuid_from_bytes(found)
+        return self._hash_index.first(self._canonical(values))
 
-    def _with_key(self, values: list[Any], key_at: int) -> str | None:
+    def _with_key(self, values: list[Any], key_at: int) -> bytes | None:
         uuid = uuid_of(self._canonical(values)[key_at])
         if uuid is None:
             return None
-        text = uuid_from_bytes(uuid)
-        if text in self._batch:
+        if uuid in self._batch:
             self._flush()
-        return text if self._matches(self._fetch(uuid), values) else None
+        return uuid if self._matches(self._fetch(uuid), values) else None
 
     def _fetch(self, uuid: bytes) -> Document | None:
-        with self.store.untracked():
-            (stored,) = self.store.fetch(self.collection, [uuid]) if self.collection.id else (None,)
+        (stored,) = self.store.fetch_to_write(self.collection, [uuid]) if self.collection.id else (None,)
         return None if stored is None else self.documents.whole(uuid, stored)
 
     def _matches(self, document: Document | None, values: list[Any]) -> bool:
@@ -264,7 +263,7 @@ class Upserter(Writer):
         pending = self._prepare_insert((document, *row.rest), row.key_bits)
         pending.precondition = lambda old: old is None or self._is_another(old, row)
         self._buffer(pending, row)
-        self._update_hash_index(pending.uuid, self._with_identity(document, pending.key.name or pending.key.uuid))
+        self._update_hash_index(pending.uuid, self._with_identity(document, pending.key))
 
     def _is_another(self, old: Document, row: _Upsert) -> bool:
         """Whether the document that occupies the key to insert is not a match for the row."""
@@ -274,9 +273,9 @@ class Upserter(Writer):
         self._taken[row.number] = old["_rev"]
         return bool(was_searched)
 
-    def _update_match(self, found: str, row: _Upsert) -> PendingWrite:
+    def _update_match(self, uuid: bytes, name: str, row: _Upsert) -> PendingWrite:
         pending = PendingWrite(
-            row.rest, self.key(found), self._updater(row), True, lambda old: self._matches(old, row.search)
+            row.rest, uuid, name, self._updater(row), True, lambda old: self._matches(old, row.search)
         )
         pending.merges = not self._replaces
         pending.inserted = row.document if row.document.__class__ is dict else None
@@ -298,22 +297,22 @@ class Upserter(Writer):
             if old["_rev"] not in changes:
                 if has_written:
                     raise Conflict
-                writes = self.store.writes
+                writes = self.run.stats.writes_executed
                 changes[old["_rev"]] = row.update(old)
-                has_written = self.store.writes > writes
+                has_written = self.run.stats.writes_executed > writes
             return self.apply_change(old, self.require_object(changes[old["_rev"]]), replaces=self._replaces)
 
         return make
 
     def _buffer(self, pending: PendingWrite, row: _Upsert) -> None:
-        if pending.key.uuid in self._batch or len(self._batch) >= BATCH_MAX:
+        if pending.uuid in self._batch or len(self._batch) >= BATCH_MAX:
             self._flush()
         pending.number = row.number
-        self._batch[pending.key.uuid] = pending, row
+        self._batch[pending.uuid] = pending, row
 
     def _retries(self, pending: PendingWrite, refusal: Refusal) -> bool:
         """Search again after a new violation, which a concurrent insert of a match may have caused."""
-        if self.store.uncommitted is not None or self._refusals.get(pending.number) == refusal:
+        if isinstance(self.writes, BufferedWrites) or self._refusals.get(pending.number) == refusal:
             return False
         self._refusals[pending.number] = refusal
         self._hash_index = None

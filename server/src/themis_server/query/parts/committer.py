@@ -10,12 +10,13 @@ from typing import Final, NamedTuple
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import value_at
+from themis_server.query.commit import Commit
 from themis_server.query.constraints import Document, Fields
 from themis_server.query.parts.schedule import Schedule, Unit
 from themis_server.query.parts.sources import SourceRows
 from themis_server.query.parts.staging import UUID_BYTES, StagingArea, decode_document
 from themis_server.query.planner.source_rows import IndivisibleError
-from themis_server.query.store import CommitStatus, Operation, Refusal
+from themis_server.query.store import CommitStatus, Refusal
 from themis_server.storage import values
 
 PART_WRITES_MAX: Final = 2000
@@ -94,7 +95,7 @@ class Committer:
         for unit in units:
             part.sources.extend(unit.sources)
         for first, *_ in self._by_document(units):
-            part.uuids[staged.collection[first]] += staged.writes[first].change.uuid
+            part.uuids[staged.collection[first]] += staged.writes[first].uuid
         return part
 
     def _segment(self, unit: Unit) -> int:
@@ -130,9 +131,7 @@ class Committer:
             # Another writer may have made the document of a later part a child of one that this part removes.
             is_bounded = context.may_cascade_to_own and not units[0].is_large
             cascades_max = self._schedule.cascades(units) if is_bounded else None
-            result = context.store.commit_part(
-                context.collections, self._operations(documents), cascades_max=cascades_max
-            )
+            result = context.store.commit(self._part(documents, cascades_max))
             if result.status is CommitStatus.COMMITTED:
                 self._record(documents, result.versions)
                 return
@@ -165,22 +164,21 @@ class Committer:
             for write in writes:
                 self._context.revisions.versions[self._staged.first_revision + write] = version
 
-    def _operations(self, documents: Sequence[Sequence[int]]) -> list[Operation]:
-        """Return the net writes. That an earlier part has cleared references in a removed document is no conflict."""
+    def _part(self, documents: Sequence[Sequence[int]], cascades_max: int | None) -> Commit:
+        """Return the commit. That an earlier part has cleared references in a removed document is no conflict."""
         staged, cleared = self._staged, self._schedule.cleared
-        operations = list(map(staged.operation, documents))
-        if staged.stores_revisions:
-            operations = list(map(staged.with_revisions, operations, documents))
+        commit = staged.part(documents)
+        records = list(commit.writes)
         for number, collection in enumerate(self._context.collections if cleared else ()):
             found = {
                 at: one for at, (one, *_) in enumerate(documents) if one in cleared and staged.collection[one] == number
             }
-            current = self._context.store.fetch(collection, [operations[at].uuid for at in found]) if found else ()
+            current = self._context.store.fetch(collection, [records[at].uuid for at in found]) if found else ()
             for (at, write), stored in zip(found.items(), current, strict=True):
-                before = staged.writes[write].before
+                before = staged.before(write)
                 if stored and before and _is_only_cleared(_decode(before), _decode(stored), cleared[write]):
-                    operations[at] = replace(operations[at], version=values.version_of(stored))
-        return operations
+                    records[at] = replace(records[at], expect=(values.version_of(stored),))
+        return replace(commit, writes=records, cascades_max=cascades_max)
 
 
 def _decode(stored: bytes) -> Document:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import secrets
 from collections.abc import Iterable, Iterator, Sequence
 from hashlib import blake2b
+from itertools import chain
 from struct import iter_unpack
 from typing import Final, Literal, Self
 
@@ -167,6 +168,11 @@ class UuidMap:
 
     def __len__(self) -> int:
         return len(self._first) + len(self._rest or ())
+
+    @property
+    def values(self) -> Iterable[int]:
+        """The values, in the order in which their uuids were added."""
+        return chain(self._first.values(), () if self._rest is None else self._rest.values)
 
     def get(self, uuid: bytes) -> int:
         """Return the value of a uuid, or `ABSENT`."""

@@ -97,12 +97,12 @@ class Dependencies:
         return ABSENT if number is None else self._staged.latest[number].get(key[4:])
 
     def _before(self, write: int) -> Document | None:
-        stored = self._staged.writes[self._staged.history(write)[0]].before
+        stored = self._staged.before(self._staged.history(write)[0])
         return None if stored is None else decode_document(values.document_of(stored))
 
     def _after(self, write: int) -> Document | None:
         document = self._staged.writes[write].document
-        return None if document is None else decode_document(document)
+        return decode_document(document) if document else None
 
     def _changed(self, collection: int) -> Vector:
         """Return a write for each document whose existence or constrained values may change."""
@@ -133,7 +133,7 @@ class Dependencies:
         for prefix, number in self._numbers.items():
             constraints = context.constraints[number]
             removals = (write for write in changed[number] if constraints.is_parent and not staged.size[write])
-            while roots := {prefix + staged.writes[one].change.uuid: one for one in islice(removals, INSPECTED_MAX)}:
+            while roots := {prefix + staged.writes[one].uuid: one for one in islice(removals, INSPECTED_MAX)}:
                 for level in cascade.levels(roots):
                     for removal in set(level.values()) if cascade.depth > constraints.cascade_depth_max else ():
                         self._mark_large(removal, f"through more than {constraints.cascade_depth_max} levels")
@@ -159,7 +159,7 @@ class Dependencies:
         """Given removed documents, each with the write that causes that, charge that write with their children."""
         context, parents, limits = self._context, iter(level), self._context.limits
         while some := list(islice(parents, INSPECTED_MAX)):
-            for child in context.store.children(some, [one.id for one in context.collections]):
+            for child in context.inspector.children(some, [one.id for one in context.collections]):
                 removal = level[child.parent]
                 self._children_seen += 1
                 context.on_progress(len(self._staged) + self._children_seen)
@@ -222,7 +222,7 @@ class Dependencies:
         pairs = ((write, (projected(before), projected(self._after(write)))) for write, before in changes)
         differing = ((write, pair) for write, pair in pairs if pair[0] != pair[1])
         while attributes and (batch := dict(islice(differing, INSPECTED_MAX))):
-            found = context.store.requirements(context.collections[collection], list(batch.values()))
+            found = context.inspector.requirements(context.collections[collection], list(batch.values()))
             yield from zip(batch, found, strict=True)
 
     def _inspect(self, collection: int, writes: Vector) -> None:
@@ -318,9 +318,9 @@ class Dependencies:
         offenders |= dict(self._earlier_offenders(number, offenders))
         is_new = False
         for write, fields in sorted(offenders.items()):
-            change = staged.writes[write].change
-            document = None if change.document is None else decode_document(change.document)
-            is_new |= context.findings.violations.add(context.collections[number].name, change.uuid, fields, document)
+            uuid, json = staged.writes[write].uuid, staged.submitted(write)
+            document = decode_document(json) if json else None
+            is_new |= context.findings.violations.add(context.collections[number].name, uuid, fields, document)
         return is_new
 
     def _offenders(self, ignoring: Container[int]) -> dict[int, Fields]:

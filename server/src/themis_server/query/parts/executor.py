@@ -1,4 +1,4 @@
-"""Executes a write query in parts: stage all its writes, check them, order them, and commit them.
+"""The commit policy of several transactions: stage all writes, check them, order them, and commit them.
 
 Errors of the query itself, violations of constraints and source rows that are too large all show before the first
 commit. Only conflicts with other writers come later; their source rows are evaluated again, one part at a time.
@@ -14,15 +14,10 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from themis_server.query.atomic_executor import encode_rows, row_too_large
 from themis_server.query.constraint_values import constrained_attributes, signature
 from themis_server.query.constraints import Constraints
 from themis_server.query.errors import Number, QueryError, RefusedWriteError
 from themis_server.query.execution.row_buffer import RowBuffer
-from themis_server.query.execution.tracking_store import ContentionError, TrackingStore
-from themis_server.query.execution.write_buffer import Findings, NotAtomic, WriteId
-from themis_server.query.execution.write_log import WriteLog
-from themis_server.query.execution.writer import Conflict
 from themis_server.query.parts.committer import Committer, PostponedPart
 from themis_server.query.parts.dependencies import Dependencies, Violation
 from themis_server.query.parts.schedule import Schedule
@@ -37,9 +32,13 @@ from themis_server.query.parts.staging import (
 )
 from themis_server.query.planner.source_rows import IndivisibleError, TrackedPlan, track_source_rows
 from themis_server.query.planner.steps import Block, Modify
-from themis_server.query.planner.write_analysis import fans_out, may_set, modifications, only_adds, written_once
-from themis_server.query.run import Run
-from themis_server.query.store import CommitStatus, Operation, Refusal, TransactionLimits, WritingStore
+from themis_server.query.planner.write_analysis import fans_out, may_set, modifications, only_adds
+from themis_server.query.store import CommitStatus, Refusal, TransactionLimits
+from themis_server.query.writes.atomic import encode_rows, row_too_large
+from themis_server.query.writes.context import WriteContext, WriteId
+from themis_server.query.writes.retries import Conflict, NotAtomic, with_retries
+from themis_server.query.writes.tracking_store import begin_evaluation
+from themis_server.query.writing_store import WritingStore
 
 _PROGRESS_STEP: Final = 1000
 _SPILL_AT: Final = 0.15
@@ -80,29 +79,32 @@ class _ResultRows:
         return map(msgspec.Raw, map(self._revisions.resolve, self._rows))
 
 
-class PartsExecutor:
+class StagedPolicy:
     """Stages the writes of one query."""
 
-    def __init__(self, run: Run, store: WritingStore, block: Block, compiler: Compiler, findings: Findings) -> None:
+    def __init__(self, query: WriteContext, block: Block, compiler: Compiler) -> None:
         """`block` is the optimized plan. The store must have transactions."""
-        assert store.transaction_limits is not None
-        self._run = run
-        self._store = store
+        assert query.limits is not None
+        self._query = query
+        self._run = run = query.run
+        self._store = store = query.store
         self._block = block
         self._compiler = compiler
         self._changes = changes = list(modifications(block))
-        self._ignoring = {number for number, change in enumerate(changes) if change.options.ignore_errors}
         self.may_split_rows = any([change.options.split_rows for change in changes])
-        collections = [change.collection for change in changes]
-        constraints = store.constraints(collections)
+        collections = list({change.collection.name: change.collection for change in changes}.values())
+        positions = {collection.name: at for at, collection in enumerate(collections)}
+        self._ignoring = {positions[change.collection.name] for change in changes if change.options.ignore_errors}
+        constraints = list(store.constraints(collections))
         revisions = Revisions(run.key_random.choice(PLACEHOLDER_PREFIXES), run.spill)
         self._context = StagingContext(
             store,
-            store.transaction_limits,
+            run.recorder or store,
+            query.limits,
             collections,
             constraints,
-            _may_cascade_to_own(changes, constraints),
-            findings,
+            _may_cascade_to_own(changes, [constraints[positions[change.collection.name]] for change in changes]),
+            query.findings,
             revisions,
             run.spill,
             _Progress(store).report,
@@ -119,6 +121,10 @@ class PartsExecutor:
         self._sources = None if plan is None else SourceRows(self._run, plan.segments, self._context.findings.key_seed)
         self._rewound = {name: BeforeImages() for name in (() if plan is None else plan.rewound)}
         self._round = 0
+        self._postponed = deque[PostponedPart]()
+        self._lock: Callable[[], None] | None = None
+        self._last_violation = ""
+        self._warnings: tuple[list[tuple[Number, str]], int] = [], 0
         self._executed = self._ignored = 0
 
     # Choosing how to write
@@ -194,7 +200,7 @@ class PartsExecutor:
     def dry_run(self) -> None:
         """Raise the error that the query would end with, and find the rows that `ignoreErrors` must skip."""
         self._begin(None)
-        oversized = self._stage(None, is_dry_run=True).dependencies.oversized
+        oversized = with_retries(self._store, partial(self._stage, is_dry_run=True)).dependencies.oversized
         if oversized is not None:
             raise too_large_for_parts(str(oversized), self._context.limits)
 
@@ -202,21 +208,9 @@ class PartsExecutor:
 
     def _evaluate(self, *, is_dry_run: bool) -> _Evaluation:
         run, context, sources, began_s = self._run, self._context, self._sources, time.monotonic()
-        staged = StagingArea(context, self._rewound, is_dry_run=is_dry_run)
-        log = WriteLog(self._store, None, retains=False, independent=None)
-        names, key_seed = [one.name for one in context.collections], context.findings.key_seed + self._round
-        store = TrackingStore(
-            self._store,
-            names,
-            log,
-            None,
-            staged,
-            violations=context.findings.violations,
-            key_seed=key_seed,
-            spill=run.spill,
-        )
-        store.sources, store.written_once = sources, written_once(self._block)
-        run.store, run.on_key_reads = store, None
+        staged = StagingArea(self._query, context, self._rewound, is_dry_run=is_dry_run)
+        staged.sources, staged.key_seed = sources, context.findings.key_seed + self._round
+        begin_evaluation(run, self._store, run.recorder, staged)
         if sources is not None:
             sources.begin_evaluation()
         try:
@@ -238,32 +232,22 @@ class PartsExecutor:
             raise row_too_large(len(json), limit)
         return json
 
-    def _stage(self, lock: Callable[[], None] | None, *, is_dry_run: bool = False) -> _Evaluation:
-        """Evaluate until no write that may be committed violates a constraint."""
-        last_violation = ""
-        while True:
-            if lock is not None:
-                lock()
-            try:
-                evaluation = self._evaluate(is_dry_run=is_dry_run)
-                if not evaluation.dependencies.record_offenders(self._ignoring):
-                    self._check(evaluation)
-                    return evaluation
-                del evaluation
-            except Conflict:
-                pass
-            except QueryError as error:
-                # Another query may have moved the same source row since it was read, so a violation must recur.
-                is_violation = isinstance(error, RefusedWriteError) or error.number is Number.UNIQUE_CONSTRAINT_VIOLATED
-                if not is_violation or error.detail == last_violation or not self._store.back_off():
-                    raise
-                last_violation = error.detail
-                continue
-            self._back_off()
-
-    def _back_off(self) -> None:
-        if not self._store.back_off():
-            raise ContentionError
+    def _stage(self, *, is_dry_run: bool = False) -> _Evaluation | None:
+        """Evaluate once; None unless it is certain that no write that may be committed violates a constraint."""
+        try:
+            evaluation = self._evaluate(is_dry_run=is_dry_run)
+            if evaluation.dependencies.record_offenders(self._ignoring):
+                return None
+            self._check(evaluation)
+        except QueryError as error:
+            # Another query may have moved the same source row since it was read, so a violation must recur.
+            is_violation = isinstance(error, RefusedWriteError) or error.number is Number.UNIQUE_CONSTRAINT_VIOLATED
+            if not is_violation or error.detail == self._last_violation:
+                raise
+            self._last_violation = error.detail
+            return None
+        self._last_violation = ""
+        return evaluation
 
     def _check(self, evaluation: _Evaluation) -> None:
         """Raise the error of the first violation.
@@ -275,9 +259,7 @@ class PartsExecutor:
             if (number := staged.collection[violation.write]) in self._ignoring:
                 continue
             if self._changes[number].kind == "upsert":
-                value = signature(
-                    decode_document(staged.writes[violation.write].change.document or b""), violation.fields
-                )
+                value = signature(decode_document(staged.submitted(violation.write)), violation.fields)
                 if value not in self._suspects:
                     suspects.add(value)
                     dependencies.blocked.add(violation.write)
@@ -292,7 +274,7 @@ class PartsExecutor:
     def _confirm(self, evaluation: _Evaluation, violation: Violation) -> None:
         """Raise the error that a commit gives for a violation, unless it was predicted wrongly."""
         staged, limits = evaluation.staged, self._context.limits
-        by_first: dict[int, Operation] = {}
+        by_first: dict[int, list[int]] = {}
         size, is_complete = 0, True
         for write in evaluation.dependencies.prerequisites(violation):
             size += staged.size[write]
@@ -300,9 +282,9 @@ class PartsExecutor:
                 is_complete = False
                 break
             history = staged.history(write)
-            by_first.setdefault(history[0], staged.operation(history))
+            by_first.setdefault(history[0], history)
         order = sorted(by_first)
-        result = self._store.commit_part(self._context.collections, [by_first[one] for one in order], is_dry_run=True)
+        result = self._store.commit(staged.part([by_first[one] for one in order], is_dry_run=True))
         if result.status is CommitStatus.CONFLICT:
             raise Conflict
         for at, refusal in result.refusals.items():
@@ -315,37 +297,42 @@ class PartsExecutor:
 
     def _execute(self, plan: TrackedPlan | None, before_commit: Callable[[], None]) -> Iterable[Any]:
         self._begin(plan)
-        run, queue, lock = self._run, deque[PostponedPart](), None
-        warnings = run.warnings[:0], 0
-        while True:
-            evaluation = self._stage(lock)
-            warnings = max(warnings, (run.warnings, run.warning_count), key=lambda pair: pair[1])
-            postponed = self._commit(evaluation, before_commit)
-            if lock is not None:
-                self._store.lock_documents((), (), 0)
-            if postponed is not None and not postponed and not queue:
-                run.stats.writes_executed, run.stats.writes_ignored = self._executed, self._ignored
-                run.warnings, run.warning_count = warnings
-                return _ResultRows(evaluation.rows, self._context.revisions)
-            took_s = evaluation.took_s
-            del evaluation
-            self._back_off()
-            if postponed is None or plan is None or not plan.can_resume:
-                if self.written:
-                    raise diverged()
-                self._begin(plan)
-                continue
-            assert self._sources is not None
-            queue.extendleft(reversed(postponed))
-            part = queue.popleft()
-            while queue and self._context.may_cascade_to_own:  # only staged documents are safe from cascades
-                part.sources.extend(queue.popleft().sources)
-            self._sources.next_round(
-                (one for some in postponed for one in some.sources), part.sources, is_last=not queue
-            )
-            if lock is not None or (self._round and postponed):  # conflicts recur
-                lock = partial(self._store.lock_documents, self._context.collections, part.keys(), took_s)
-            self._round += 1
+        return with_retries(self._store, partial(self._attempt, plan, before_commit))
+
+    def _attempt(self, plan: TrackedPlan | None, before_commit: Callable[[], None]) -> Iterable[Any] | None:
+        """Evaluate the source rows that are due, and commit what can be; return the rows once none is left."""
+        run = self._run
+        if self._lock is not None:
+            self._lock()
+        if (evaluation := self._stage()) is None:
+            return None
+        self._warnings = max(self._warnings, (run.warnings, run.warning_count), key=lambda pair: pair[1])
+        postponed = self._commit(evaluation, before_commit)
+        if self._lock is not None:
+            self._store.lock_documents((), (), 0)
+        if postponed is not None and not postponed and not self._postponed:
+            run.stats.writes_executed, run.stats.writes_ignored = self._executed, self._ignored
+            run.warnings, run.warning_count = self._warnings
+            return _ResultRows(evaluation.rows, self._context.revisions)
+        if postponed is not None and plan is not None and plan.can_resume:
+            self._next_round(postponed, evaluation.took_s)
+        elif self.written:
+            raise diverged()
+        else:
+            self._begin(plan)
+        return None
+
+    def _next_round(self, postponed: list[PostponedPart], took_s: float) -> None:
+        assert self._sources is not None
+        queue = self._postponed
+        queue.extendleft(reversed(postponed))
+        part = queue.popleft()
+        while queue and self._context.may_cascade_to_own:  # only staged documents are safe from cascades
+            part.sources.extend(queue.popleft().sources)
+        self._sources.next_round((one for some in postponed for one in some.sources), part.sources, is_last=not queue)
+        if self._lock is not None or (self._round and postponed):  # conflicts recur
+            self._lock = partial(self._store.lock_documents, self._context.collections, part.keys(), took_s)
+        self._round += 1
 
     def _commit(self, evaluation: _Evaluation, before_commit: Callable[[], None]) -> list[PostponedPart] | None:
         """Commit an evaluation, and return what is left of it; None if it must be repeated entirely."""
@@ -372,10 +359,10 @@ class PartsExecutor:
 
     def _on_refusal(self, staged: StagingArea, write: int, refusal: Refusal) -> None:
         """A violation that was not predicted is due to another writer, unless it recurs."""
-        collection, change = self._context.collections[staged.collection[write]], staged.writes[write].change
-        write_id = (collection.namespace, collection.name, change.uuid), hash(change.document)
+        collection, document = self._context.collections[staged.collection[write]], staged.submitted(write)
+        write_id = collection.name, staged.writes[write].uuid, hash(document)
         if self._refused.get(write_id) == refusal:
-            self._context.findings.refuse(write_id, change.document, refusal, collection)
+            self._context.findings.refuse(write_id, document, refusal, collection)
         self._refused[write_id] = refusal
 
     def _retain_before_images(self, staged: StagingArea, is_postponed: bytearray) -> None:
@@ -387,9 +374,9 @@ class PartsExecutor:
                 first = staged.history(last)[0]
                 write = staged.writes[first]
                 if not is_postponed[staged.source[first]]:
-                    before.retain(write)
+                    before.retain(write, staged.before(first))
                 if is_postponed[staged.source[last]]:
-                    unfinished.append(write.change.uuid)
+                    unfinished.append(write.uuid)
             before.exclude(unfinished)
 
 

@@ -115,12 +115,6 @@ def modifications(node: Node) -> Iterator[Modify]:
     return (found for found in nodes(node) if isinstance(found, Modify))
 
 
-def written_once(block: Block) -> frozenset[str]:
-    """Return the collections in which a plan sends at most one write for each document."""
-    changes = [step for step in block.steps if isinstance(step, Modify)]
-    return frozenset({change.collection.name for change in changes if change.kind not in ("insert", "upsert")})
-
-
 def only_adds(change: Modify) -> bool:
     """Whether an operation leaves all existing documents as they are."""
     return change.kind == "insert" and change.options.overwrite in ("conflict", "ignore")

@@ -8,13 +8,13 @@ from typing import Any, Final
 
 import msgspec
 
-from themis_server.query.atomic_executor import encode_rows
 from themis_server.query.optimizer import RUN_AT_THE_DATA
 from themis_server.query.planner.steps import Block, Gather, IndexOrder, Limit, Scan
 from themis_server.query.planning import Statement, plan_query
 from themis_server.query.run import Run
 from themis_server.query.scatter.store import LongReadError
 from themis_server.query.tree import Node
+from themis_server.query.writes.atomic import encode_rows
 
 _BUFFERED_BYTES_MAX: Final = 1 << 20
 

@@ -32,7 +32,8 @@ from themis_server.query.scatter.probes import (
     Status,
 )
 from themis_server.query.scatter.searches import ClusterSearch
-from themis_server.query.store import Collection, TransactionLimits, WritingStore
+from themis_server.query.store import Collection, TransactionLimits
+from themis_server.query.writing_store import WritingStore
 from themis_server.storage.pages import STEP, Pair, bytes_of, page_capacity, paged
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -145,7 +146,7 @@ class ScatterStore:
         self.constraints, self.requirements, self.children = base.constraints, base.requirements, base.children
         self.extend_time_limit, self.swap_record, self.unlock = base.extend_time_limit, base.swap_record, base.unlock
         anew = self.cache.invalidating
-        self.write, self.commit, self.commit_part = anew(base.write), anew(base.commit), anew(base.commit_part)
+        self.write, self.commit, self.last_write = anew(base.write), anew(base.commit), anew(base.last_write)
         self.back_off, self.lock, self.lock_documents = anew(base.back_off), anew(base.lock), anew(base.lock_documents)
 
     @property

@@ -8,19 +8,19 @@ from typing import Any, Final
 
 import msgspec
 
-from themis_server.query.atomic_executor import decode_rows
 from themis_server.query.errors import RefusedWriteError
 from themis_server.query.execution.journal import Journal
 from themis_server.query.execution.profiling import Profiler
-from themis_server.query.execution.writer import Conflict
 from themis_server.query.planner.steps import Block
 from themis_server.query.planning import Plan, Statement, plan_query
 from themis_server.query.run import Run, Stats
 from themis_server.query.store import Refusal
-from themis_server.query.transactions.recording_store import RestartError
 from themis_server.query.transactions.statement import begin_planning, evaluate_statement, reporting_reads
 from themis_server.query.vector_check import check_searches
-from themis_server.query.write_executor import WriteExecutor, copy_stats
+from themis_server.query.writes.atomic import decode_rows
+from themis_server.query.writes.context import copy_stats
+from themis_server.query.writes.executor import WriteExecutor
+from themis_server.query.writes.retries import Conflict, RestartError
 
 _CONFLICTS_MAX: Final = 3
 """After these the client runs its transaction again, and can then make a reservation."""
@@ -39,16 +39,16 @@ def validated_rows(
                 break
             except RestartError:
                 if plan.writes.exclusive:
-                    recorder.unlock()
+                    recorder.store.unlock()
             except Conflict:
                 conflicts += 1
-                if conflicts == _CONFLICTS_MAX or not recorder.back_off():
+                if conflicts == _CONFLICTS_MAX or not recorder.store.back_off():
                     detail = "documents kept changing while the statement read them; run the transaction again"
                     raise RefusedWriteError(Refusal("transaction_conflict", detail, {})) from None
             copy_stats(run.stats, Stats())
             run.warnings, run.warning_count = [], 0
             run.clear_shared()
-            begin_planning(run, statement.transaction)
+            begin_planning(run)
             plan = plan_query(statement, run)
     yield from rows
 
@@ -59,9 +59,8 @@ def _attempt(
     def compiler(block: Block) -> Callable[[], Iterator[Any]]:
         return partial(plan.compile_variant(block, profiler, run), run, statement.params)
 
-    assert run.recorder is not None
     check_searches(run, plan.vector_searches, statement.params)
     if statement.transaction is None:
-        return list(WriteExecutor(run, run.recorder, plan, compiler, journal, must_be_atomic=True).rows())
+        return list(WriteExecutor(run, plan, compiler, journal, must_be_atomic=True).rows())
     program = compiler(plan.block)
     return decode_rows(evaluate_statement(plan, run, statement.transaction, lambda: list(program())))

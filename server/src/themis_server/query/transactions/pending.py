@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import msgspec
 
-from themis_server.query.execution.overlay import OverlayEntries
 from themis_server.query.transactions.reads import CollectionReads
+from themis_server.query.writes.overlay import OverlayEntries
 
 
 class PendingCollection(msgspec.Struct, array_like=True, frozen=True):

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from operator import itemgetter
 from typing import Final
 
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, IndexSpan, Measure, RangeRead, version_digest
@@ -16,11 +17,12 @@ from themis_server.query.transactions.ordered_reads import OrderedProgress
 from themis_server.query.transactions.reads import CollectionReads
 from themis_server.storage import values
 
-_CONTRADICTORY: Final = 1 << 62
+CONTRADICTORY: Final = 1 << 62
 """For a document that was read in two versions. No document has this one."""
 _BYTES_PER_READ: Final = 4096
 """Validation loads documents, so large ones count several times."""
 _RETAINED_BYTES_MAX: Final = 1 << 20
+_stored: Final = itemgetter(1)
 
 
 @dataclass(eq=False, slots=True)
@@ -38,8 +40,8 @@ class ReadLog:
     """The reads of one collection."""
 
     def __init__(self, collection: Collection) -> None:
-        self._collection = collection
-        self._versions: dict[bytes, int] = {}
+        self.collection = collection
+        self.versions: dict[bytes, int] = {}
         self._in_ranges: set[tuple[bytes, int]] = set()
         self._open: dict[OpenRead, None] = {}
         self.ranges: dict[RangeRead, None] = {}
@@ -50,45 +52,49 @@ class ReadLog:
         """The first documents that were read. Since the commit validates them, a write need not read them again."""
         self._room_bytes = _RETAINED_BYTES_MAX
 
+    @property
+    def is_repeatable(self) -> bool:
+        """Whether `documents` has room for all that was read."""
+        return self._room_bytes > 0
+
     def _retain(self, pairs: Sequence[tuple[bytes, bytes | None]]) -> None:
-        self._room_bytes -= sum([len(stored or b"") for _, stored in pairs])
+        self._room_bytes -= sum(map(len, filter(None, map(_stored, pairs))))
         self.documents.update(pairs if self._room_bytes > 0 else [one for one in pairs if one[0] in self.documents])
 
     def add_version(self, uuid: bytes, version: int) -> None:
         """Record the version of a document; 0 if there is none."""
-        if (uuid, version) not in self._in_ranges and self._versions.setdefault(uuid, version) != version:
-            self._versions[uuid] = _CONTRADICTORY
+        if (uuid, version) not in self._in_ranges and self.versions.setdefault(uuid, version) != version:
+            self.versions[uuid] = CONTRADICTORY
 
-    def add_documents(self, pairs: Sequence[tuple[bytes, bytes | None]]) -> None:
-        """Record reads by key."""
+    def add_documents(self, pairs: Sequence[tuple[bytes, bytes | None]]) -> int:
+        """Record reads by key, and return their cost."""
         self._retain(pairs)
-        known = len(self._versions)
+        known = len(self.versions)
         for uuid, stored in pairs:
             self.add_version(uuid, 0 if stored is None else values.version_of(stored))
-        self.cost += len(self._versions) - known
+        return len(self.versions) - known
 
     def begin(self, spans: tuple[IndexSpan, ...], progress: OrderedProgress | None = None) -> OpenRead:
         """Record the start of a scan."""
         self._open[read := OpenRead(spans, progress, cost=len(spans))] = None
-        self.cost += read.cost
         return read
 
-    def advance(self, read: OpenRead, page: list[tuple[bytes, bytes]]) -> None:
-        """Record the next documents of a scan."""
+    def advance(self, read: OpenRead, page: list[tuple[bytes, bytes]]) -> int:
+        """Record the next documents of a scan, and return their cost."""
         self._retain(page)
         read.found.update([(uuid, values.version_of(stored)) for uuid, stored in page])
         cost = len(page) + sum([len(stored) // _BYTES_PER_READ for _, stored in page])
         read.cost += cost
-        self.cost += cost
         if read.progress is not None:
             read.progress.add(page)
+        return cost
 
-    def end(self, read: OpenRead) -> None:
-        """Record that a scan has delivered all its documents."""
+    def end(self, read: OpenRead) -> int:
+        """Record that a scan has delivered all its documents. Return its cost if it has repeated another, or 0."""
         del self._open[read]
         known = len(self.ranges)
         self._add_range(read, read.spans)
-        self.cost -= read.cost if len(self.ranges) == known else 0
+        return read.cost if len(self.ranges) == known else 0
 
     def _add_range(self, read: OpenRead, spans: tuple[IndexSpan, ...]) -> None:
         progress = read.progress
@@ -101,18 +107,19 @@ class ReadLog:
 
     def reads(self) -> CollectionReads:
         """Return what a commit must validate, if no open scan goes on."""
+        collection, extents = self.collection, {}
         for read in self._open:
+            extents[read.spans] = True
             if read.progress is not None and (spans := read.progress.completed()):
                 self._add_range(read, spans)
             for uuid, version in read.found:
                 self.add_version(uuid, version)
-        collection, extents = self._collection, list(dict.fromkeys([read.spans for read in self._open]))
         return CollectionReads(
             collection.namespace,
             collection.name,
             collection.id,
-            self._versions,
+            self.versions,
             [*self.claims],
             [*self.ranges],
-            extents,
+            [*extents],
         )

@@ -35,6 +35,10 @@ class CollectionReads(msgspec.Struct, array_like=True):
     extents: list[tuple[IndexSpan, ...]] = []
     """The spans of the reads that stopped early. They are not validated, but the next attempt may read further."""
 
+    def __bool__(self) -> bool:
+        """Whether there is anything to validate or to reserve."""
+        return bool(self.versions or self.claims or self.ranges or self.extents or not self.id)
+
 
 class PointsRead(msgspec.Struct, array_like=True, frozen=True):
     """A call of `POINTS()` on a collection, with the `points_digest` of its result."""

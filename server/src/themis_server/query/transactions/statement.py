@@ -9,22 +9,23 @@ from typing import Any, Final, cast
 import msgspec
 
 from themis_server._generated.urn import UrnPrefix, uuid_from_bytes
-from themis_server.query.atomic_executor import AtomicExecutor, StagedCommit, encode_rows
+from themis_server.query.commit import Commit
 from themis_server.query.errors import Number, RefusedWriteError, UnsupportedError
-from themis_server.query.execution.write_buffer import (
-    Findings,
-    NotAtomic,
-    placeholder_pattern,
-    with_revisions,
-)
 from themis_server.query.planner.write_analysis import modifications
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
-from themis_server.query.store import Refusal, WritingStore
-from themis_server.query.transactions.overlay_store import OverlayStore
+from themis_server.query.store import Refusal
+from themis_server.query.transactions.earlier_writes import EarlierWrites
 from themis_server.query.transactions.pending import OpenTransaction, write_set_name
-from themis_server.query.transactions.recording_store import RecordingStore, Validator
+from themis_server.query.transactions.read_set import ReadSet
+from themis_server.query.writes.atomic import AtomicPolicy, StagedCommit, encode_rows
+from themis_server.query.writes.context import WriteContext
+from themis_server.query.writes.placeholders import placeholder_pattern, with_revisions
+from themis_server.query.writes.retries import NotAtomic
+from themis_server.query.writes.tracking_store import TrackingStore, begin_evaluation
+from themis_server.query.writing_store import WritingStore
 from themis_server.storage import values
+from themis_server.storage.writes import WriteOp
 
 _NO_REVISION: Final = 'a document has no _rev until its transaction commits; drop it with UNSET(document, "_rev")'
 _encode: Final = msgspec.json.Encoder().encode
@@ -39,22 +40,20 @@ class FailedStatementError(Exception):
         self.reads = reads
 
 
-def record_reads(run: Run, validator: Validator, transaction: OpenTransaction | None) -> None:
+def record_reads(run: Run, transaction: OpenTransaction | None) -> None:
     """Make a run record its reads, before it is planned. Without a transaction, it is an atomic statement."""
     store = cast("WritingStore", run.store)
     if run.scatter is not None:
         run.scatter.reads_versions = True
-    run.recorder = RecordingStore(store, validator, transaction)
+    run.recorder = ReadSet(store, transaction)
     run.uncommitted_revision = "" if transaction is None else placeholder_pattern(transaction.prefix)
-    begin_planning(run, transaction)
+    begin_planning(run)
 
 
-def begin_planning(run: Run, transaction: OpenTransaction | None) -> None:
+def begin_planning(run: Run) -> None:
     """Give a recording run the store in which its statement is planned."""
     assert run.recorder is not None
-    run.store, run.recorder.is_planning = run.recorder, True
-    if transaction is not None and transaction.collections:
-        run.store = OverlayStore(run.recorder, transaction)
+    run.store, run.recorder.is_planning = TrackingStore(run.recorder.store, run.recorder, None), True
 
 
 @contextmanager
@@ -76,38 +75,32 @@ def evaluate_statement(plan: Plan, run: Run, transaction: OpenTransaction, evalu
     Raises:
         QueryError, RestartError, Conflict: the last if it has read one document in two versions.
     """
-    begin_planning(run, transaction)  # an overlay records what it depends on only once
-    recorder, store, writes = run.recorder, run.store, list[bytes]()
+    recorder, writes = run.recorder, list[bytes]()
     assert recorder is not None
     if plan.writes.collections:
-        staged = _stage(plan, run, transaction.prefix, evaluate)
-        json, writes = staged.rows, _staged_writes(staged)
+        staged = _stage(plan, run, evaluate)
+        json, writes = staged.rows, _staged_writes(staged.commit)
     else:
-        run.begin_evaluation()
+        begin_evaluation(run, recorder.store, recorder, None)
         json = encode_rows(evaluate())
     cached = b""
-    if isinstance(store, OverlayStore):
-        if store.has_shown_uncommitted and plan.writes.computes_with_read_revisions:
+    if (earlier := cast("TrackingStore", run.store).earlier) is not None:
+        if earlier.has_shown_uncommitted and plan.writes.computes_with_read_revisions:
             raise UnsupportedError(_NO_REVISION)
-        writes = [*_defaulted_writes(store, transaction), *writes]
+        writes = [*_defaulted_writes(earlier, transaction), *writes]
         if transaction.cache_key:
-            cached = b'"write_set":%b,' % _encode(write_set_name(transaction.cache_key, store.has_reported_bases))
+            cached = b'"write_set":%b,' % _encode(write_set_name(transaction.cache_key, earlier.has_reported_bases))
     reads = b'"reads":"%b",' % found.token() if (found := recorder.reads()) else b""
     run.effects = b'{%b%b"read_count":%d,"writes":[%b]}' % (reads, cached, recorder.read_count, b",".join(writes))
     return with_revisions(json, b"%d" % transaction.prefix, ())
 
 
-def _stage(plan: Plan, run: Run, prefix: int, evaluate: Callable[[], list[Any]]) -> StagedCommit:
-    store = cast("WritingStore", run.store)
-    limits = store.transaction_limits
-    assert limits is not None
+def _stage(plan: Plan, run: Run, evaluate: Callable[[], list[Any]]) -> StagedCommit:
+    context = WriteContext(run, plan.writes)
     if plan.writes.ignores_errors:
-        _refuse_ignored_constraints(plan, store)
-    findings = Findings(run.key_random)
-    findings.reads_inserted_keys = True
-    writes = plan.writes._replace(is_observed=True)  # by the statements that follow
+        _refuse_ignored_constraints(plan, context.store)
     try:
-        return AtomicExecutor(run, store, writes, limits, None, findings, prefix).stage(evaluate)
+        return AtomicPolicy(context, evaluate).stage()
     except NotAtomic as why:
         if why.number is Number.RESOURCE_LIMIT:
             detail = f"the statement {why.reason}, which a transaction cannot; {why.remedy}"
@@ -127,21 +120,22 @@ def _refuse_ignored_constraints(plan: Plan, store: WritingStore) -> None:
                 )
 
 
-def _defaulted_writes(store: OverlayStore, transaction: OpenTransaction) -> Iterator[bytes]:
+def _defaulted_writes(earlier: EarlierWrites, transaction: OpenTransaction) -> Iterator[bytes]:
     for pending in transaction.collections:
-        store.record_bases(pending, pending.defaulted)
+        earlier.record_bases(pending, pending.defaulted)
         for uuid in sorted(pending.defaulted):
             if (stored := pending.images[uuid]) is not None:
                 prefix = UrnPrefix(pending.model, pending.namespace, pending.name).text
                 yield _write(prefix, uuid, values.document_of(stored), values.name_of(stored), is_update=True)
 
 
-def _staged_writes(staged: StagedCommit) -> list[bytes]:
-    prefixes = [UrnPrefix(one.model, one.namespace, one.name).text for one in staged.collections]
+def _staged_writes(commit: Commit) -> list[bytes]:
+    prefixes = {at: UrnPrefix(one.model, one.namespace, one.name).text for at, one in commit.collections.items()}
+    updates = set(commit.updates)
     return [
-        _write(prefixes[one.collection], one.uuid, one.document, one.name, is_update=one.is_update)
-        for one in staged.operations
-        if one.kind != "check"
+        _write(prefixes[one.collection], one.uuid, one.document, one.name, is_update=at in updates)
+        for at, one in enumerate(commit.writes)
+        if one.op != WriteOp.CHECK
     ]
 
 

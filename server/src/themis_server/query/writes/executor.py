@@ -1,53 +1,38 @@
-"""Executes write queries with optimistic concurrency control.
+"""Executes a query that writes, under the first commit policy that can take it.
 
-Each write is conditional on the document version that the query read (`execution.tracking_store`). A query is one
-transaction if it can be (`atomic_executor`). Otherwise it starts again and writes in parts: staged (`parts`), or
-streamed if its writes do not depend on each other or if it needs their revisions.
-
-After a conflict a streamed query is re-evaluated: for the unwritten documents only (`execution.remainder`), or else
-entirely, without repeating committed writes (`execution.write_log`). With an idempotency key, a retry resumes the
-earlier request in the same way (`execution.journal`).
+A query is one transaction if it can be. Otherwise it starts again and writes in parts: staged, or streamed if its
+writes do not depend on each other or if it needs their revisions.
 """
 
 from __future__ import annotations
 
 import zlib
 from collections.abc import Callable, Iterable, Iterator
-from copy import copy
 from functools import partial
-from random import Random
-from typing import Any, Final, NamedTuple
+from typing import Any
 
-import msgspec
-
-from themis_server.query.atomic_executor import AtomicExecutor, decode_rows, encode_rows
 from themis_server.query.errors import Number, QueryError, RefusedWriteError, ReplayedError, UnsupportedError
 from themis_server.query.execution.input_progress import InputProgress
-from themis_server.query.execution.journal import RECORD_BYTES_MAX, Journal, Result, SupersededError, compress_rows
-from themis_server.query.execution.remainder import Remainder
-from themis_server.query.execution.row_buffer import RowBuffer
-from themis_server.query.execution.tracking_store import ContentionError, TrackingStore
-from themis_server.query.execution.write_buffer import Findings, NotAtomic, with_revisions
-from themis_server.query.execution.write_log import WriteLog
-from themis_server.query.execution.writer import Conflict
-from themis_server.query.parts.executor import SPLIT_ROWS_HINT, Compiler, PartsExecutor
+from themis_server.query.execution.journal import (
+    RECORD_BYTES_MAX,
+    SEED_BITS,
+    Journal,
+    Result,
+    SupersededError,
+    compress_rows,
+)
+from themis_server.query.parts.executor import SPLIT_ROWS_HINT, Compiler, StagedPolicy
 from themis_server.query.planner.steps import Block
 from themis_server.query.planner.write_analysis import fans_out, modifications
 from themis_server.query.planner.write_inputs import overwritten_inputs
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run, Stats
-from themis_server.query.store import WritingStore
-
-SEED_BITS: Final = 63
-
-
-class _Checkpoint(NamedTuple):
-    """The state of a run from which an evaluation resumes."""
-
-    seed: int
-    stats: Stats
-    warnings: list[tuple[Number, str]]
-    warning_count: int
+from themis_server.query.writes.atomic import AtomicPolicy, decode_rows, encode_rows
+from themis_server.query.writes.context import Checkpoint, WriteContext, copy_stats
+from themis_server.query.writes.placeholders import with_revisions
+from themis_server.query.writes.retries import ContentionError, NotAtomic, with_retries
+from themis_server.query.writes.streamed import StreamedPolicy
+from themis_server.query.writes.write_log import WriteLog
 
 
 def replay_result(journal: Journal, run: Run) -> Iterator[Any]:
@@ -78,7 +63,6 @@ class WriteExecutor:
     def __init__(
         self,
         run: Run,
-        store: WritingStore,
         plan: Plan,
         compiler: Compiler,
         journal: Journal | None,
@@ -90,21 +74,19 @@ class WriteExecutor:
         self._not_atomic: NotAtomic | None = None
         """Why the query writes in parts, once that is known."""
         self._run = run
-        self._store = store
+        self._context = WriteContext(run, plan.writes)
+        self._store = store = self._context.store
         self._block = plan.default_block or plan.block
         """The plan for writing in parts, whose source rows are those of the loop that is written first."""
         self._writes = writes = plan.writes
         self._compiler = compiler
         self._program = compiler(plan.block)
-        self._findings = Findings(run.key_random)
-        self._parts: PartsExecutor | None = None
+        self._parts: StagedPolicy | None = None
         self._journal = journal
         independent = None if writes.independent is None else writes.independent.collection
         retains = writes.collections != {independent} or journal is not None
         self._log = WriteLog(store, journal, retains=retains, independent=independent, spill=run.spill)
-        self._seed = run.random.getrandbits(SEED_BITS)
-        self._planning_warnings = list(run.warnings)
-        self._checkpoint: _Checkpoint | None = None
+        self._start = Checkpoint(run.random.getrandbits(SEED_BITS), Stats(), list(run.warnings), len(run.warnings))
 
     def rows(self) -> Iterator[Any]:
         """Apply all writes, then yield the rows, so that abandoning the result cancels no write."""
@@ -128,7 +110,7 @@ class WriteExecutor:
             if journal.is_owned_by_another:
                 self._wait_for_owner(journal)
                 continue
-            self._seed, self._run.now_ms = journal.record.seed, journal.record.now_ms
+            self._start, self._run.now_ms = self._start._replace(seed=journal.record.seed), journal.record.now_ms
             try:
                 return iter(self._execute_and_record(journal))
             except SupersededError:
@@ -180,17 +162,12 @@ class WriteExecutor:
         return rows
 
     def _write_atomically(self) -> list[Any]:
-        run, limits = self._run, self._store.transaction_limits
-        if limits is None:
-            raise NotAtomic(Number.NOT_IMPLEMENTED, "ran before all nodes had release 0.4", "finish the upgrade")
+        policy = AtomicPolicy(self._context, lambda: list(self._evaluate(self._program)))
         self._count_input()
-        executor = AtomicExecutor(run, self._store, self._writes, limits, self._journal, self._findings)
         try:
-            return executor.execute(
-                lambda: list(self._evaluate(self._program)), lambda: self._staging().find_offenders()
-            )
+            return policy.execute(self._journal, lambda: self._staging().find_offenders())
         finally:
-            run.store, run.on_key_reads = self._store, None
+            self._run.store, self._run.on_key_reads = self._store, None
 
     def _count_input(self) -> None:
         """Let the input of the next evaluation earn time, unless it may be that of a runaway join."""
@@ -198,15 +175,14 @@ class WriteExecutor:
             self._run.on_write_input = InputProgress(self._store).report
 
     def _evaluate(self, program: Callable[[], Iterator[Any]]) -> Iterator[Any]:
-        self._restart()
-        self._run.clear_shared()
+        self._start.restore(self._run)
         return program()
 
-    def _staging(self) -> PartsExecutor:
+    def _staging(self) -> StagedPolicy:
         def compiler(block: Block) -> Callable[[], Iterator[Any]]:
             return partial(self._evaluate, self._compiler(block))
 
-        self._parts = self._parts or PartsExecutor(self._run, self._store, self._block, compiler, self._findings)
+        self._parts = self._parts or StagedPolicy(self._context, self._block, compiler)
         return self._parts
 
     def _write_in_parts(self, why: NotAtomic) -> Iterable[Any]:
@@ -233,55 +209,9 @@ class WriteExecutor:
         return self._stream()
 
     def _stream(self) -> Iterable[Any]:
-        run, independent = self._run, self._writes.independent
-        remainder = None if independent is None else Remainder(run, *independent, self._pass_checkpoint)
-        program = self._compiler(self._block)
         self._count_input()
-        self._rewind()
-        while True:
-            store = run.store = TrackingStore(
-                self._store,
-                self._writes.collections,
-                self._log,
-                remainder,
-                violations=self._findings.violations,
-                spill=run.spill,
-            )
-            run.clear_shared()
-            try:
-                rows = RowBuffer(run).extend(program())
-            except Conflict:
-                store.back_off()
-                if remainder is None:
-                    self._rewind()
-                elif not remainder.is_open:  # the conflict is in a later operation
-                    self._log.rewind(remainder.collection)
-                    remainder.repeat()
-                continue
-            self._log.check_replayed()
-            return rows
-
-    def _rewind(self) -> None:
-        self._log.rewind()
-        self._checkpoint = None
-        self._restart()
-
-    def _restart(self) -> None:
-        """Reset the run to its state before the first evaluation."""
-        self._restore(_Checkpoint(self._seed, Stats(), self._planning_warnings, len(self._planning_warnings)))
-
-    def _pass_checkpoint(self) -> None:
-        """Resume from the same state after the independent write, however many attempts it took."""
-        run = self._run
-        if self._checkpoint is None:
-            self._checkpoint = _Checkpoint(self._seed + 1, copy(run.stats), run.warnings, run.warning_count)
-        self._restore(self._checkpoint)
-
-    def _restore(self, checkpoint: _Checkpoint) -> None:
-        run = self._run
-        run.random = Random(checkpoint.seed)
-        run.warnings, run.warning_count = list(checkpoint.warnings), checkpoint.warning_count
-        copy_stats(run.stats, checkpoint.stats)
+        policy = StreamedPolicy(self._context, self._compiler(self._block), self._start, self._log)
+        return with_retries(self._store, policy.attempt)
 
 
 def _json_array(rows: Iterable[Any]) -> Iterator[bytes]:
@@ -289,9 +219,3 @@ def _json_array(rows: Iterable[Any]) -> Iterator[bytes]:
     for number, row in enumerate(rows):
         yield b"," + encode_rows(row) if number else encode_rows(row)
     yield b"]"
-
-
-def copy_stats(stats: Stats, to: Stats) -> None:
-    """Set counters in place, since others refer to them."""
-    for name, value in msgspec.structs.asdict(to).items():
-        setattr(stats, name, value)

@@ -9,12 +9,11 @@ later operation it sees no documents and yields the same rows again.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, Final
+from typing import Final
 
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.run import Run
 
-Row = tuple[Any, ...]
 _UUID_BYTES: Final = 16
 
 

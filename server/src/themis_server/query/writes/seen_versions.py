@@ -1,20 +1,20 @@
-"""The read set of a write query: the version of each document it has read, for conflict detection."""
+"""The versions that a query has seen in a collection that it writes, so that it loses no update."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import Final
 
-from themis_server.query.execution.version_runs import VersionRuns
 from themis_server.query.parts.compact import ABSENT, UuidMap
 from themis_server.query.spill.space import SpillSpace
+from themis_server.query.writes.version_runs import VersionRuns
 
 _AMBIGUOUS: Final = -1
 """In place of a version: several different ones were read."""
 _RECENT_MAX: Final = 1 << 16
 
 
-class ReadSet:
+class SeenVersions:
     """Versions by uuid; 0 says that there was no such document.
 
     A scan reads far more documents than a query writes, so older entries are packed into sorted runs, which spill.
@@ -63,7 +63,7 @@ class ReadSet:
             self._written.put(uuid, version)
 
     def record_write(self, uuid: bytes, version: int, *, is_new: bool) -> None:
-        """Record the query's own write, which is not a conflict."""
+        """Record the query's own committed write, which is not a conflict."""
         if self._is_used:
             self._written.put(uuid, version)
             self._reread.discard(uuid)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left, insort
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from operator import le, lt
 
 import msgspec
@@ -11,7 +11,7 @@ import msgspec
 from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span, Ties
 from themis_server.indexes.secondary.ordered import tie_of
 from themis_server.query.indexing.extractor import EntryExtractor
-from themis_server.storage.pages import Pair
+from themis_server.storage.pages import Pair, paged
 
 _UUID_BYTES = 16
 
@@ -26,23 +26,24 @@ class OverlayEntries(msgspec.Struct, array_like=True, frozen=True):
 class Overlay:
     """The replaced documents of one collection, with their entries in the indexes that the query uses."""
 
+    growth = 0
+    """By how many documents it makes the collection grow."""
+    leading: Iterable[bytes] | None = None
+    """Set if it has before-images: those that a scan yields first, so that a LIMIT selects them again."""
+    has_shown = False
+    """Whether a read has returned one of its documents."""
+
     def __init__(
-        self, namespace: str, images: Mapping[bytes, bytes | None] | None = None, entries: OverlayEntries | None = None
+        self, namespace: str, images: Mapping[bytes, bytes | None], entries: OverlayEntries | None = None
     ) -> None:
-        """The owner of given `images` changes them itself, and calls `reindex` in place of `put`."""
-        self._own: dict[bytes, bytes | None] = {}
-        self.images = self._own if images is None else images
+        """The owner of the `images` calls `reindex` before it changes one."""
+        self.images = images
         """Stored values by uuid; None hides a document."""
         self._namespace = namespace
         self._given = entries
         self._indexes: dict[int, tuple[EntryExtractor, list[bytes]]] = {}
         self._ranks: dict[bytes, int] = {}
         """Once an index is used, the position of each document in `images`, which is its order in a scan."""
-
-    def put(self, uuid: bytes, stored: bytes | None) -> None:
-        """Replace or hide a document."""
-        self.reindex(uuid, stored)
-        self._own[uuid] = stored
 
     @property
     def is_indexed(self) -> bool:
@@ -59,11 +60,48 @@ class Overlay:
             for entry in _entries(extractor, uuid, stored):
                 insort(entries, entry)
 
-    def index_scan(self, index: Index, spans: Sequence[Span]) -> list[Pair]:
-        """Return the documents that have entries in some spans of an index."""
-        return self.in_scan_order({entry[-_UUID_BYTES:] for span in spans for entry in self._in_span(index, span)})
+    def fetch(self, uuids: Iterable[bytes]) -> dict[bytes, bytes | None]:
+        """Return those of some documents that it replaces."""
+        found = {uuid: self.images[uuid] for uuid in uuids if uuid in self.images}
+        self.has_shown |= any(found.values())
+        return found
 
-    def in_scan_order(self, uuids: Iterable[bytes]) -> list[Pair]:
+    # A scan sees the overlay as it was when the scan began. A document stays in its place, and a new one comes last.
+
+    def merge_scan(self, pages: Iterable[Sequence[Pair]]) -> Iterator[Sequence[Pair]]:
+        """Apply the overlay to a scan of the collection."""
+        images = dict(self.images)
+        own = {uuid: stored for uuid, stored in images.items() if stored}
+        return self._merge(pages, own, images.__contains__, self.leading or ())
+
+    def merge_matches(
+        self, indexes: Sequence[Index], ranges: IndexRanges, pages: Iterable[Sequence[Pair]]
+    ) -> Iterator[Sequence[Pair]]:
+        """Apply the overlay to the documents with entries in some spans."""
+        by_number = {index.number: index for index in indexes}
+        entries = [one for number, spans in ranges for span in spans for one in self._in_span(by_number[number], span)]
+        own = dict(self._in_scan_order({entry[-_UUID_BYTES:] for entry in entries}))
+        return self._merge(pages, own, self._replaced_so_far(), () if self.leading is None else list(own))
+
+    def _replaced_so_far(self) -> Callable[[bytes], bool]:
+        ranks, count = self._ranks, len(self._ranks)
+        return lambda uuid: ranks.get(uuid, count) < count
+
+    def _merge(
+        self,
+        pages: Iterable[Sequence[Pair]],
+        own: dict[bytes, bytes],
+        is_replaced: Callable[[bytes], bool],
+        leading: Iterable[bytes],
+    ) -> Iterator[Sequence[Pair]]:
+        self.has_shown |= bool(own)
+        yield from paged([(uuid, own.pop(uuid)) for uuid in leading if uuid in own])
+        for page in pages:
+            if kept := [(uuid, own.pop(uuid, stored)) for uuid, stored in page if uuid in own or not is_replaced(uuid)]:
+                yield kept
+        yield from paged(own.items())
+
+    def _in_scan_order(self, uuids: Iterable[bytes]) -> list[Pair]:
         """Return some documents that an index has found."""
         return [(uuid, stored) for uuid in sorted(uuids, key=self._ranks.__getitem__) if (stored := self.images[uuid])]
 
@@ -102,7 +140,7 @@ class Overlay:
             for index, span, fixed in runs
             for entry in self._in_span(index, span)
         }
-        pending = dict(self.in_scan_order(ties))
+        pending, is_replaced = dict(self._in_scan_order(ties)), self._replaced_so_far()
         queue = sorted(pending, key=ties.__getitem__)[::-1]
         for batch in batches:
             if batch is None:
@@ -112,7 +150,7 @@ class Overlay:
             for uuid, stored in batch:
                 tie = self._tie(runs, order, uuid, stored) if pending and order.descending else (b"", True)
                 last = max(last, tie)
-                if uuid not in self.images:
+                if not is_replaced(uuid):
                     merged.append((uuid, stored))
                 elif uuid in pending and ties[uuid] == tie[0]:
                     merged.append((uuid, pending.pop(uuid)))
@@ -120,7 +158,9 @@ class Overlay:
             while queue and (not order.wanted or is_due(ties[queue[-1]], last[0])):
                 if (uuid := queue.pop()) in pending:
                     merged.append((uuid, pending.pop(uuid)))
+            self.has_shown |= len(pending) < len(ties)
             yield merged
+        self.has_shown |= bool(pending)
         yield list(pending.items())
 
     def _tie(

@@ -14,7 +14,8 @@ from typing import Final, NamedTuple
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.journal import Batch, Journal
 from themis_server.query.spill.space import SpillSpace
-from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus, WritingStore
+from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
+from themis_server.query.writing_store import WritingStore
 
 BATCH_MAX: Final = 1000
 """The maximum number of documents per write batch."""

@@ -1,4 +1,4 @@
-"""The older entries of a read set, as sorted runs of 16 bytes per document. All but the first few are on disk."""
+"""The older entries of `SeenVersions`, as sorted runs of 16 bytes per document. All but the first few are on disk."""
 
 from __future__ import annotations
 

@@ -1,0 +1,162 @@
+"""The write set of one transaction: the net record of each document, in memory and in the order of the commit."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from msgspec.structs import replace
+
+from themis_server.query.commit import Commit
+from themis_server.query.parts.compact import ABSENT
+from themis_server.query.planner.steps import ModifyOptions
+from themis_server.query.store import Collection, Mutation
+from themis_server.query.transactions.read_log import CONTRADICTORY
+from themis_server.query.transactions.read_set import ReadSet
+from themis_server.query.transactions.reads import CollectionReads, StatementReads
+from themis_server.query.writes.context import WriteContext, WriteId
+from themis_server.query.writes.pending_write import PendingWrite
+from themis_server.query.writes.retries import (
+    Conflict,
+    NotAtomic,
+    RestartError,
+    needs_revisions,
+    too_large,
+    too_many_writes,
+)
+from themis_server.query.writes.write_set import BufferedWrites, WrittenCollection
+from themis_server.storage.writes import Write, WriteOp
+
+
+class AtomicWrites(BufferedWrites):
+    """The writes of one evaluation. Adding one raises `NotAtomic` beyond the limits of a transaction."""
+
+    writes: list[Write]
+    changed: Sequence[Write] = ()
+    """Those whose documents the commit has found in another version."""
+
+    def __init__(self, context: WriteContext, prefix: int, reads: ReadSet) -> None:
+        super().__init__(context, prefix)
+        self.writes = []
+        self.rows_max = self.limits.writes_max
+        self._is_open = reads.transaction is not None
+        """Whether further statements follow before the commit."""
+        self.is_observed = self._is_open or context.summary.is_observed
+        self.completed: dict[WriteId, bytes] = {}
+        """For `Findings.completed`."""
+        self._reads = reads
+        self._room_bytes = self.limits.bytes_max
+        self._updates: set[int] = set()
+        self._submitted: dict[int, bytes] = {}
+        """The JSON of each record without its defaults."""
+        self._stored_revisions: dict[int, int] = {}
+
+    def needs_read(self, target: WrittenCollection, insert: PendingWrite, options: ModifyOptions) -> bool:
+        """Whether a taken key is likely, or must be noticed before the commit."""
+        if self.findings.has_conflicted or target.latest.get(insert.uuid) != ABSENT:
+            return True
+        skips = options.ignore_errors or options.overwrite == "ignore"
+        return (self._is_open or (skips and self.is_observed)) and not insert.has_fresh_key
+
+    def _apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> dict[bytes, bytes]:
+        if sum([len(put.document or b"") for put in puts]) > self.limits.bytes_max:
+            raise self._too_many_bytes()
+        earlier = self.findings.completed
+        ids = {put.uuid: (collection.name, put.uuid, hash(put.document)) for put in puts}
+        found = {uuid: earlier[write] for uuid, write in ids.items() if write in earlier}
+        found |= super()._apply_schema(collection, [put for put in puts if put.uuid not in found])
+        self.completed |= {ids[uuid]: document for uuid, document in found.items()}
+        return found
+
+    def _add(self, target: WrittenCollection, pending: PendingWrite, record: Write) -> int:
+        assert pending.record is not None
+        if self.prefix in record.document or self.prefix in record.name.encode():
+            if self._is_open:
+                raise needs_revisions()
+            self._stored_revisions |= {self.first_placeholder + at: at for at in self._held_revisions(target, record)}
+        if (number := target.latest.get(record.uuid)) == ABSENT:
+            if (number := len(self.writes)) == self.rows_max:
+                raise too_many_writes(self.rows_max)
+            target.latest.put(record.uuid, number)
+            self.writes.append(record)
+            if pending.is_update:
+                self._updates.add(number)
+        else:
+            self._room_bytes += len(self.writes[number].document)
+            self.writes[number] = _net(self.writes[number], record)
+            if not pending.is_update:
+                self._updates.discard(number)
+        self._submitted[number] = pending.record.document
+        self._room_bytes -= len(record.document)
+        if self._room_bytes < 0:
+            raise self._too_many_bytes()
+        return number
+
+    def _too_many_bytes(self) -> NotAtomic:
+        return too_large(f"writes more than {self.limits.bytes_max:,} bytes (limits.batch_bytes_max)")
+
+    def write_id(self, number: int) -> WriteId:
+        """Identify the last write that went into a record."""
+        record = self.writes[number]
+        return self.by_number()[record.collection].name, record.uuid, hash(self._submitted[number])
+
+    def other_reads(self) -> StatementReads:
+        """Return the reads that the records do not validate themselves; raises `Conflict` if some cannot be valid."""
+        # The client of an open transaction sends its writes without their versions, and gets all reads separately.
+        reads = StatementReads([]) if self._is_open else self._reads.reads()
+        for one in reads.collections:
+            target = self.collections.get((one.namespace, one.name))
+            if target is None and CONTRADICTORY not in one.versions.values():
+                continue
+            target = target or self.target(self._reads.logs[one.id].collection)
+            versions, one.versions = one.versions, {}
+            for uuid, version in versions.items():
+                if (number := target.latest.get(uuid)) == ABSENT and version != CONTRADICTORY:
+                    one.versions[uuid] = version
+                elif number == ABSENT or self.writes[number].expect != (version,):
+                    self.stale[target.position, uuid] = []
+        if self.stale:
+            raise Conflict
+        return reads
+
+    def commit(self) -> Commit:
+        """Return the commit of the evaluation; raises `Conflict` or `RestartError` if there must be another."""
+        reads, writes = self.other_reads(), self.writes
+        if not self._reads.is_serializable:
+            if not writes:
+                return Commit({}, ())
+            writes = writes + self._checks(reads.collections)
+        reads.collections[:] = filter(None, reads.collections)
+        # A document that was removed again has no version to store.
+        if self._stored_revisions and not all([writes[at].document for at in self._stored_revisions.values()]):
+            raise needs_revisions()
+        updates = sorted(self._updates)
+        return Commit(
+            self.by_number(), writes, updates, self._stored_revisions, reads or None, is_observed=self.is_observed
+        )
+
+    def _checks(self, collections: list[CollectionReads]) -> list[Write]:
+        """Take the reads by key out of a read set, since the commit tells which of its checks have failed."""
+        checks: list[Write] = []
+        for one in sorted([one for one in collections if one.versions], key=lambda one: len(one.versions)):
+            collection, versions, one.versions = self._reads.logs[one.id].collection, one.versions, {}
+            if len(checks) + len(versions) > self.rows_max:
+                self._reads.escalate(collection)
+            number = self.target(collection).number
+            checks += [Write(WriteOp.CHECK, number, uuid, b"", (version,)) for uuid, version in versions.items()]
+        if self._reads.needs_restart:
+            raise RestartError
+        return checks
+
+    def contended(self, *, with_reads: bool) -> list[tuple[int, bytes]]:
+        """Return the documents that were written or have changed, as `lock_documents` takes them."""
+        positions = {target.number: target.position for target in self.collections.values()}
+        keys = [(positions[record.collection], record.uuid) for record in (*self.writes, *self.changed)]
+        for log in self._reads.logs.values() if with_reads else ():
+            keys += [(self.target(log.collection).position, uuid) for uuid in log.versions]
+        return list(dict.fromkeys([*keys, *self.stale]))
+
+
+def _net(first: Write, second: Write) -> Write:
+    """Combine two writes of a document. Removing a new one leaves the check that there was none."""
+    is_void = second.op == WriteOp.DELETE and first.expect == (0,)
+    return replace(second, op=WriteOp.CHECK if is_void else second.op, expect=first.expect)

@@ -1,0 +1,129 @@
+"""The commit policy that sends each batch as it is written, and so needs neither memory nor disk for its writes.
+
+After a conflict the query is evaluated again: for the unwritten documents only (`remainder`), or else entirely,
+without repeating committed writes (`write_log`). With an idempotency key, a retry resumes an earlier request likewise.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from copy import copy
+from typing import Any, Final
+
+from themis_server.query.execution.row_buffer import RowBuffer
+from themis_server.query.planner.steps import ModifyOptions
+from themis_server.query.store import Collection, WriteOutcome, WriteStatus
+from themis_server.query.writes.context import Checkpoint, WriteContext
+from themis_server.query.writes.overlay import Overlay
+from themis_server.query.writes.pending_write import Document, PendingWrite
+from themis_server.query.writes.remainder import Remainder
+from themis_server.query.writes.retries import Conflict
+from themis_server.query.writes.tracking_store import begin_evaluation
+from themis_server.query.writes.write_log import BATCH_MAX, WriteLog
+from themis_server.query.writes.write_set import WriteSet, WrittenCollection
+from themis_server.storage import exact_json
+from themis_server.storage.writes import Write, WriteOp
+
+_ATOMIC_TRIES: Final = 32
+"""After this many conflicts a batch is no longer written atomically, or one hot document would block the rest forever.
+The remainder of several batches is non-atomic at once, since its grouping is arbitrary anyway.
+"""
+_POSTPONED_MAX: Final = 10 * BATCH_MAX
+"""Likewise after this many postponed documents, which are held in memory: one conflict postpones a shard's batch."""
+
+
+class StreamedWrites(WriteSet):
+    """The write set of one evaluation. Its overlays are the before-images of what the log has yet to replay."""
+
+    def __init__(self, context: WriteContext, log: WriteLog, remainder: Remainder | None) -> None:
+        super().__init__(context)
+        self.remainder = remainder
+        self.before_images_room = log.room
+        self._log = log
+        for name in self.names:
+            self._rewind(name)
+
+    def _remainder_of(self, name: str) -> Remainder | None:
+        return self.remainder if self.remainder is not None and self.remainder.collection == name else None
+
+    def _rewind(self, name: str) -> None:
+        self.overlays.pop(name, None)
+        if ahead := self._log.unreplayed(name):
+            before = {uuid: writes[0].before for uuid, writes in ahead.items()}
+            removed = [uuid for uuid, writes in ahead.items() if writes[-1].change.document is None]
+            overlay = self.overlays[name] = Overlay(self.store.namespace, before)
+            overlay.growth = len(removed) - list(before.values()).count(None)
+            # Removed documents have no position in a scan.
+            overlay.leading = before if (remainder := self._remainder_of(name)) and remainder.has_limit else removed
+
+    def earlier_uuid(self, target: WrittenCollection, document: Document) -> bytes | None:
+        """Return the key under which an earlier evaluation has inserted such a document."""
+        name = target.collection.name
+        return self._log.generated_uuid(name, exact_json.encode(document)) if self._log.unreplayed(name) else None
+
+    def mark_stale(self, target: WrittenCollection, first: PendingWrite) -> None:
+        """Give the write an unsatisfiable precondition, which also aborts the rest of its atomic batch."""
+        if self._remainder_of(target.collection.name) is None:
+            raise Conflict
+        first.record = Write(WriteOp.DELETE, target.number, first.uuid, b"", ())
+
+    def write(
+        self, target: WrittenCollection, collection: Collection, batch: Sequence[PendingWrite], options: ModifyOptions
+    ) -> Sequence[WriteOutcome]:
+        """Commit the records that an earlier evaluation has not."""
+        changes, tries = [pending.mutation() for pending in batch], batch[0].conflicts
+        if not any([change.versions for change in changes]):
+            return [WriteOutcome(WriteStatus.CONFLICT, 0)] * len(batch)
+        if (remainder := self._remainder_of(collection.name)) is not None:
+            is_large = remainder.rows > BATCH_MAX or remainder.postponed > _POSTPONED_MAX
+            tries = _ATOMIC_TRIES if is_large else remainder.conflicts
+        atomic = not options.ignore_errors and tries < _ATOMIC_TRIES
+        outcomes = self._log.write(collection, changes, [pending.stored for pending in batch], atomic=atomic)
+        self.before_images_room = self._log.room
+        self._rewind(collection.name)
+        # An operation with a remainder writes no document twice.
+        if remainder is None and (seen := self.seen.get(collection.name)):
+            for change, outcome in zip(changes, outcomes, strict=True):
+                if outcome.status is WriteStatus.WRITTEN:
+                    version = 0 if change.document is None else outcome.version
+                    seen.record_write(change.uuid, version, is_new=change.versions == (0,))
+        return outcomes
+
+
+class StreamedPolicy:
+    """Commits one query."""
+
+    def __init__(
+        self, context: WriteContext, program: Callable[[], Iterator[Any]], start: Checkpoint, log: WriteLog
+    ) -> None:
+        self._context = context
+        self._log = log
+        self._program = program
+        self._start = start
+        independent = context.summary.independent
+        self._remainder = None if independent is None else Remainder(context.run, *independent, self._pass_checkpoint)
+        self._checkpoint: Checkpoint | None = None
+        self._is_retry = False
+
+    def attempt(self) -> Iterable[Any]:
+        """Evaluate the query, and return its rows; raises `Conflict`."""
+        context, log, remainder = self._context, self._log, self._remainder
+        if remainder is None or not self._is_retry:
+            log.rewind()
+            self._start.restore(context.run)
+        elif not remainder.is_open:  # the conflict was in a later operation
+            log.rewind(remainder.collection)
+            remainder.repeat()
+        self._is_retry = True
+        writes = StreamedWrites(context, log, remainder)
+        begin_evaluation(context.run, context.store, None, writes)
+        rows = RowBuffer(context.run).extend(self._program())
+        log.check_replayed()
+        return rows
+
+    def _pass_checkpoint(self) -> None:
+        """Resume from the same state after the independent write, however many attempts it took."""
+        run = self._context.run
+        if self._checkpoint is None:
+            self._checkpoint = Checkpoint(self._start.seed + 1, copy(run.stats), run.warnings, run.warning_count)
+        self._checkpoint.restore(run)

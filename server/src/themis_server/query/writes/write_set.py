@@ -1,0 +1,261 @@
+"""The writes of one evaluation of a query, which its later reads see.
+
+A record is conditional on the version that it replaces, and goes to the commit as it is. Each commit policy extends
+the write set by how it keeps a record: in memory, on disk with its lineage, or not at all because it is sent at once.
+"""
+
+from __future__ import annotations
+
+import sys
+from abc import ABC, abstractmethod
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
+from random import Random
+from typing import Final
+
+import msgspec
+from msgspec.structs import replace
+
+from themis_server.query.constraint_values import constrained_values
+from themis_server.query.constraints import Constraints
+from themis_server.query.parts.compact import ABSENT, UuidMap
+from themis_server.query.parts.sources import SourceRows
+from themis_server.query.planner.steps import ModifyOptions
+from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
+from themis_server.query.writes.context import WriteContext
+from themis_server.query.writes.overlay import Overlay
+from themis_server.query.writes.pending_write import Document, PendingWrite
+from themis_server.query.writes.placeholders import first_placeholder, numbers_in
+from themis_server.query.writes.records import Records
+from themis_server.query.writes.remainder import Remainder
+from themis_server.query.writes.retries import needs_revisions
+from themis_server.query.writes.seen_versions import SeenVersions
+from themis_server.storage import values
+from themis_server.storage.writes import Write
+
+_SEED_BITS: Final = 160
+
+
+class WrittenCollection(msgspec.Struct):
+    """A collection of a write set."""
+
+    collection: Collection
+    position: int
+    number: int
+    """Its `Write.collection`: the id, or a negative number if it does not exist yet."""
+    latest: UuidMap
+    """The number of each document's last record."""
+    constraints: Constraints | None = None
+    key_random: Random | None = None
+
+
+class _Images(Mapping[bytes, bytes | None]):
+    """The stored values that a collection's written documents will have."""
+
+    def __init__(self, records: list[Write] | Records[Write], latest: UuidMap, first_placeholder: int) -> None:
+        self._records = records
+        self._latest = latest
+        self._first_placeholder = first_placeholder
+
+    def __len__(self) -> int:
+        return len(self._latest)
+
+    def __iter__(self) -> Iterator[bytes]:
+        return (self._records[number].uuid for number in self._latest.values)
+
+    def __contains__(self, uuid: object) -> bool:
+        return isinstance(uuid, bytes) and self._latest.get(uuid) != ABSENT
+
+    def __getitem__(self, uuid: bytes) -> bytes | None:
+        if (number := self._latest.get(uuid)) == ABSENT:
+            raise KeyError(uuid)
+        return _image(self._records[number], self._first_placeholder + number)
+
+
+def _image(record: Write, version: int) -> bytes | None:
+    return values.pack(version, record.document, record.name) if record.document else None
+
+
+class WriteSet(ABC):
+    """What the write sets of all commit policies share: the collections, and what is known of their documents."""
+
+    rows_max = sys.maxsize
+    """With more documents in one operation, the evaluation is certain not to commit."""
+    before_images_room: float = 0
+    """For how many bytes of the replaced documents it has a use."""
+    keeps_steps = False
+    """Whether it needs the effect of each row on a document, and not only their net effect."""
+    remainder: Remainder | None = None
+    sources: SourceRows | None = None
+    """Set if the plan tracks its source rows."""
+
+    def __init__(self, context: WriteContext) -> None:
+        run, store, limits = context.run, context.store, context.limits
+        self.store = store
+        self.fetch = store.fetch
+        """Reads the committed documents of a written collection."""
+        self.names = context.summary.collections
+        """Of the collections that the plan writes."""
+        self.findings = context.findings
+        self.document_bytes_max = sys.maxsize if limits is None else limits.document_bytes_max
+        self.collections: dict[tuple[str, str], WrittenCollection] = {}
+        """By namespace and name."""
+        self.overlays: dict[str, Overlay] = {}
+        """The documents that the query sees in place of the stored ones, by the name of their collection."""
+        self.seen = defaultdict[str, SeenVersions](partial(SeenVersions, run.spill))
+        self._run = run
+
+    def target(self, collection: Collection) -> WrittenCollection:
+        """Return the entry of a collection, which is added if necessary."""
+        if (found := self.collections.get(name := (collection.namespace, collection.name))) is None:
+            position = len(self.collections)
+            number = collection.id if collection.id > 0 else -1 - position
+            found = self.collections[name] = WrittenCollection(collection, position, number, UuidMap(self._run.spill))
+        return found
+
+    def begin_operation(self, collection: Collection) -> WrittenCollection:
+        """Return the entry of a collection that is about to be written."""
+        return self.target(collection)
+
+    def key_bits(self, target: WrittenCollection) -> int:
+        """Return the random bits of a new key."""
+        return self._run.key_random.getrandbits(128)
+
+    def earlier_uuid(self, target: WrittenCollection, document: Document) -> bytes | None:
+        """Return the key that an earlier evaluation has generated for such a document, and committed."""
+        return None
+
+    def needs_read(self, target: WrittenCollection, insert: PendingWrite, options: ModifyOptions) -> bool:
+        """Whether to look up the key of an insert, instead of leaving it to the commit to find it taken."""
+        return insert.conflicts > 0
+
+    def outdated(self, target: WrittenCollection, batch: Sequence[PendingWrite]) -> set[bytes]:
+        """Return the documents of which the query has read another version than the one that they replace."""
+        if (seen := self.seen.get(target.collection.name)) is None:
+            return set()
+        changed = seen.outdated([one.uuid for one in batch], [one.version for one in batch])
+        return {uuid for uuid in changed if target.latest.get(uuid) == ABSENT}
+
+    def record_skipped(self, pending: PendingWrite) -> None:
+        """Record that the options of its operation have skipped a row."""
+        self._run.stats.writes_ignored += 1
+
+    def record_duplicate(self, target: WrittenCollection, uuid: bytes, document: Document) -> None:
+        """Record what a row would have inserted if its document did not exist."""
+        return
+
+    @abstractmethod
+    def mark_stale(self, target: WrittenCollection, first: PendingWrite) -> None:
+        """Record that a document is `outdated`; may raise `Conflict`."""
+
+    @abstractmethod
+    def write(
+        self, target: WrittenCollection, collection: Collection, batch: Sequence[PendingWrite], options: ModifyOptions
+    ) -> Sequence[WriteOutcome]:
+        """Add the records of distinct documents; raises `NotAtomic`."""
+
+
+class BufferedWrites(WriteSet):
+    """A write set that holds its records until the evaluation has ended."""
+
+    writes: list[Write] | Records[Write]
+    is_observed = True
+    """Whether the rest of the query may see the effect of a write, and so needs the defaults of schemas."""
+
+    def __init__(self, context: WriteContext, prefix: int) -> None:
+        """`prefix` is that of the placeholders."""
+        super().__init__(context)
+        assert context.limits is not None
+        self.limits = context.limits
+        self.prefix = b"%d" % prefix
+        self.first_placeholder = first_placeholder(prefix)
+        self.key_seed = context.findings.key_seed
+        self.stale: dict[tuple[int, bytes], list[int]] = {}
+        """The source rows of each (position of the collection, uuid) that has changed since it was read."""
+        self._ranks: dict[int, int] = {}
+        """The order in which the collections were first written, by their number."""
+
+    def key_bits(self, target: WrittenCollection) -> int:
+        """Return the same bits in each evaluation, so that the findings apply to the same documents."""
+        if target.key_random is None:
+            target.key_random = Random(int.from_bytes(target.collection.name.encode()) << _SEED_BITS | self.key_seed)
+        return target.key_random.getrandbits(128)
+
+    def source_of(self, pending: PendingWrite) -> int:
+        """Return the source row of a write, which leads its row if the plan tracks them."""
+        return ABSENT if self.sources is None else pending.row[0]
+
+    def mark_stale(self, target: WrittenCollection, first: PendingWrite) -> None:
+        """The evaluation goes on, to find all documents that the next one should lock."""
+        self.stale.setdefault((target.position, first.uuid), []).extend(map(self.source_of, (first, *first.following)))
+
+    def write(
+        self, target: WrittenCollection, collection: Collection, batch: Sequence[PendingWrite], options: ModifyOptions
+    ) -> Sequence[WriteOutcome]:
+        """Add the records that the commit is not known to refuse, with the defaults of their schema."""
+        if (overlay := self.overlays.get(collection.name)) is None:
+            images = _Images(self.writes, target.latest, self.first_placeholder)
+            overlay = self.overlays[collection.name] = Overlay(collection.namespace, images)
+            self._ranks[target.number] = len(self._ranks)
+        failures, defaults = self._failures(collection, batch), {}
+        if self.is_observed and collection.id > 0 and (collection.has_schema or self.findings.has_new_schema):
+            changes = [pending.mutation() for pending in batch if pending.uuid not in failures]
+            defaults = self._apply_schema(collection, [change for change in changes if change.document])
+        outcomes, is_indexed = [], overlay.is_indexed
+        for pending in batch:
+            record, uuid = pending.record, pending.uuid
+            assert record is not None
+            if uuid in failures:
+                outcomes.append(failures[uuid])
+                continue
+            if completed := defaults.get(uuid, b""):
+                record = replace(record, document=completed)
+            if is_indexed:
+                overlay.reindex(uuid, _image(record, self.first_placeholder))
+            overlay.growth += bool(record.document) - bool(pending.version)
+            version = self.first_placeholder + self._add(target, pending, record)
+            outcomes.append(WriteOutcome(WriteStatus.WRITTEN, version, completed))
+        return outcomes
+
+    def _failures(self, collection: Collection, batch: Sequence[PendingWrite]) -> dict[bytes, WriteOutcome]:
+        failures, refusals = {}, self.findings.refusals
+        for pending in batch:
+            assert pending.record is not None
+            if len(document := pending.record.document) > self.document_bytes_max:
+                failures[pending.uuid] = WriteOutcome(WriteStatus.TOO_LARGE, 0)
+            elif refusals and (refusal := refusals.get((collection.name, pending.uuid, hash(document)))):
+                failures[pending.uuid] = WriteOutcome(WriteStatus.REFUSED, 0, refusal=refusal)
+        return failures
+
+    def _apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> dict[bytes, bytes]:
+        """Validate documents, and return by uuid those that get defaults."""
+        documents = self.store.apply_schema(collection, puts) if puts else ()
+        return {put.uuid: document for put, document in zip(puts, documents, strict=True) if document}
+
+    @abstractmethod
+    def _add(self, target: WrittenCollection, pending: PendingWrite, record: Write) -> int:
+        """Keep the record of a write, which has its defaults by now, and return its number."""
+
+    def _held_revisions(self, target: WrittenCollection, record: Write) -> list[int]:
+        """Return the records whose placeholders one holds; those of earlier evaluations have negative numbers.
+
+        Raises:
+            NotAtomic: a commit cannot replace them.
+        """
+        if numbers_in(record.name.encode(), self.prefix):
+            raise needs_revisions()
+        held = [number - self.first_placeholder for number in numbers_in(record.document, self.prefix)]
+        if not held:
+            return held
+        if any([self._ranks[self.writes[one].collection] >= self._ranks[target.number] for one in held if one >= 0]):
+            raise needs_revisions()
+        if target.constraints is None:
+            (target.constraints,) = self.store.constraints([target.collection])
+        if numbers_in(constrained_values(record.document, target.constraints.fields), self.prefix):
+            raise needs_revisions()
+        return held
+
+    def by_number(self) -> dict[int, Collection]:
+        """Return the collections as a `Commit` has them."""
+        return {target.number: target.collection for target in self.collections.values()}

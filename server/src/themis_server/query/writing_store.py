@@ -1,0 +1,96 @@
+"""What a query that writes needs from its node. Only the commit policies use it; a plan sees a `Store`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Protocol
+
+from themis_server.query.commit import Commit
+from themis_server.query.constraints import Child, Constraints, Requirements
+from themis_server.query.store import Collection, CommitResult, Mutation, Store, TransactionLimits, WriteOutcome
+from themis_server.query.transactions.reads import StatementReads
+
+
+class WritingStore(Store, Protocol):
+    """A store that can be written."""
+
+    @property
+    def transaction_limits(self) -> TransactionLimits | None:
+        """None if the store has no transactions, as during an upgrade."""
+        ...
+
+    def commit(self, commit: Commit) -> CommitResult:
+        """Apply all writes or none; then release the locks of documents."""
+        ...
+
+    def last_write(self, collection: Collection) -> int:
+        """Return the digest of a collection's last writes; then read the latest data."""
+        ...
+
+    def extend_time_limit(self, writes: int) -> None:
+        """Give the query the time that it has earned by staging more writes."""
+        ...
+
+    def constraints(self, collections: Sequence[Collection]) -> Sequence[Constraints]:
+        """Return the constraints of each collection."""
+        ...
+
+    def requirements(
+        self, collection: Collection, changes: Sequence[tuple[bytes | None, bytes | None]]
+    ) -> Sequence[Requirements]:
+        """Return what constraints require of changes, each given as the JSON before and after."""
+        ...
+
+    def children(self, parents: Sequence[bytes], written: Sequence[int]) -> Iterator[Child]:
+        """Yield the children of documents, which are given by their entity keys.
+
+        Of children that restrict and that neither a cascade nor a write to the `written` collections could remove,
+        some may be left out.
+        """
+        ...
+
+    def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
+        """Validate documents without writing them. Return each with its defaults; empty if it gets none."""
+        ...
+
+    def lock_documents(
+        self,
+        collections: Sequence[Collection],
+        keys: Sequence[tuple[int, bytes]],
+        evaluation_s: float,
+        reads: StatementReads | None = None,
+        conflicts: int = 0,
+    ) -> None:
+        """Try to lock just these documents and `reads` for an evaluation of that length; then read the latest data.
+
+        A key is a position in `collections` and a uuid.
+        """
+        ...
+
+    def write(
+        self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
+    ) -> Sequence[WriteOutcome]:
+        """Apply mutations in order; with `atomic`, all or none within each shard.
+
+        With an idempotency `key` they are applied at most once, and a retry returns the same outcomes.
+        """
+        ...
+
+    def back_off(self) -> bool:
+        """Wait after a conflict, then switch to the latest data. Returns False if the deadline is near."""
+        ...
+
+    def swap_record(self, key: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
+        """Compare-and-swap the record of an idempotency key; with `expected` None, only read it.
+
+        Returns the resulting value, empty if there is none. A record with a different fingerprint fails the query.
+        """
+        ...
+
+    def lock(self, collections: Sequence[str]) -> None:
+        """Acquire exclusive query locks on the collections, then switch to the latest data."""
+        ...
+
+    def unlock(self) -> None:
+        """Release the locks. They are also released when the query ends."""
+        ...
