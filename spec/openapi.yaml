@@ -6645,7 +6645,7 @@ components:
           maxItems: 256
           items: {type: string, description: A dotted path.}
         after: {type: string, description: 'The `next` of the previous page, which had the same filter and sort.'}
-        consistency: {description: 'The read consistency level. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
+        consistency: {description: 'The read consistency level. Default: the `query_consistency` of the namespace.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.'}
         array_matching: {description: 'How the filter matches arrays. Default: checked.', $ref: '#/components/schemas/ArrayMatching'}
         skip: {type: integer, format: int32, minimum: 0, maximum: 1000000, description: 'The number of matches to leave out first, counted from `after`. Default: 0.'}
@@ -6863,12 +6863,18 @@ components:
       required: [auto_create_collections]
       properties:
         auto_create_collections: {type: boolean, description: Whether the first write into an unknown collection creates it.}
+        query_consistency: {description: 'The consistency of queries that only read and choose none. If missing, it is strong.', $ref: '#/components/schemas/QueryConsistency'}
+    QueryConsistency:
+      type: string
+      description: A read consistency level that a namespace can make the default of its queries.
+      enum: [strong, snapshot]
     NamespaceOptionsChange:
       type: object
       description: The options to set; omitted ones are unchanged, or have their defaults in a new namespace.
       additionalProperties: false
       properties:
         auto_create_collections: {type: boolean, description: Whether the first write into an unknown collection creates it. Initially the server's setting.}
+        query_consistency: {description: 'The consistency of queries that only read and choose none. Initially strong.', $ref: '#/components/schemas/QueryConsistency'}
     NamespaceCreate:
       type: object
       description: A namespace to create.
@@ -8097,7 +8103,7 @@ components:
         memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: The memory limit in bytes.}
         fail_on_warning: {type: boolean, description: Whether a warning fails the query.}
         max_warning_count: {type: integer, format: int32, minimum: 0, maximum: 1000, description: 'The maximum number of warnings returned. Default: 10.'}
-        consistency: {description: 'The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all shards, and it must not write. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
+        consistency: {description: 'The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all shards, and it must not write. Default: the `query_consistency` of the namespace if the query only reads, else strong.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.'}
         cache: {type: boolean, description: 'Whether the result cache and the column cache may be used. A cached result is used only while its inputs are unchanged. Default: true.'}
         idle_ttl_s: {type: integer, format: int32, minimum: 1, maximum: 3600, description: "The cursor's idle timeout in seconds. Default: 60."}
@@ -8320,7 +8326,7 @@ components:
         options: {description: Its execution options., $ref: '#/components/schemas/DetachedQueryOptions'}
     DetachedQueryOptions:
       type: object
-      description: The execution options of a detached query. Its reads are strong.
+      description: The execution options of a detached query. It has the default consistency of its namespace.
       additionalProperties: false
       properties:
         max_runtime_ms: {type: integer, format: int64, minimum: 1, maximum: 86400000, description: 'The limit on execution time in milliseconds. Default: a day.'}

@@ -117,7 +117,7 @@ export interface ClientOptions {
   readonly datetimes?: DatetimeFormat;
   /** `"number"` writes the decimals of decimal.js, big.js and bignumber.js as JSON numbers; `"text"` is the default. */
   readonly decimals?: DecimalFormat;
-  /** Default read consistency. Default: "strong". */
+  /** Default read consistency. Default: "strong", or for a query the default of its namespace. */
   readonly consistency?: Consistency;
   /** Maximum replica lag for `consistency: "bounded"`. */
   readonly maxLagMs?: number;

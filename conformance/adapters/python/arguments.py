@@ -130,7 +130,14 @@ _PASSED_THROUGH = {
     *("endpoints", "namespace", "user_agent", "max_retries", "idempotency_keys", "parallel", "pool_size"),
     *("consistency", "max_lag_ms", "datacenter", "rack", "sessions", "user", "password"),
 }
-_OPTIONS = {"auto_create_collections", "description", "cache_max_age_s", "change_feed", "change_images"}
+_OPTIONS = {
+    "auto_create_collections",
+    "query_consistency",
+    "description",
+    "cache_max_age_s",
+    "change_feed",
+    "change_images",
+}
 
 
 class Unsupported(Exception):

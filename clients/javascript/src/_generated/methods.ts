@@ -73,6 +73,7 @@ import {
   type OidcToken,
   Placement,
   type PlacementStatus,
+  QueryConsistency,
   type QueryLanguage,
   type QueryList,
   type QueryOptimizer,
@@ -280,6 +281,12 @@ export interface CreateNamespaceOptions extends WriteOptions {
   readonly autoCreateCollections?: boolean;
 
   /**
+   * The consistency of queries that only read and choose none. Initially
+   * strong.
+   */
+  readonly queryConsistency?: QueryConsistency;
+
+  /**
    * Its placement; by default, that of the setting `catalog.default_placement`.
    */
   readonly placement?: Placement;
@@ -292,6 +299,12 @@ export interface AlterNamespaceOptions extends WriteOptions {
    * the server's setting.
    */
   readonly autoCreateCollections?: boolean;
+
+  /**
+   * The consistency of queries that only read and choose none. Initially
+   * strong.
+   */
+  readonly queryConsistency?: QueryConsistency;
 }
 
 /** Options of `dropNamespace`. */
@@ -1257,12 +1270,15 @@ export abstract class OperationMethods {
    * @throws AlreadyExistsError: A namespace of this name exists already.
    */
   async createNamespace(name: string, options: CreateNamespaceOptions = {}): Promise<Namespace> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "placement"]);
+    checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "queryConsistency", "placement"]);
     return invoke(this.#core, "createNamespace", isNamespace, options, {
       body: {
         name: checkName(name, "name"),
         placement: ifDefined(checkChoice, options.placement, "placement", Object.values(Placement)),
-        options: { auto_create_collections: options.autoCreateCollections },
+        options: {
+          auto_create_collections: options.autoCreateCollections,
+          query_consistency: ifDefined(checkChoice, options.queryConsistency, "query consistency", Object.values(QueryConsistency)),
+        },
       },
     });
   }
@@ -1291,10 +1307,15 @@ export abstract class OperationMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    */
   async alterNamespace(namespace: string, options: AlterNamespaceOptions = {}): Promise<Namespace> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections"]);
+    checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "queryConsistency"]);
     return invoke(this.#core, "alterNamespace", isNamespace, options, {
       path: { namespace: checkName(namespace, "namespace") },
-      body: { options: { auto_create_collections: options.autoCreateCollections } },
+      body: {
+        options: {
+          auto_create_collections: options.autoCreateCollections,
+          query_consistency: ifDefined(checkChoice, options.queryConsistency, "query consistency", Object.values(QueryConsistency)),
+        },
+      },
     });
   }
 

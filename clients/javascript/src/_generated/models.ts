@@ -155,6 +155,24 @@ export const TransactionOp = {
 export type TransactionOp = (typeof TransactionOp)[keyof typeof TransactionOp];
 
 /**
+ * A read consistency level that a namespace can make the default of its
+ * queries.
+ */
+export const QueryConsistency = {
+  /** `strong`. */
+  STRONG: "strong",
+  /** `snapshot`. */
+  SNAPSHOT: "snapshot",
+} as const;
+
+// prettier-ignore
+/**
+ * A read consistency level that a namespace can make the default of its
+ * queries.
+ */
+export type QueryConsistency = (typeof QueryConsistency)[keyof typeof QueryConsistency];
+
+/**
  * `hashed` spreads a namespace's entities over all shards; `colocated` keeps
  * them in one, where its queries and transactions then run.
  */
@@ -876,7 +894,10 @@ export interface DocumentRead {
   /** The `next` of the previous page, which had the same filter and sort. */
   readonly after?: string;
 
-  /** The read consistency level. Default: strong. */
+  /**
+   * The read consistency level. Default: the `query_consistency` of the
+   * namespace.
+   */
   readonly consistency?: ReadLevel;
 
   /**
@@ -1031,6 +1052,7 @@ export interface QueryOptions {
   /**
    * The read consistency level, as for entities. With `snapshot` the query and
    * its cursor read one state of all shards, and it must not write. Default:
+   * the `query_consistency` of the namespace if the query only reads, else
    * strong.
    */
   readonly consistency?: ReadLevel;
@@ -1241,6 +1263,12 @@ export interface TransactionResponse {
 export interface NamespaceOptions {
   /** Whether the first write into an unknown collection creates it. */
   readonly auto_create_collections: boolean;
+
+  /**
+   * The consistency of queries that only read and choose none. If missing, it
+   * is strong.
+   */
+  readonly query_consistency?: string;
 }
 
 /** A namespace. */
@@ -1274,6 +1302,12 @@ export interface NamespaceOptionsChange {
    * the server's setting.
    */
   readonly auto_create_collections?: boolean;
+
+  /**
+   * The consistency of queries that only read and choose none. Initially
+   * strong.
+   */
+  readonly query_consistency?: QueryConsistency;
 }
 
 /** A namespace to create. */
@@ -3153,7 +3187,10 @@ export interface QueryList {
   readonly statements?: readonly SlowStatement[];
 }
 
-/** The execution options of a detached query. Its reads are strong. */
+/**
+ * The execution options of a detached query. It has the default consistency of
+ * its namespace.
+ */
 export interface DetachedQueryOptions {
   /** The limit on execution time in milliseconds. Default: a day. */
   readonly max_runtime_ms?: number;

@@ -191,6 +191,7 @@ __all__ = [
     "Problem",
     "PutItem",
     "QueryCollection",
+    "QueryConsistency",
     "QueryExample",
     "QueryExtra",
     "QueryFunction",
@@ -329,6 +330,9 @@ deleted and put again would lose children.
 
 TransactionOp: TypeAlias = Literal["check", "put", "patch", "delete"]
 """The kind of an operation. `check` writes nothing and needs `if_match`; `put` and `patch` need `doc`."""
+
+QueryConsistency: TypeAlias = Literal["strong", "snapshot"]
+"""A read consistency level that a namespace can make the default of its queries."""
 
 Placement: TypeAlias = Literal["hashed", "colocated"]
 """`hashed` spreads a namespace's entities over all shards; `colocated` keeps them in one, where its queries and
@@ -683,7 +687,7 @@ class DocumentRead(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """The `next` of the previous page, which had the same filter and sort."""
 
     consistency: ReadLevel | msgspec.UnsetType = msgspec.UNSET
-    """The read consistency level. Default: strong."""
+    """The read consistency level. Default: the `query_consistency` of the namespace."""
 
     max_lag_ms: Annotated[int, msgspec.Meta(ge=0, le=3600000)] | msgspec.UnsetType = msgspec.UNSET
     """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
@@ -815,7 +819,8 @@ class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
 
     consistency: ReadLevel | msgspec.UnsetType = msgspec.UNSET
     """The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all
-    shards, and it must not write. Default: strong.
+    shards, and it must not write. Default: the `query_consistency` of the namespace if the query only reads, else
+    strong.
     """
 
     max_lag_ms: Annotated[int, msgspec.Meta(ge=0, le=3600000)] | msgspec.UnsetType = msgspec.UNSET
@@ -1003,11 +1008,14 @@ class TransactionResponse(msgspec.Struct, kw_only=True, frozen=True):
     """One item per operation, in request order."""
 
 
-class NamespaceOptions(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+class NamespaceOptions(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
     """The options of a namespace."""
 
     auto_create_collections: bool
     """Whether the first write into an unknown collection creates it."""
+
+    query_consistency: QueryConsistency | None = None
+    """The consistency of queries that only read and choose none. If missing, it is strong."""
 
 
 class Namespace(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -1039,6 +1047,9 @@ class NamespaceOptionsChange(
 
     auto_create_collections: bool | msgspec.UnsetType = msgspec.UNSET
     """Whether the first write into an unknown collection creates it. Initially the server's setting."""
+
+    query_consistency: QueryConsistency | msgspec.UnsetType = msgspec.UNSET
+    """The consistency of queries that only read and choose none. Initially strong."""
 
 
 class NamespaceCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -2851,7 +2862,7 @@ class QueryList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 class DetachedQueryOptions(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
 ):
-    """The execution options of a detached query. Its reads are strong."""
+    """The execution options of a detached query. It has the default consistency of its namespace."""
 
     max_runtime_ms: Annotated[int, msgspec.Meta(ge=1, le=86400000)] | msgspec.UnsetType = msgspec.UNSET
     """The limit on execution time in milliseconds. Default: a day."""

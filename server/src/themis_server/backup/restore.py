@@ -88,6 +88,8 @@ class Restorer:
             raise not_ready("the recovery from quorum loss has not yet discarded what earlier restores had loaded")
         if any([one.record.options.change_images for one in plan.definitions.collections]):
             self._gateway.require(Feature.CHANGE_IMAGES)
+        if any([one.options.defaults_to_snapshot for one in plan.definitions.namespaces.values()]):
+            self._gateway.require(Feature.SNAPSHOT_DEFAULT)
         check_release(plan.release, self._gateway.routing.topology.current.release)
         check_definitions(plan)
         prefix, definitions = f"{_ROOT}{plan.id}/", plan.definitions

@@ -1,4 +1,4 @@
-"""Makes a query with `atomic: true` strictly serializable: by validation if it writes, and else by a snapshot."""
+"""Gives a query the isolation that its option `atomic`, or the default of its namespace, asks for."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.coordinator.request import QueryRequest
+from themis_server.gateway.facade import Gateway
 from themis_server.lru import LruCache
 from themis_server.query.errors import QueryError
 from themis_server.query.parser.tokens import tokenize
@@ -19,16 +20,32 @@ _known: Final = LruCache[str, bool](512)
 
 def serializable(request: QueryRequest) -> QueryRequest:
     """Return the request to run for an atomic one. A read that asks for weaker consistency keeps it."""
-    if (writes := _known.get(request.text)) is None:
-        writes = _writes(request.text)
-        if len(request.text) <= SCRIPT_CHARACTERS_MAX:
-            _known.put(request.text, writes)
-    if writes:
+    if _writes(request.text):
         return replace(request, validates_reads=True)
     return replace(request, consistency=Consistency(Level.SNAPSHOT)) if is_strong(request.consistency) else request
 
 
+def with_snapshot_default(request: QueryRequest, gateway: Gateway) -> QueryRequest:
+    """Return the request to run in a namespace whose default is a snapshot. That is only for queries that read."""
+    if not request.inherits_consistency or request.is_snapshot or request.validates_reads or request.fragment_shards:
+        return request
+    if not gateway.access.allows(request.principal, "reader", request.namespace):
+        return request  # it must fail as if the namespace did not exist
+    # In these a strong query sees one state too, and costs less.
+    if request.namespace in gateway.placement.slots or len(gateway.routing.topology.current.nodes) == 1:
+        return request
+    return request if _writes(request.text) else replace(request, consistency=Consistency(Level.SNAPSHOT))
+
+
 def _writes(text: str) -> bool:
+    if (writes := _known.get(text)) is None:
+        writes = _has_write_operation(text)
+        if len(text) <= SCRIPT_CHARACTERS_MAX:
+            _known.put(text, writes)
+    return writes
+
+
+def _has_write_operation(text: str) -> bool:
     try:
         return not _WRITES.isdisjoint(tokenize(text, is_script=True).kinds)
     except QueryError:

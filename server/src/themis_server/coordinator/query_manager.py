@@ -16,7 +16,7 @@ from themis_server.admission.fair_share import Tenant, has_room
 from themis_server.clock import Clock
 from themis_server.coordinator import failures
 from themis_server.coordinator.admission import AdmissionQueue
-from themis_server.coordinator.atomic_requests import serializable
+from themis_server.coordinator.atomic_requests import serializable, with_snapshot_default
 from themis_server.coordinator.data_service import DataServices, QueryDataService
 from themis_server.coordinator.finished import FinishedQueries
 from themis_server.coordinator.fragments import FragmentRunner
@@ -122,6 +122,7 @@ class QueryManager:
         self._workers = workers
         self._data = data
         self.access = data.gateway.access
+        self._snapshot_namespaces = data.gateway.catalog_sync.catalog.snapshot_namespaces
         self._limits = limits
         self._clock = clock
         self._slow = SlowQueryLog()
@@ -191,6 +192,8 @@ class QueryManager:
         is_atomic = request.atomic and not (request.explain or request.fragment_shards)
         if is_atomic and self._data.gateway.router.has(Feature.TRANSACTION_QUERIES):
             request = serializable(request)
+        if request.namespace in self._snapshot_namespaces:
+            request = with_snapshot_default(request, self._data.gateway)
         reads, history, cached = self._reads(request), self._inline.history(request), None
         if rounds:
             reads.trace.complete(rounds)
@@ -211,12 +214,18 @@ class QueryManager:
         work = self._run_on_worker(request, reads, cached, self._clock.monotonic_s() - started_s)
         return await (work if await_worker is None else await_worker(work))
 
-    def register(self, request: QueryRequest) -> RunningQuery:
+    async def register(self, request: QueryRequest) -> RunningQuery:
         """Return a detached query, which the caller must start or stop; raises `ThemisServerError`."""
         if self.is_closing:
             raise shutting_down()
         request = serializable(request) if request.atomic else request
-        query = self._start(request, secrets.token_hex(_TOKEN_BYTES), self._reads(request))
+        if request.namespace in self._snapshot_namespaces:
+            request = with_snapshot_default(request, self._data.gateway)
+        token = secrets.token_hex(_TOKEN_BYTES)
+        if request.is_snapshot:
+            query = await self._start_in_snapshot(request, token)
+        else:
+            query = self._start(request, token, self._reads(request))
         query.is_detached = True
         return query
 
@@ -285,7 +294,14 @@ class QueryManager:
         return batch
 
     async def _run_in_snapshot(self, request: QueryRequest, token: str, rounds: int) -> FirstResponse:
-        """Run a query on a new snapshot. It cannot write, so an idempotency key has nothing to protect."""
+        query = await self._start_in_snapshot(request, token)
+        query.data.reads.trace.complete(rounds)
+        return FirstResponse(
+            (await self._await_first(query)).body, await self._session_of(query), namespaces=query.data.namespaces
+        )
+
+    async def _start_in_snapshot(self, request: QueryRequest, token: str) -> RunningQuery:
+        """Register a query on a new snapshot. It cannot write, so an idempotency key has nothing to protect."""
         self._require_snapshot_share(self.access.tenant_of(request.principal, request.namespace))
         lease = await self._data.gateway.snapshots.acquire()
         if self.is_closing:
@@ -300,8 +316,7 @@ class QueryManager:
             lease.release()
             raise
         query.data.lease = lease
-        query.data.reads.trace.complete(rounds)
-        return FirstResponse((await self._await_first(query)).body, await self._session_of(query))
+        return query
 
     def _start(self, request: QueryRequest, token: str, reads: ReadSession) -> RunningQuery:
         if request.atomic:
@@ -451,7 +466,9 @@ class QueryManager:
         return has_room(tenant, Counter([query.tenant for query in cursors]), self._limits.cursors_max)
 
     def _require_snapshot_share(self, tenant: Tenant) -> None:
-        cursors = [query for query in self._active.values() if query.has_cursor and query.data.lease is not None]
+        cursors = [
+            query for query in self._active.values() if (query.has_cursor or query.is_detached) and query.data.lease
+        ]
         if tenant.is_limited and not has_room(tenant, Counter([query.tenant for query in cursors]), VIEWS_MAX):
             raise too_many_requests(f"too many open snapshots ({tenant.describe_limit(VIEWS_MAX)}); close a cursor")
 

@@ -46,6 +46,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     prefer_inline: bool = False
     """Always try inline execution first. Only for texts that the server wrote."""
     consistency: Consistency = STRONG
+    inherits_consistency: bool = False
+    """Whether the caller chose no level, so that the default of the namespace applies."""
     fragment_shards: tuple[int, ...] = ()
     """For a fragment of a distributed query, the numbers of the shards that it reads."""
     table_epoch: int = 0

@@ -41,7 +41,7 @@ class CollectionChanges:
         self._gateway = gateway
         self._changes = changes
         self._catalog = gateway.catalog_sync.catalog
-        self._broadcast = broadcast
+        self.broadcast = broadcast
 
     async def truncate(
         self, name: QualifiedName, principal: Principal, extras: Callable[[Collection], TransactionExtras]
@@ -81,9 +81,9 @@ class CollectionChanges:
             while (found := self._find(name)) is not None and found.record.pending_fence is not None:
                 await self._gateway.pending_fences.complete(found)
             if is_rename:
-                await self._gateway.catalog_lease.revoke_others(self._broadcast.await_nodes)
+                await self._gateway.catalog_lease.revoke_others(self.broadcast.await_nodes)
             else:
-                await self._broadcast.await_nodes()
+                await self.broadcast.await_nodes()
             for _ in range(_READY_POLLS):
                 if (found := self._find(name)) is None or await self._is_ready(found):
                     break

@@ -30,6 +30,7 @@ class Feature(Enum):
     POSITION_SUFFIXES = "feed positions with suffixes", "0.5"
     SCHEMA_SYNTAX = "schemas with references by $id, or with lookarounds and other ECMA-262 syntax in patterns", "0.4"
     SNAPSHOTS = "snapshot reads and backups", "0.4"
+    SNAPSHOT_DEFAULT = "namespaces whose query_consistency is snapshot", "0.6"
     RECORDS = "queries with an Idempotency-Key or the option exclusive", "0.4"
     FOREIGN_KEYS = "foreign keys and graphs with integrity", "0.4"
     PATCHED_NULLS = "patches that store null", "0.5"

@@ -100,6 +100,8 @@ class Catalog:
         self.subscribers: list[set[int]] = []
         """Each gets the id of every collection that is created, changed or dropped."""
         self.namespaces: dict[str, Namespace] = {}
+        self.snapshot_namespaces: set[str] = set()
+        """Those whose queries read a snapshot by default. Every query asks."""
         self.collections: dict[str, dict[str, Collection]] = {}
         self.dropped_at = LruCache[tuple[str, str], int](10_000)
         """The revisions of recent drops, truncates and renames, by namespace and name."""
@@ -149,6 +151,7 @@ class Catalog:
         self.generation += 1
         self._notify(*self.by_id)
         self.ids.clear()
+        self.snapshot_namespaces.clear()
         self.namespaces, self.collections, self.by_prefix, self.by_id, self.indexes = {}, {}, {}, {}, {}
         self.schemas, self._foreign_keys = {}, ForeignKeys()
         self.graphs, self.queries = graph_registry(), query_registry()
@@ -224,11 +227,14 @@ class Catalog:
             self.quotas.pop(name, None)
             self.converting.discard(name)
             self.ids.slots.pop(name, None)
+            self.snapshot_namespaces.discard(name)
             self.access.invalidate()
             if data is None:
                 self.namespaces.pop(name, None)
             else:
                 self.namespaces[name] = Namespace(name, record := _namespace_decoder.decode(data), revision)
+                if record.options.defaults_to_snapshot:
+                    self.snapshot_namespaces.add(name)
                 if record.conversion is not None and record.conversion.is_active:
                     self.converting.add(name)
                 if record.quota is not None:

@@ -21,6 +21,13 @@ class NamespaceOptions(msgspec.Struct, frozen=True):
     """The configurable options of a namespace."""
 
     auto_create_collections: bool = True
+    query_consistency: str | msgspec.UnsetType = msgspec.UNSET
+    """The default of queries that only read. Unset means strong, and is stored as releases before 0.6 store it."""
+
+    @property
+    def defaults_to_snapshot(self) -> bool:
+        """Whether that default is a snapshot."""
+        return self.query_consistency == "snapshot"
 
 
 class CollectionOptions(msgspec.Struct, frozen=True):

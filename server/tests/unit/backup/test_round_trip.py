@@ -34,6 +34,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog_records import NamespaceOptions
 from themis_server.shard import changefeed
 from themis_server.statemachine.command import Mutate, Write, WriteOp
 from themis_server.storage import values
@@ -373,3 +374,11 @@ async def test_a_cluster_restores_the_backup_that_it_took_during_an_upgrade(repo
         await put(node, 2)
         await restore(node, repository, manifest, overwrite=True)
         assert (manifest.release, await documents(node)) == ("0.5.0", {1: b"{}"})
+
+
+async def test_a_namespace_keeps_its_default_consistency(repository: Repository) -> None:
+    async with InProcess() as source, InProcess() as target:
+        await put(source, 1)
+        await source.catalog.alter_namespace("app", NamespaceOptions(query_consistency="snapshot"))
+        await restore(target, repository, await back_up(source, repository))
+        assert target.catalog.snapshot_namespaces == {"app"}

@@ -100,6 +100,7 @@ from themis._generated.models import (
     PointsDownsampling,
     PointsFound,
     PointsQuery,
+    QueryConsistency,
     QueryLanguage,
     QueryList,
     QueryStopped,
@@ -188,6 +189,7 @@ class OperationMethods(Methods):
         name: str,
         *,
         auto_create_collections: bool | None = None,
+        query_consistency: QueryConsistency | None = None,
         placement: Placement | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -200,6 +202,7 @@ class OperationMethods(Methods):
             name: Its name.
             auto_create_collections: Whether the first write into an unknown collection creates it. Initially the
                 server's setting.
+            query_consistency: The consistency of queries that only read and choose none. Initially strong.
             placement: Its placement; by default, that of the setting `catalog.default_placement`.
 
         Raises:
@@ -216,7 +219,12 @@ class OperationMethods(Methods):
                     placement=None
                     if placement is None
                     else check_choice(placement, "placement", ("hashed", "colocated")),
-                    options=NamespaceOptionsChange(auto_create_collections=auto_create_collections),
+                    options=NamespaceOptionsChange(
+                        auto_create_collections=auto_create_collections,
+                        query_consistency=None
+                        if query_consistency is None
+                        else check_choice(query_consistency, "query_consistency", ("strong", "snapshot")),
+                    ),
                 ),
                 key=idempotency_key,
             )
@@ -242,6 +250,7 @@ class OperationMethods(Methods):
         name: str,
         *,
         auto_create_collections: bool | None = None,
+        query_consistency: QueryConsistency | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> Namespace:
@@ -253,6 +262,7 @@ class OperationMethods(Methods):
             name: The name of the namespace.
             auto_create_collections: Whether the first write into an unknown collection creates it. Initially the
                 server's setting.
+            query_consistency: The consistency of queries that only read and choose none. Initially strong.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -264,7 +274,14 @@ class OperationMethods(Methods):
                 Namespace,
                 timeout,
                 path={"namespace": check_name(name, "name")},
-                body=NamespaceAlter(options=NamespaceOptionsChange(auto_create_collections=auto_create_collections)),
+                body=NamespaceAlter(
+                    options=NamespaceOptionsChange(
+                        auto_create_collections=auto_create_collections,
+                        query_consistency=None
+                        if query_consistency is None
+                        else check_choice(query_consistency, "query_consistency", ("strong", "snapshot")),
+                    )
+                ),
                 key=idempotency_key,
             )
         )

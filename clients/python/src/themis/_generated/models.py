@@ -189,6 +189,7 @@ __all__ = [
     "Problem",
     "PutItem",
     "QueryCollection",
+    "QueryConsistency",
     "QueryExample",
     "QueryExtra",
     "QueryFunction",
@@ -327,6 +328,9 @@ deleted and put again would lose children.
 
 TransactionOp: TypeAlias = Literal["check", "put", "patch", "delete"]
 """The kind of an operation. `check` writes nothing and needs `if_match`; `put` and `patch` need `doc`."""
+
+QueryConsistency: TypeAlias = Literal["strong", "snapshot"]
+"""A read consistency level that a namespace can make the default of its queries."""
 
 Placement: TypeAlias = Literal["hashed", "colocated"]
 """`hashed` spreads a namespace's entities over all shards; `colocated` keeps them in one, where its queries and
@@ -674,7 +678,7 @@ class DocumentRead(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """The `next` of the previous page, which had the same filter and sort."""
 
     consistency: ReadLevel | None = None
-    """The read consistency level. Default: strong."""
+    """The read consistency level. Default: the `query_consistency` of the namespace."""
 
     max_lag_ms: int | None = None
     """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
@@ -801,7 +805,8 @@ class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
 
     consistency: ReadLevel | None = None
     """The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all
-    shards, and it must not write. Default: strong.
+    shards, and it must not write. Default: the `query_consistency` of the namespace if the query only reads, else
+    strong.
     """
 
     max_lag_ms: int | None = None
@@ -984,11 +989,14 @@ class TransactionResponse(msgspec.Struct, kw_only=True, frozen=True):
     """One item per operation, in request order."""
 
 
-class NamespaceOptions(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+class NamespaceOptions(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
     """The options of a namespace."""
 
     auto_create_collections: bool
     """Whether the first write into an unknown collection creates it."""
+
+    query_consistency: str | None = None
+    """The consistency of queries that only read and choose none. If missing, it is strong."""
 
 
 class Namespace(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -1020,6 +1028,9 @@ class NamespaceOptionsChange(
 
     auto_create_collections: bool | None = None
     """Whether the first write into an unknown collection creates it. Initially the server's setting."""
+
+    query_consistency: QueryConsistency | None = None
+    """The consistency of queries that only read and choose none. Initially strong."""
 
 
 class NamespaceCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -2765,7 +2776,7 @@ class QueryList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 class DetachedQueryOptions(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
 ):
-    """The execution options of a detached query. Its reads are strong."""
+    """The execution options of a detached query. It has the default consistency of its namespace."""
 
     max_runtime_ms: int | None = None
     """The limit on execution time in milliseconds. Default: a day."""

@@ -105,7 +105,7 @@ class CatalogHandlers:
         raw = await call.body()
         body = decode_body(_create_namespace, raw, strict=self._strict_json)
         call.namespaces = (body.name,)
-        options = _merge_options(self._namespace_defaults, body.options)
+        options = self._namespace_options(self._namespace_defaults, body.options)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             slot = self._gateway.placement.new_slot(None if body.placement is msgspec.UNSET else body.placement)
@@ -114,7 +114,7 @@ class CatalogHandlers:
             await self._catalog.add_namespace(body.name, record, record_outcome(outcome))
             return outcome
 
-        return await run_idempotent(self._changes, call, raw, create)
+        return await self._announced(body.name, await run_idempotent(self._changes, call, raw, create))
 
     async def get_namespace(self, call: Call) -> Response:
         """Describe a namespace."""
@@ -132,13 +132,28 @@ class CatalogHandlers:
 
         async def alter(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             old = self._catalog.namespace(name)
-            options = _merge_options(old.record.options, body.options)
+            options = self._namespace_options(old.record.options, body.options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
             outcome = (200, _encode(self._namespace(changed)))
             await self._catalog.alter_namespace(name, options, record_outcome(outcome))
             return outcome
 
-        return await run_idempotent(self._changes, call, raw, alter)
+        return await self._announced(name, await run_idempotent(self._changes, call, raw, alter))
+
+    def _namespace_options(
+        self, old: NamespaceOptions, change: models.NamespaceOptionsChange | msgspec.UnsetType
+    ) -> NamespaceOptions:
+        options: NamespaceOptions = _merge_options(old, change)
+        if not options.defaults_to_snapshot:
+            return msgspec.structs.replace(options, query_consistency=msgspec.UNSET)
+        self._gateway.require(Feature.SNAPSHOT_DEFAULT)
+        return options
+
+    async def _announced(self, name: str, response: Response) -> Response:
+        """Respond once the other nodes know that a namespace needs snapshots: no read would tell them."""
+        if name in self._catalog.snapshot_namespaces:
+            await self._collections.broadcast.await_nodes()
+        return response
 
     async def drop_namespace(self, call: Call) -> Response:
         """Drop a namespace; with `force`, also its collections and their data."""
@@ -156,7 +171,10 @@ class CatalogHandlers:
         record, slot = namespace.record, namespace.record.slot
         return models.Namespace(
             name=namespace.name,
-            options=models.NamespaceOptions(auto_create_collections=record.options.auto_create_collections),
+            options=models.NamespaceOptions(
+                auto_create_collections=record.options.auto_create_collections,
+                query_consistency="snapshot" if record.options.defaults_to_snapshot else None,
+            ),
             created_at=time_of(record.created_ms),
             placement="hashed" if slot is None else "colocated",
             shard=None if slot is None else self._gateway.placement.shard_of(slot),

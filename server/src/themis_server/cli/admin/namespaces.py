@@ -24,18 +24,28 @@ _COLUMNS: Final = (
     Column("PLACEMENT", lambda row: row.get("placement", "hashed")),
     Column("SHARD", lambda row: row.get("shard")),
 )
+_CONSISTENCY: Final = Column("QUERY CONSISTENCY", lambda row: row["options"].get("query_consistency", "strong"))
 
 
 def add_commands(commands: _Actions, add: _AddCommand) -> _Actions:
     """Declare the subcommands and return their group; `add` creates one that connects to a cluster."""
-    group = commands.add_parser("namespace", help="create, list, move, convert and drop namespaces", allow_abbrev=False)
+    group = commands.add_parser(
+        "namespace", help="create, alter, list, move, convert and drop namespaces", allow_abbrev=False
+    )
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
     create = add(actions, "create", "create a namespace", create_namespace)
-    create.add_argument(
-        "--auto-create-collections",
-        action=argparse.BooleanOptionalAction,
-        help="whether a first write creates its collection (default: catalog.auto_create_collections)",
-    )
+    alter = add(actions, "alter", "change the options of a namespace", alter_namespace)
+    for command in (create, alter):
+        command.add_argument(
+            "--auto-create-collections",
+            action=argparse.BooleanOptionalAction,
+            help="whether a first write creates its collection (initially: catalog.auto_create_collections)",
+        )
+        command.add_argument(
+            "--query-consistency",
+            choices=("strong", "snapshot"),
+            help="the consistency of queries that only read and choose none (initially: strong)",
+        )
     create.add_argument(
         "--placement",
         choices=("hashed", "colocated"),
@@ -44,7 +54,7 @@ def add_commands(commands: _Actions, add: _AddCommand) -> _Actions:
     add(actions, "list", "list the namespaces that the caller may see", list_namespaces)
     drop = add_yes_flag(add(actions, "drop", "drop a namespace and revoke its grants and tokens", drop_namespace))
     drop.add_argument("--force", action="store_true", help="also drop its collections and their data")
-    for command in (create, drop):
+    for command in (create, alter, drop):
         command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
     return actions
 
@@ -52,12 +62,25 @@ def add_commands(commands: _Actions, add: _AddCommand) -> _Actions:
 def create_namespace(client: Client, options: argparse.Namespace) -> int:
     """Create a namespace."""
     body = {"name": options.namespace}
-    if options.auto_create_collections is not None:
-        body["options"] = {"auto_create_collections": options.auto_create_collections}
+    if given := _given_options(options):
+        body["options"] = given
     if options.placement is not None:
         body["placement"] = options.placement
     created = client.request("POST", "/namespaces", body)
     return _print(created, [created], options)
+
+
+def alter_namespace(client: Client, options: argparse.Namespace) -> int:
+    """Change the options of a namespace."""
+    if not (given := _given_options(options)):
+        raise AdminError("nothing to change; pass --query-consistency or --[no-]auto-create-collections")
+    altered = client.request("PATCH", f"/namespaces/{quote(options.namespace, safe='')}", {"options": given})
+    return _print(altered, [altered], options)
+
+
+def _given_options(options: argparse.Namespace) -> dict[str, Any]:
+    names = ("auto_create_collections", "query_consistency")
+    return {name: value for name in names if (value := getattr(options, name)) is not None}
 
 
 def list_namespaces(client: Client, options: argparse.Namespace) -> int:
@@ -84,5 +107,6 @@ def drop_namespace(client: Client, options: argparse.Namespace) -> int:
 
 
 def _print(document: Any, rows: Sequence[Mapping[str, Any]], options: argparse.Namespace) -> int:
-    text = table(rows, _COLUMNS, wide=False) if rows else "no namespaces"
+    has_default = any("query_consistency" in row["options"] for row in rows)
+    text = table(rows, (*_COLUMNS, _CONSISTENCY) if has_default else _COLUMNS, wide=False) if rows else "no namespaces"
     return print_text(render(document, options.output, lambda wide: text))

@@ -100,14 +100,26 @@ class DetachedQueries:
             raise ThemisServerError(ErrorCode.IDEMPOTENCY_KEY_REUSED, detail)
         return self._redacted(request.principal, earlier), True
 
-    async def _start(self, request: QueryRequest, request_digest: bytes, record: StatusRecord) -> DetachedStatus | None:
+    def _require_room(self, principal: Principal) -> None:
         if self._is_closing:
             raise shutting_down()
-        query_id, user_id = request.query_id, request.principal.user_id
+        user_id = principal.user_id
         if sum([one.is_active and one.user_id == user_id for one in self._executions.values()]) >= _ACTIVE_PER_USER_MAX:
             detail = f"a user may run {_ACTIVE_PER_USER_MAX} detached queries on a node; wait for one, or stop it"
             raise ThemisServerError(ErrorCode.TOO_MANY_REQUESTS, detail, retry_after_s=1)
-        query, is_created = self._manager.register(request), False
+
+    async def _start(self, request: QueryRequest, request_digest: bytes, record: StatusRecord) -> DetachedStatus | None:
+        self._require_room(request.principal)
+        query_id, is_created = request.query_id, False
+        query = await self._manager.register(request)
+        try:
+            self._require_room(request.principal)  # others may have started while it took a snapshot
+        except ThemisServerError:
+            query.stop(failures.stopped())
+            raise
+        if query_id in self._executions:
+            query.stop(failures.stopped())
+            return None
         execution = DetachedExecution(query, request_digest, StoredRows(self._spill), self._routing.me, self._now_s)
         self._executions[query_id] = execution  # first, or a reader of the record would find the query lost
         try:

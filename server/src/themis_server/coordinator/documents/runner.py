@@ -104,6 +104,8 @@ class DocumentRunner:
     async def _query(self, statement: DocumentStatement, request: QueryRequest, waiter: WorkerWaiter) -> FirstResponse:
         """Run the query. A missing collection counts as empty, unless an earlier page came from it."""
         shape, reads_storage = statement.result, request.transaction is None and not request.is_snapshot
+        if request.inherits_consistency and request.namespace in self._gateway.catalog_sync.catalog.snapshot_namespaces:
+            reads_storage = False  # a listing reads each shard at its own moment
         try:
             if isinstance(shape, PageShape) and shape.is_listing and reads_storage:
                 return await waiter(self._list(statement.collection, shape, request))

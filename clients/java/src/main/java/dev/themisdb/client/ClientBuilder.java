@@ -343,7 +343,7 @@ public final class ClientBuilder<C> {
   /**
    * Sets the default read consistency.
    *
-   * @param level defaults to strong
+   * @param level defaults to strong, or for a query to the default of its namespace
    * @return this builder
    */
   public ClientBuilder<C> consistency(Consistency level) {

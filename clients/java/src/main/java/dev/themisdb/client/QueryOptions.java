@@ -179,7 +179,8 @@ public final class QueryOptions {
 
   /**
    * The read consistency level, as for entities. With {@code snapshot} the query and its cursor
-   * read one state of all shards, and it must not write. Default: strong.
+   * read one state of all shards, and it must not write. Default: the {@code query_consistency} of
+   * the namespace if the query only reads, else strong.
    *
    * @return the value, or null if unset
    */
@@ -404,7 +405,8 @@ public final class QueryOptions {
 
     /**
      * The read consistency level, as for entities. With {@code snapshot} the query and its cursor
-     * read one state of all shards, and it must not write. Default: strong.
+     * read one state of all shards, and it must not write. Default: the {@code query_consistency}
+     * of the namespace if the query only reads, else strong.
      *
      * @param consistency the value
      * @return this builder

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The execution options of a detached query. Its reads are strong.
+ * The execution options of a detached query. It has the default consistency of its namespace.
  *
  * @param maxRuntimeMs the limit on execution time in milliseconds. Default: a day; null if absent
  * @param memoryLimit the memory limit in bytes; null if absent

@@ -31,6 +31,7 @@ import dev.themisdb.client.generated.ForeignKeyDefinition;
 import dev.themisdb.client.generated.IndexScope;
 import dev.themisdb.client.generated.IndexType;
 import dev.themisdb.client.generated.Placement;
+import dev.themisdb.client.generated.QueryConsistency;
 import dev.themisdb.client.generated.QueryView;
 import dev.themisdb.client.generated.VectorMetric;
 import java.time.Duration;
@@ -414,6 +415,9 @@ final class Arguments {
         new Arguments(op, unconsumed.remove("options") ? args.get("options") : null);
     options.take(
         "auto_create_collections", value -> builder.autoCreateCollections(value.booleanValue()));
+    options.take(
+        "query_consistency",
+        value -> builder.queryConsistency(QueryConsistency.of(value.textValue())));
     options.done();
     return builder.build();
   }

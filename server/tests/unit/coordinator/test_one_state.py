@@ -1,0 +1,90 @@
+"""On five nodes: the default consistency of a namespace, and a tenant's query on a node without its shard."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+import pytest_asyncio
+from msgspec.structs import replace
+
+from server.tests.unit.api.test_catalog import run_operation
+from server.tests.unit.coordinator.database import ServedState
+from server.tests.unit.coordinator.test_colocated_queries import INCREMENT, tenant_and_twin
+from server.tests.unit.inprocess import InProcess, refused
+from themis_server.api.query_requests import QueryRequestParser
+from themis_server.config import Config
+from themis_server.coordinator.statements import StatementCache
+from themis_server.errors import ErrorCode
+from themis_server.gateway.read_session import ReadSession
+from themis_server.metadata.catalog_records import NamespaceOptions
+from themis_server.shard import snapshot_views
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+_USERS = "FOR n IN 1..9 RETURN n < 5 ? DOCUMENT('users/u1').round : DOCUMENT(CONCAT('users/u', n)).round"
+_parser = QueryRequestParser(Config().query, StatementCache(), strict_json=False)
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def tenant(tmp_path_factory):
+    async with tenant_and_twin(tmp_path_factory.mktemp("one-state")) as made:
+        await made.leader.node.catalog.alter_namespace("twin", NamespaceOptions(query_consistency="snapshot"))
+        await made.outsider.node.catalog.confirm_all()
+        yield made
+
+
+def parsed(text, namespace, **options):
+    body = {"query": text, "namespace": namespace, "batch_size": 2, "options": options}
+    return _parser.parse(json.dumps(body).encode(), None)
+
+
+async def states_seen(tenant, request, first) -> int:
+    """Change all users between the batches of a query, and count the states in its rows."""
+    batch = json.loads(first.body)
+    await tenant.leader.run("FOR u IN users UPDATE u WITH {round: u.round + 1} IN users", namespace=request.namespace)
+    rest = json.loads(await tenant.outsider.queries.next(batch["cursor"], None, 100, request.principal))
+    rows = batch["results"] + rest["results"]
+    assert len(rows) == 9
+    return len(set(rows))
+
+
+@pytest.mark.parametrize(("options", "states"), [({}, 1), ({"consistency": "strong"}, 2)])
+async def test_the_default_applies_unless_the_caller_chooses(tenant, options, states, monkeypatch):
+    monkeypatch.setattr(ReadSession, "scatters", False)  # it would read the later rows ahead
+    request = parsed(_USERS, "twin", **options)
+    assert await states_seen(tenant, request, await tenant.outsider.forwarder.run(request)) == states
+
+
+async def test_a_statement_that_writes_is_not_refused(tenant):
+    assert json.loads((await tenant.outsider.forwarder.run(parsed(INCREMENT, "twin"))).body)["results"] == [1]
+
+
+@pytest.mark.parametrize(("namespace", "atomic"), [("twin", False), ("app", True)])
+async def test_a_detached_query_gets_its_snapshot(tenant, namespace, atomic):
+    request = parsed(_USERS, namespace, atomic=atomic)
+    query = await tenant.outsider.manager.register(request)
+    assert await states_seen(tenant, request, await query.first()) == 1
+
+
+@pytest.mark.parametrize("scatters", [True, False])
+async def test_a_node_without_the_shard_reads_one_state_of_a_tenant(tenant, scatters, monkeypatch):
+    monkeypatch.setattr(ReadSession, "scatters", scatters)
+    monkeypatch.setattr(tenant.outsider.manager._data.local_state, "_state", ServedState())
+    monkeypatch.setattr(snapshot_views, "VIEWS_MAX", 0)
+    request = parsed(_USERS, "app")
+    tenant.calls()
+    first = await tenant.outsider.manager.run(request)
+    assert {node for node, method in tenant.calls() if "snapshot" in method} == {tenant.leader.id}
+    assert await states_seen(tenant, request, first) == 1
+
+
+async def test_the_default_waits_for_the_last_node_of_an_upgrade():
+    def create(level):
+        return run_operation(node, "createNamespace", body={"name": "app", "options": {"query_consistency": level}})
+
+    async with InProcess() as node:
+        node.topology.update(replace(node.topology.current, release="0.5", epoch=node.topology.current.epoch + 1))
+        await refused(create("snapshot"), ErrorCode.NOT_READY)
+        await create("strong")
+        assert node.catalog.namespace("app").record.options == NamespaceOptions()
