@@ -11,6 +11,7 @@ that its lease has expired, and a replica must see how stale its data is.
 from __future__ import annotations
 
 import time
+from functools import partial
 from typing import Final, Protocol
 
 __all__ = ["Clock", "ManualClock", "SystemClock"]
@@ -36,11 +37,11 @@ class Clock(Protocol):
 class SystemClock:
     """The operating system's clocks."""
 
-    __slots__ = ()
+    __slots__ = ("monotonic_s",)
 
-    def monotonic_s(self) -> float:
-        """Return the seconds since boot, including time suspended."""
-        return time.clock_gettime(_ELAPSED_CLOCK)
+    def __init__(self) -> None:
+        self.monotonic_s = partial(time.clock_gettime, _ELAPSED_CLOCK)
+        """Returns the seconds since boot, including time suspended. Every request calls it several times."""
 
     def unix_ms(self) -> int:
         """Return the machine's wall clock in whole milliseconds."""

@@ -19,12 +19,13 @@ def test_the_system_clock_reads_the_machine() -> None:
 
 
 def test_time_passes_while_the_machine_is_suspended(monkeypatch: pytest.MonkeyPatch) -> None:
-    slept_s = {time.CLOCK_MONOTONIC: 0.0, time.CLOCK_BOOTTIME: 3600.0}
+    slept_s: dict[int, float] = {}
     real = time.clock_gettime
+    monkeypatch.setattr(time, "clock_gettime", lambda which: real(which) + slept_s.get(which, 0.0))
     clock = SystemClock()
     before_s = clock.monotonic_s()
 
-    monkeypatch.setattr(time, "clock_gettime", lambda which: real(which) + slept_s.get(which, 0.0))
+    slept_s[time.CLOCK_BOOTTIME] = 3600.0
 
     assert clock.monotonic_s() - before_s >= 3600
 

@@ -9,6 +9,7 @@ from contextlib import AbstractContextManager, contextmanager
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 from urllib.parse import parse_qsl, unquote
 
+import msgspec
 from aiohttp import web
 from aiohttp.http import HttpVersion11
 
@@ -24,7 +25,7 @@ from themis_server.errors import ThemisServerError, body_too_large
 from themis_server.gateway.collection_usage import CollectionUsage
 from themis_server.gateway.idempotency_keys import IdempotencyKey
 from themis_server.observability.redaction import redact_text
-from themis_server.security.rights import NOBODY
+from themis_server.security.rights import NOBODY, Principal
 
 if TYPE_CHECKING:
     from themis_server.api.gate import Gate
@@ -39,7 +40,6 @@ _INTEGER: Final = re.compile(r"-?[0-9]{1,19}")
 _WIDE_CHARSET: Final = re.compile(r'charset="?utf-(?:16|32)', re.IGNORECASE)
 _ESCAPE: Final = re.compile(r"%(?![0-9A-Fa-f]{2})")
 
-_NO_DETAILS: Final[Mapping[str, str]] = {}
 
 QueryValue = str | int | bool
 T = TypeVar("T")
@@ -73,68 +73,31 @@ class BodyBudget:
         self._reserved -= size
 
 
-class Call:
+class Call(msgspec.Struct, eq=False):
     """One request to one operation."""
 
-    __slots__ = (
-        "_budget",
-        "_defaults",
-        "_gate",
-        "_limits",
-        "_meter",
-        "_query",
-        "details",
-        "headers",
-        "namespaces",
-        "operation",
-        "path",
-        "principal",
-        "raw_path_values",
-        "received",
-        "request",
-        "request_id",
-        "urns",
-        "usage",
-        "would_be_refused",
-    )
-
-    def __init__(
-        self,
-        request: Request,
-        headers: Mapping[str, str],
-        operation: Operation,
-        defaults: dict[str, QueryValue],
-        parameters: list[str],
-        path: str,
-        query: str,
-        limits: Limits,
-        budget: BodyBudget,
-        request_id: str,
-        gate: Gate,
-        meter: Meter,
-    ) -> None:
-        self.principal = NOBODY
-        """The caller, once the gate has admitted the call."""
-        self.would_be_refused = False
-        """Whether the gate has reported that, in the mode observe."""
-        self.namespaces: Sequence[str] = ()
-        """For the audit log, like the next four: the namespaces that it names outside its path."""
-        self.urns: Sequence[str] = ()
-        self.details: Mapping[str, str] = _NO_DETAILS
-        self.received = b""
-        self.usage: CollectionUsage | None = None
-        self._gate = gate
-        self._meter = meter
-        self.request = request
-        self.request_id = request_id
-        self.operation = operation
-        self.path = path
-        self.headers = headers
-        self.raw_path_values = parameters
-        self._defaults = defaults
-        self._query = query
-        self._limits = limits
-        self._budget = budget
+    request: Request
+    headers: Mapping[str, str]
+    operation: Operation
+    _defaults: dict[str, QueryValue]
+    raw_path_values: list[str]
+    path: str
+    _query: str
+    _limits: Limits
+    _budget: BodyBudget
+    request_id: str
+    _gate: Gate
+    _meter: Meter
+    principal: Principal = NOBODY
+    """The caller, once the gate has admitted the call."""
+    would_be_refused: bool = False
+    """Whether the gate has reported that, in the mode observe."""
+    namespaces: Sequence[str] = ()
+    """For the audit log, like the next four: the namespaces that it names outside its path."""
+    urns: Sequence[str] = ()
+    details: Mapping[str, str] = {}
+    received: bytes = b""
+    usage: CollectionUsage | None = None
 
     def urn(self) -> tuple[str, str]:
         """Return the URN of the path as (normalised text up to the uuid, uuid in lower case)."""

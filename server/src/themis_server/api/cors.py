@@ -43,6 +43,8 @@ class Cors:
         If the operation accepts any media type, a foreign origin is rejected whatever the Content-Type.
         """
         headers = request.headers
+        if "Origin" not in headers and "Sec-Fetch-Site" not in headers:  # not from a browser
+            return
         origin, site = headers.get("Origin"), headers.get("Sec-Fetch-Site")  # no page can set either itself
         if site == "same-origin" or origin in self._origins:
             return

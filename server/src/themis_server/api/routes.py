@@ -51,6 +51,7 @@ class Routes:
         if surplus := handlers.keys() - declared:
             raise BindingError(f"handlers without an operation in the spec: {', '.join(sorted(surplus))}")
         self._root = _Node()
+        self._without_parameters: dict[tuple[str, str], Route] = {}
         for operation in OPERATIONS:
             node = self._root
             for segment in operation.path.strip("/").split("/"):
@@ -64,11 +65,15 @@ class Routes:
             route = node.routes[operation.method] = Route(
                 operation, handlers[operation.operation_id], metrics, defaults
             )
+            if not operation.path_params:
+                self._without_parameters[operation.method, operation.path] = route
             if operation.method == "GET":  # HEAD defaults to GET without the body
                 node.routes.setdefault("HEAD", route)
 
     def find(self, method: str, path: str) -> tuple[Route, list[str]]:
         """Return the route of a request and its undecoded path parameters; raises `ThemisServerError`."""
+        if (route := self._without_parameters.get((method, path))) is not None:
+            return route, []
         node = self._root
         parameters: list[str] = []
         for segment in path.split("/")[1:]:

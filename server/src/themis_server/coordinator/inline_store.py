@@ -40,9 +40,8 @@ from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.shard.replica import owned_rows
 from themis_server.storage import keys
 from themis_server.storage.ownership import OwnedPages, RowFilter
-from themis_server.storage.pages import PagedReader, Pair, batch_at, values_at
+from themis_server.storage.pages import STEP, PagedReader, Pair, batch_at, values_at
 from themis_server.storage.placement import (
-    placement_key,
     slot_of,
 )
 from themis_server.worker.fulltext import MergedTextIndex, fields_of
@@ -211,13 +210,11 @@ class InlineStore(msgspec.Struct, eq=False):
         return self._fetch_in_view(collection, uuids)
 
     def _fetch_in_view(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
-        view, shard_map = self._view_of(collection), self._reads.shard_map
-        owners = [shard_map.owner(placement_key(collection.id, uuid)) for uuid in uuids]
-        groups = list(map(shard_map.groups.__getitem__, owners))
+        view, groups = self._view_of(collection), self._reads.shard_map.groups_of(collection.id, uuids)
         if self._request.fragment_shards and not set(groups).issubset(view.groups):
             raise NeedsFetch(collection, uuids)
         wanted = [keys.entity_prefix(group, collection.id) + uuid for group, uuid in zip(groups, uuids, strict=True)]
-        return list(values_at(view.rows, wanted))
+        return view.rows.multi_get(wanted) if len(wanted) <= STEP else list(values_at(view.rows, wanted))
 
     fetch_as_scanned = fetch
 
@@ -311,6 +308,8 @@ class InlineStore(msgspec.Struct, eq=False):
         match ranges:
             case [(index, [span])] if not order.descending:
                 if (found := self._cached_keys(view, collection, index, span)) is not None:
+                    if 0 < len(found) <= order.wanted:
+                        return iter([batch_at(view.rows, list(found))])
                     batches = in_batches([(key, key) for key in found], order.wanted)
                     return (batch_at(view.rows, batch) for batch in batches)
         return view.indexes.scan_ordered(collection.id, ranges, order)

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from functools import partial
+from math import inf
+
 from themis_server.clock import Clock
 from themis_server.errors import not_ready
 from themis_server.gateway import session
@@ -20,6 +23,7 @@ from themis_server.gateway.feed.change_logs import ChangeLogs
 from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.namespace_placement import NamespacePlacement, PlacementMode
 from themis_server.gateway.pending_fences import PendingFences
+from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.growth import GrowthEstimator
 from themis_server.gateway.quotas.requests import RequestQuotas
 from themis_server.gateway.quotas.storage import StorageQuotas
@@ -29,6 +33,7 @@ from themis_server.gateway.resolve import Action, CollectionHandle, CollectionNa
 from themis_server.gateway.retry import Retrier
 from themis_server.gateway.routed_reads import RoutedReader
 from themis_server.gateway.routing.router import Router
+from themis_server.gateway.routing.trace import RoutingTrace
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.scatter import Scatter
 from themis_server.gateway.schemas import SchemaMonitor
@@ -57,7 +62,7 @@ from themis_server.gateway.write import WritePath
 from themis_server.metadata.cascades import CascadeRecords
 from themis_server.metadata.catalog import Collection
 from themis_server.security.rights import NOBODY, Principal
-from themis_server.shard.read_guard import STRONG, Consistency, Level
+from themis_server.shard.read_guard import STRONG, Consistency, Level, is_strong
 
 
 class Gateway:
@@ -119,7 +124,7 @@ class Gateway:
         self.pinned_snapshots = PinnedSnapshots(self.snapshots, shards.routing, catalog_sync, clock)
         self.change_logs = ChangeLogs(catalog_sync, shards, service.fence)
         self.feeds = FeedReader(resolver, self.access, router, shards, self.change_logs, self.scanner, clock)
-        self._scatter = Scatter(shards, clock)
+        self._new_session = partial(ReadSession, resolver, router, shards, self.scanner, Scatter(shards, clock))
         self.statistics = StatisticsService(shards, clock)
         self.schemas = SchemaMonitor(shards)
         self.unique = UniqueConstraint(AliasFinder(catalog_sync.catalog, shards))
@@ -163,22 +168,18 @@ class Gateway:
         Raises:
             ThemisServerError: not_ready, if this node lacks the shard map of `table_epoch` (0: the current one).
         """
-        topology = self.routing.topology
-        shard_map = topology.shard_map_at(table_epoch) if table_epoch else self.routing.shard_map_for(consistency)
+        routing, bindings = self.routing, Bindings()
+        shard_map = routing.topology.shard_map_at(table_epoch) if table_epoch else routing.shard_map_for(consistency)
         if shard_map is None:
             raise not_ready(f"this node does not have the token table of epoch {table_epoch}")
-        consistency = session.for_table(session.since_conversions(consistency, shard_map), shard_map.epoch)
+        if consistency.level != Level.STRONG:
+            consistency = session.for_table(session.since_conversions(consistency, shard_map), shard_map.epoch)
         if consistency.level_at_floor is not None:  # a strong query takes any response as proof that a shard is current
             consistency = STRONG
-        context = RequestContext(
-            consistency,
-            principal=principal,
-            min_version=shard_map.min_version,
-            usage=usage_of(principal),
-            bindings=Bindings(),
-        )
-        return ReadSession(
-            context, self.resolver, self.router, self._shards, self.scanner, self._scatter, shard_map, slot
+        context = RequestContext(consistency, inf, principal, shard_map.min_version, usage_of(principal), bindings)
+        seen, served = {**consistency.session}, Provenance(routing.me)
+        return self._new_session(
+            context, bindings, consistency, is_strong(consistency), seen, served, RoutingTrace(served), shard_map, slot
         )
 
     def require(self, feature: Feature) -> None:

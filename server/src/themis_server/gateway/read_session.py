@@ -17,6 +17,7 @@ from typing import Final
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.bindings import Bindings
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.local_state import LocalState, intact_shards
@@ -44,7 +45,6 @@ from themis_server.shard.read_guard import (
     ReadRequirement,
     Verdict,
     blocking_intents,
-    is_strong,
     requirement_for,
 )
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica
@@ -57,6 +57,7 @@ from themis_server.storage.placement import (
     placement_key,
     slot_key,
     slot_of,
+    slot_text,
 )
 
 UUID_BYTES: Final = 16
@@ -82,50 +83,38 @@ class LocalRead(msgspec.Struct, frozen=True):
     """The shards that had write intents, each with what the read needed of it."""
 
 
-class ReadSession:
+class ReadSession(msgspec.Struct, eq=False):
     """Reads data for one query, and tracks the version of each shard that it has seen."""
 
-    def __init__(
-        self,
-        context: RequestContext,
-        resolver: Resolver,
-        router: Router,
-        shards: Shards,
-        listing: Scanner,
-        scatter: Scatter,
-        shard_map: ShardMap,
-        slot: int | None = None,
-    ) -> None:
-        requested = context.consistency
-        assert context.bindings is not None
-        self.context, self.bindings = context, context.bindings
-        self.shard_map = shard_map
-        self.slot = slot
-        self._home = None if slot is None else shard_map.owner(slot_key(slot))
-        self.is_namespace_local = slot is not None
-        """Whether the query is in a colocated namespace, and has resolved no collection outside its slot."""
-        self._resolver = resolver
-        self._listing = listing
-        self._scatter = scatter
-        self._snapshot: tuple[Replica, ...] = ()
-        self._router = router
-        self._shards = shards
-        self._requested = requested
-        self._is_strong = is_strong(requested)
-        self.session = dict(requested.session)
-        """The versions that later reads must include."""
-        self._synced: set[str] = set()
-        self._speculates = True
-        self._awaited_intents: set[str] = set()
-        """The shards in which it has waited for all write intents. Later ones belong to concurrent transactions."""
-        self.provenance = Provenance(shards.routing.me)
-        """Which replicas served the query, and the versions for the client's session token."""
-        self.trace = RoutingTrace(self.provenance)
+    _resolver: Resolver
+    _router: Router
+    _shards: Shards
+    _listing: Scanner
+    _scatter: Scatter
+    context: RequestContext
+    bindings: Bindings
+    _requested: Consistency
+    is_strong: bool
+    session: dict[str, int]
+    """The versions that later reads must include."""
+    provenance: Provenance
+    """Which replicas served the query, and the versions for the client's session token."""
+    trace: RoutingTrace
+    shard_map: ShardMap
+    slot: int | None
 
-    @property
-    def is_strong(self) -> bool:
-        """Whether its reads are strong."""
-        return self._is_strong
+    is_namespace_local: bool = False
+    """Whether the query is in a colocated namespace, and has resolved no collection outside its slot."""
+    _home: str | None = None
+    _snapshot: tuple[Replica, ...] = ()
+    _synced: set[str] = set()
+    _speculates: bool = True
+    _awaited_intents: set[str] = set()
+    """The shards in which it has waited for all write intents. Later ones belong to concurrent transactions."""
+
+    def __post_init__(self) -> None:
+        if self.slot is not None:
+            self._home, self.is_namespace_local = self.shard_map.shard_of(slot_text(self.slot)), True
 
     @property
     def reads_one_state(self) -> bool:
@@ -168,21 +157,21 @@ class ReadSession:
 
     def consistency(self, *shard_ids: str) -> Consistency:
         """Return the consistency that the next read of some shards needs."""
-        if self._is_strong and not self._synced.issuperset(shard_ids):
+        if self.is_strong and not self._synced.issuperset(shard_ids):
             return self._requested
-        level = Level.EVENTUAL if self._is_strong else self._requested.level
+        level = Level.EVENTUAL if self.is_strong else self._requested.level
         return self._requested._replace(level=level, session=self.session)
 
     def refresh(self) -> None:
         """Make all later reads include every write acknowledged so far, whatever the requested level."""
-        self._requested, self._is_strong = STRONG, True
+        self._requested, self.is_strong = STRONG, True
         self._synced.clear()
         self._awaited_intents.clear()
 
     def observe(self, served: ServedBy) -> None:
         """Record a response."""
         self.provenance.add(served)
-        if self._is_strong:
+        if self.is_strong:
             self._synced.add(served.shard_id)
             if served.version > self.session.get(served.shard_id, 0):
                 self.session[served.shard_id] = served.version
@@ -222,7 +211,7 @@ class ReadSession:
         return found
 
     def _may_speculate(self, shard_id: str) -> bool:
-        return self._is_strong and shard_id not in self._synced and self._speculates and self.has_local_replicas
+        return self.is_strong and shard_id not in self._synced and self._speculates and self.has_local_replicas
 
     async def confirm(self, speculative: Sequence[SpeculativeRead]) -> bool:
         """Pass one barrier for the shards of some speculative reads; return whether their results still hold."""
@@ -249,7 +238,7 @@ class ReadSession:
 
     async def sync_local_replicas(self, groups: tuple[int, ...] = ()) -> None:
         """Pass the barrier that a strong `begin_local_read` would ask for. It still asks for a shard that fails."""
-        if not self._is_strong or (guard := self._guard(groups)) is None or guard.has_leases():
+        if not self.is_strong or (guard := self._guard(groups)) is None or guard.has_leases():
             return
         replicas = [one for one in guard.replicas if not one.has_lease]
         failures = await guard.replicas[0].barrier.join([one.group for one in replicas], BARRIER_WAIT_S)
@@ -274,7 +263,7 @@ class ReadSession:
 
     def _is_fresh(self, guard: NodeGuard) -> bool:
         """Whether some replicas satisfy the level and the session from now on."""
-        if self._is_strong:
+        if self.is_strong:
             if guard.has_leases():
                 return True
             if self._synced.issuperset(guard.shard_ids):
@@ -282,7 +271,7 @@ class ReadSession:
         elif self._requested.level != Level.SNAPSHOT and guard.has_leases():
             return guard.has_reached(self.session)
         for replica in guard.replicas:
-            if not self._is_strong:  # a strong query has its own barrier, and gains nothing from periodic ones
+            if not self.is_strong:  # a strong query has its own barrier, and gains nothing from periodic ones
                 replica.keep_fresh()
             before = replica.begin_read(need := self._local_need(replica.shard_id))
             if before is None or isinstance(replica.check_read(need, before), Verdict):
@@ -291,7 +280,7 @@ class ReadSession:
 
     def _local_need(self, shard_id: str) -> ReadRequirement:
         """Return what the next read of a shard needs, apart from waiting for write intents."""
-        if self._is_strong:
+        if self.is_strong:
             is_synced = shard_id in self._synced
             return ReadRequirement(Level.EVENTUAL, 0, self.session.get(shard_id, 0), ()) if is_synced else _STRONG_READ
         return requirement_for(shard_id, self.consistency(shard_id))._replace(collections=())
@@ -301,7 +290,7 @@ class ReadSession:
         if not guard.is_intact():
             return False
         self.provenance.add_local(versions := guard.versions())
-        if self._is_strong:
+        if self.is_strong:
             self._synced.update(versions)
             advance_session(self.session, versions)
         return True
@@ -395,7 +384,7 @@ class ReadSession:
     async def scatter(self, probes: Sequence[ShardProbe], shard_ids: tuple[str, ...], bytes_max: int) -> list[Matches]:
         """Run probes in some shards, with one request to each node; raises `ThemisServerError`."""
         consistency = self.consistency(*shard_ids)
-        read = ScatterRead(self.shard_map, shard_ids, consistency, self._is_strong, self.observe, self.trace)
+        read = ScatterRead(self.shard_map, shard_ids, consistency, self.is_strong, self.observe, self.trace)
         results = await self._scatter.probe(read, probes, bytes_max)
         self.provenance.add_dependencies(tuple([one for found in results for one in found.dependencies]), shard_ids)
         return results

@@ -7,7 +7,18 @@ from functools import cache
 
 from themis_server._generated.placement import TokenTable
 from themis_server.storage.hash_ranges import HashRanges
-from themis_server.storage.placement import SLOTS, PlacementKey, PlacementText, placement_hash, slot_key, slot_of
+from themis_server.storage.placement import (
+    HASHED_IDS,
+    SLOTS,
+    PlacementKey,
+    PlacementText,
+    placement_hash,
+    placement_hashes,
+    placement_key,
+    slot_key,
+    slot_of,
+    slot_text,
+)
 
 
 class ShardMap:
@@ -54,6 +65,13 @@ class ShardMap:
     def shard_of(self, key: PlacementText) -> str:
         """Like `owner`, for a key as text."""
         return self.table.shard_for_uuid(key)
+
+    def groups_of(self, collection: int, uuids: Sequence[bytes]) -> list[int]:
+        """Return the Raft group of each of some entities."""
+        if (slot := slot_of(collection)) is not None:
+            return [self.groups[self.shard_of(slot_text(slot))]] * len(uuids)
+        keys = uuids if collection < HASHED_IDS else [placement_key(collection, uuid) for uuid in uuids]
+        return list(map(self.groups.__getitem__, map(self.table.shard_for_hash, placement_hashes(b"".join(keys)))))
 
     def shards_of(self, collections: Iterable[int]) -> list[str]:
         """Return the shards that can have entities of some collections, ordered by id; of no collection, all."""

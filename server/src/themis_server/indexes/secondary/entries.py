@@ -204,7 +204,7 @@ class ScanOrder(NamedTuple):
     """Up to so many entries are left out at the start; fewer if the shards are on several nodes."""
 
 
-class IndexCondition(NamedTuple):
+class IndexCondition(msgspec.Struct, frozen=True):
     """An index lookup: equality on the leading fields, and optional bounds on the next."""
 
     equal: Sequence[Sequence[Any]]
@@ -229,7 +229,7 @@ def spans(index: Index, condition: IndexCondition) -> list[Span] | None:
         return []
     if prod(map(len, condition.equal)) > SPANS_MAX or (index.sparse and _matches_nulls(index, condition)):
         return None
-    found = [OVERFLOW_SPAN] if any(_STAR in field for field in index.fields) else []
+    found = [OVERFLOW_SPAN] if _STAR in " ".join(fields) else []
     return found + _bounded(condition)
 
 

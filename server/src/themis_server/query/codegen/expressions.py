@@ -84,6 +84,7 @@ class ExpressionWriter:
             checks: the size checks of an inline query.
         """
         self.reads_used_attributes = reads_used_attributes
+        self._called_once: dict[str, str] = {}
         self.constants = constants
         self.bindings: dict[int, Binding] = {}
         self.program = FunctionBuilder("program", "run, b")
@@ -283,9 +284,10 @@ class ExpressionWriter:
 
     def _call_once(self, node: Call) -> str:
         depth, self._depth = self._depth, 0  # an operand that is moved into a function would not be in scope
-        name = self.once(self._call(node))
+        if (call := self._call(node)) not in self._called_once:
+            self._called_once[call] = self.once(call)
         self._depth = depth
-        return name
+        return self._called_once[call]
 
     def _arguments(self, call: Node, expressions: list[str]) -> str:
         values = ", ".join(expressions)

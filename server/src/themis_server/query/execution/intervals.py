@@ -67,10 +67,13 @@ def spans_of(
     """Return the `spans` or `exact_spans` of a lookup; None if the index cannot serve it."""
     if low is _UNUSABLE:
         return None
-    is_open = low is not None and low.is_open, high is not None and high.is_open
-    condition = IndexCondition(
-        equal, low and low.value, high and high.value, low is not None, high is not None, is_open
-    )
+    if low is None and high is None:
+        condition = IndexCondition(equal)
+    else:
+        is_open = low is not None and low.is_open, high is not None and high.is_open
+        condition = IndexCondition(
+            equal, low and low.value, high and high.value, low is not None, high is not None, is_open
+        )
     return exact_spans(index, condition) if is_exact else spans(index, condition)
 
 

@@ -10,8 +10,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from itertools import chain, product, starmap
+from operator import itemgetter
 from typing import Any, Final
 
+import msgspec
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import OVERFLOW_SPAN, IndexRanges, ScanOrder, Span, Ties
@@ -42,17 +44,16 @@ _DISTINCT_VALUES_MAX: Final = 256
 _ROUTED_TIES_MAX: Final = 200
 """The copies of a global index are not in scan order, so a tie is read whole. A longer one is read in all shards."""
 
+_uuid: Final = itemgetter(0)
 
-class Demand:
+
+class Demand(msgspec.Struct, eq=False):
     """How many more rows the consumer needs of one ordered scan. It travels with them, as joins may delay them."""
 
-    __slots__ = ("_groups", "batch", "rows")
-
-    def __init__(self, rows: int) -> None:
-        self.rows = rows
-        self.batch = 0
-        """Numbers the batch that is being read. No row of a later one sorts before its rows."""
-        self._groups: set[Any] = set()
+    rows: int
+    batch: int = 0
+    """Numbers the batch that is being read. No row of a later one sorts before its rows."""
+    _groups: set[Any] = set()
 
     def count_group(self, key: list[Any]) -> None:
         """Deduct a row if it is the first of its group."""
@@ -86,27 +87,24 @@ def scan_ordered(
     return chain.from_iterable(scan.rows(demand, chain([first], batches)))
 
 
-class _OrderedScan:
+class _OrderedScan(msgspec.Struct):
     """One execution of an ordered scan."""
 
-    def __init__(
-        self,
-        scanner: IndexScanner,
-        wanted: int,
-        ordering: Ordering,
-        members: Sequence[Sequence[Lookup]],
-        alternatives: Sequence[Sequence[Lookup]],
-    ) -> None:
-        self._scanner = scanner
-        self._wanted = wanted
-        self._ordering = ordering
-        self._members = members
-        self._lookups = list(chain.from_iterable(members))
-        self._alternatives = alternatives
-        self._seen: set[bytes] = set()
-        self._skipped = 0
-        self._is_ordered = True
-        """False once an alternative has won."""
+    _scanner: IndexScanner
+    _wanted: int
+    _ordering: Ordering
+    _members: Sequence[Sequence[Lookup]]
+    _alternatives: Sequence[Sequence[Lookup]]
+    _lookups: Sequence[Lookup] = ()
+    _seen: set[bytes] = set()
+    _unsorted: dict[int, set[Span]] = {}
+    """By index number, the spans whose entries are not in the order. They must be empty."""
+    _skipped: int = 0
+    _is_ordered: bool = True
+    """False once an alternative has won."""
+
+    def __post_init__(self) -> None:
+        self._lookups = list(chain.from_iterable(self._members))
 
     @property
     def needs_checks(self) -> bool:
@@ -131,7 +129,7 @@ class _OrderedScan:
             demand.batch += 1
             for page in count_lookups(run, paged(batch)):
                 yield read([pair for pair in page if pair[0] not in seen] if seen else page)
-                seen.update([uuid for uuid, _ in page])
+                seen.update(map(_uuid, page))
             if not self._is_ordered or not self._wanted or demand.rows <= 0:
                 return
             if is_scan_cheaper(run, scanner.collection, len(seen)):
@@ -184,14 +182,17 @@ class _OrderedScan:
         if (spans := self._spans()) is None:
             return iter([None])
         # The overflow entry of a document with a very long array does not tell its place in the order.
-        arrays = [at for at, some in spans.items() if ordering.descending and some.pop(OVERFLOW_SPAN, None) is not None]
+        for number, some in spans.items():
+            if OVERFLOW_SPAN in some and ordering.descending:
+                del some[OVERFLOW_SPAN]
+                self._unsorted.setdefault(number, set()).add(OVERFLOW_SPAN)
         if ordering.offset and spans and all(spans_of(*one, is_exact=True) is not None for one in self._lookups):
             ((number, some),) = spans.items()
             self._skipped, rest = skip_offset(scanner, self._lookups[0], some, ordering.descending, ordering.offset)
             spans = {number: dict(rest)}
         batches = self._read(spans, examined_max) if any(spans.values()) else iter(())
-        unsorted = [(index, [OVERFLOW_SPAN]) for index in arrays] + self._unsorted_spans()
-        if any(starmap(self._has_entries, unsorted)) or not all(starmap(scanner.check_types, self._lookups)):
+        has_unsorted = self._unsorted and any(starmap(self._has_entries, self._unsorted.items()))
+        if has_unsorted or not all(starmap(scanner.check_types, self._lookups)):
             return iter([None])
         return batches
 
@@ -214,18 +215,9 @@ class _OrderedScan:
         with self._scanner.selected():
             return self._scanner.run.store.ordered_index_scan(self._scanner.collection, ranges, order) or iter([None])
 
-    def _has_entries(self, index: int, spans: Sequence[Span]) -> bool:
-        pages = self._scanner.run.store.index_scan(self._scanner.collection, index, spans, 0.0)
+    def _has_entries(self, index: int, spans: set[Span]) -> bool:
+        pages = self._scanner.run.store.index_scan(self._scanner.collection, index, sorted(spans), 0.0)
         return pages is None or any(pages)
-
-    def _unsorted_spans(self) -> list[tuple[int, list[Span]]]:
-        """Return the spans of the ranges that are not in the order, by index number."""
-        found: dict[int, set[Span]] = {}
-        for fixed, lookups in zip(self._ordering.fixed_fields, self._members, strict=True):
-            for index, equal, low, high in lookups:
-                if len(equal) < fixed and (spans := spans_of(index, equal, low, high)):
-                    found.setdefault(index.number, set()).update(spans)
-        return [(number, sorted(spans)) for number, spans in found.items()]
 
     def _spans(self) -> dict[int, dict[Span, int]] | None:
         """Return the spans by index number, each with its fixed bytes; None if an index cannot serve its lookup."""
@@ -234,7 +226,10 @@ class _OrderedScan:
             for index, equal, low, high in lookups:
                 if (spans := spans_of(index, equal, low, high)) is None:
                     return None
-                prefixes = list(product(*equal[:fixed])) if spans and len(equal) >= fixed else []
+                if spans and len(equal) < fixed:
+                    self._unsorted.setdefault(index.number, set()).update(spans)
+                    continue
+                prefixes = list(product(*equal[:fixed])) if spans else []
                 for values in prefixes:
                     if len(prefixes) > 1:
                         spans = spans_of(index, [*zip(values), *equal[fixed:]], low, high) or []
