@@ -31,7 +31,8 @@ async def parse_operations(
     for index, operation in enumerate(operations):
         op, document, name, member = _OPS[operation.op], b"", "", ""
         try:
-            _check_members(operation)
+            if op is not WriteOp.PUT or operation.doc is UNSET:  # a put may have every member
+                _check_members(operation)
             if operation.doc is not UNSET:
                 document, member = bytes(operation.doc), "/doc"
                 check_size(document, document_bytes_max)

@@ -307,7 +307,7 @@ class Committer:
             reservation=b"" if self._reservation is None else self._reservation.id,
         )
         if self.record is not None:
-            self.record.require_current(writes=bool(items))
+            self.record.require_current(writes=bool(items) and not request.is_dry_run)
         if receipt is not None:
             assert self.record is not None
             identity = self.record.identity(receipt.fingerprint)

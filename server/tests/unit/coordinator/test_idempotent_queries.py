@@ -10,7 +10,7 @@ import pytest_asyncio
 
 from server.tests.unit.conversion.converting import Tenant
 from server.tests.unit.coordinator.query_cluster import QueryNode
-from server.tests.unit.inprocess import InProcess, prefix, refused
+from server.tests.unit.inprocess import InProcess, prefix, refused, urn
 from server.tests.unit.moving import moving
 from themis_server.errors import ErrorCode, outcome_unknown
 from themis_server.gateway.records import identity_of
@@ -168,6 +168,14 @@ async def test_a_statement_that_creates_its_colocated_namespace_writes_once(serv
 
     assert await app.run(text, "k") == await app.run(text, "k")
     assert len(await app.jobs()) == 1
+
+
+async def test_a_statement_that_creates_its_namespace_may_read_another(server):
+    await App(server, "source").create("hashed")
+    app, params = App(server), {"urn": urn(1, "jobs", "source")}
+    text = "INSERT {copy: DOCUMENT(@urn)} INTO jobs RETURN NEW"
+
+    assert await app.run(text, "k", params) == await app.run(text, "k", params)
 
 
 async def test_keys_outlast_conversions_and_moves(server):

@@ -8,7 +8,6 @@ a condition is not the client's: the attempt is repeated.
 from __future__ import annotations
 
 import asyncio
-from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from operator import attrgetter
@@ -46,7 +45,7 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.read_checks import ReadChecks
 from themis_server.storage import values
-from themis_server.storage.placement import PlacementKey, entity_placement, placement_key
+from themis_server.storage.placement import PlacementKey, entity_placements, placement_key
 from themis_server.storage.writes import placements
 
 WRITES_MAX: Final = 10_000
@@ -160,9 +159,15 @@ class Environment:
                 return True
         return False
 
-    def group_of(self, key: PlacementKey, entities: int = 1) -> int:
-        """Return the Raft group that owns the placement key of a number of entities."""
-        return self.shards.routing.topology.groups[self.router.owner(key, entities)]
+    def group_of(self, key: PlacementKey) -> int:
+        """Return the Raft group that owns a placement key."""
+        return self.shards.routing.topology.groups[self.router.owner(key)]
+
+    def owners(self, keys: Sequence[PlacementKey]) -> list[str]:
+        """Return the shard of each key. Those of a colocated namespace are all the same, and are looked up once."""
+        if keys and keys.count(keys[0]) == len(keys):
+            return [self.router.owner(keys[0], len(keys))] * len(keys)
+        return list(map(self.router.owner, keys))
 
 
 class Transaction:
@@ -230,9 +235,9 @@ class Transaction:
     async def read(self, entity_keys: Sequence[bytes]) -> list[bytes | None]:
         """Return the committed stored forms of entities. Each is read once per attempt; reading does not pin it."""
         wanted: dict[str, list[bytes]] = {}
-        for key in dict.fromkeys(entity_keys):
-            if key not in self._stored:
-                wanted.setdefault(self._environment.router.owner(entity_placement(key)), []).append(key)
+        unread = [key for key in dict.fromkeys(entity_keys) if key not in self._stored]
+        for key, shard_id in zip(unread, self._environment.owners(entity_placements(unread)), strict=True):
+            wanted.setdefault(shard_id, []).append(key)
         if wanted:
             places = {shard_id: b"".join(keys) for shard_id, keys in wanted.items()}
             for shard_id, found in (await self._environment.shards.read_many(places, STRONG, _READ_BYTES_MAX)).items():
@@ -481,10 +486,9 @@ class Transaction:
     def _write_sets(self, writes: Sequence[Write], validation: ReadValidation | None = None) -> dict[int, WriteSet]:
         checks = {} if validation is None else validation.checks
         by_group: dict[int, list[Write]] = {group: [] for group in checks}
-        placed, group_of = placements(writes), self._environment.group_of
-        subsets = {key: by_group.setdefault(group_of(key, count), []) for key, count in Counter(placed).items()}
-        for write, placement in zip(writes, placed, strict=True):
-            subsets[placement].append(write)
+        groups = self._environment.shards.routing.topology.groups
+        for write, shard_id in zip(writes, self._environment.owners(placements(writes)), strict=True):
+            by_group.setdefault(groups[shard_id], []).append(write)
         return {group: self._write_set(tuple(subset), checks.get(group)) for group, subset in by_group.items()}
 
     def _write_set(self, writes: tuple[Write, ...], reads: ReadChecks | None = None) -> WriteSet:
