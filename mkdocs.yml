@@ -100,6 +100,7 @@ nav:
       - develop/data-types.md
       - develop/documents.md
       - develop/transactions.md
+      - develop/scripts.md
       - develop/aql.md
       - develop/aql-writes.md
       - develop/sql.md

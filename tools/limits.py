@@ -69,6 +69,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("documents written", "limits.batch_bytes_max", "bytes"),
         Limit("request body beyond the documents", "api.call:_TRANSACTION_OVERHEAD_BYTES", "bytes"),
         Limit("documents and ranges that queries validate one by one", "query.transactions.reads:READS_MAX"),
+        Limit("statements of a script", "query.parser.scripts:STATEMENTS_MAX"),
         Limit("open read-only transactions", "shard.snapshot_views:PINS_MAX"),
         Limit("time that a read waits for an unfinished transaction", "shard.replica:INTENT_WAIT_S", "s"),
     ),

@@ -37,6 +37,7 @@ const FEATURES = [
   "indexes",
   "placement",
   "detached_queries",
+  "scripts",
   "many_shards",
   "change_images",
   "search",
@@ -382,6 +383,11 @@ async function call(id, { client: name, op, args }) {
         signal: controller.signal,
       };
       return await DOCUMENT_OPS[op](client.collection(collection, { namespace, model }), args, options);
+    }
+    if (op === "run_script") {
+      const [text, params, options] = queryArguments(args);
+      const found = await client.runScript(text, params, { ...options, signal: controller.signal });
+      return { rows: found.results, warnings: found.warnings, stats: found.stats };
     }
     if (op === "query" || op === "explain") {
       const [text, params, options] = queryArguments(args);

@@ -39,6 +39,7 @@ _FEATURES = (
     "changes",
     "placement",
     "detached_queries",
+    "scripts",
     "many_shards",
     "change_images",
     "documents",
@@ -140,7 +141,7 @@ class Adapter:
         if op in documents.OPS:
             self._start(ident, mode, documents.call, [client, op, command["args"]], {}, documents.shape)
             return
-        if op in ("query", "explain"):
+        if op in ("query", "run_script", "explain"):
             options, text, params = bind_query(command["args"])
             ask = getattr(client.with_options(**options), op)
             self._start(ident, mode, ask, [text, params], {}, lambda v: wire.shape(op, v))

@@ -298,6 +298,7 @@ CALL_FEATURES = {
     "stop_query": "queries",
     "slow_queries": "queries",
     "query_language": "queries",
+    "run_script": "scripts",
     "start_query": "detached_queries",
     "query_status": "detached_queries",
     "query_rows": "detached_queries",

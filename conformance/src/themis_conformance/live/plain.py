@@ -17,7 +17,7 @@ from themis_conformance.live.state import LiveServer
 
 __all__ = ["PLAIN_FEATURES", "PlainHttp"]
 
-PLAIN_FEATURES: Final = frozenset({"entities", "names", "queries", "cancel"})
+PLAIN_FEATURES: Final = frozenset({"entities", "names", "queries", "scripts", "cancel"})
 
 _TOP_LEVEL_OPTIONS: Final = ("batch_size", "query_id")
 """Query options in the SDKs that are top-level members of the HTTP request."""
@@ -38,8 +38,11 @@ class _Unsupported(Exception):
 class _Rows:
     """Fetches the rows of a query batch by batch."""
 
-    def __init__(self, ask: Callable[[str, str, Any], Awaitable[Any]], request: dict[str, Any]) -> None:
+    def __init__(
+        self, ask: Callable[[str, str, Any], Awaitable[Any]], request: dict[str, Any], path: str = "/query/aql"
+    ) -> None:
         self._ask = ask
+        self._path = path
         self._request = request
         self._answer: dict[str, Any] | None = None
         self._left: deque[Any] = deque()
@@ -55,7 +58,7 @@ class _Rows:
 
     async def _fetch(self) -> None:
         if self._answer is None:
-            self._answer = await self._ask("POST", "/query/aql", self._request)
+            self._answer = await self._ask("POST", self._path, self._request)
         else:
             self._answer = await self._ask("POST", f"/query/cursor/{self._answer['cursor']}", {"after": self._fetched})
         self._left.extend(self._answer["results"])
@@ -93,6 +96,7 @@ class PlainHttp:
             "delete": self._delete,
             "insert": self._insert,
             "query": lambda args: _Rows(self._ask, self._query(args)).all(),
+            "run_script": lambda args: _Rows(self._ask, self._query(args), "/transactions/script").all(),
             "explain": lambda args: self._ask("POST", "/query/explain", self._query(args)),
             "running_queries": lambda _: self._ask("GET", "/query/running"),
             "slow_queries": lambda _: self._ask("GET", "/query/slow"),

@@ -17,7 +17,6 @@ from themis.shell.session import Session
 from themis.shell.statements import split
 from themis.shell.summary import format_summary, format_warnings
 from themis.shell.text import escape_controls
-from themis.shell.transaction import control_statement
 from themis.shell.writers import WRITERS
 
 __all__ = ["run"]
@@ -55,10 +54,9 @@ def _run_statements(session: Session, text: str) -> int:
 
 
 def _execute(session: Session, statement: str) -> None:
-    if control := control_statement(statement):
-        session.transaction.control(control, session.client.namespace)
-        return
     if not statement.startswith("."):
+        if session.control(statement):
+            return
         with session.run(statement) as cursor:
             _write(session.format, cursor, sys.stdout)
             is_terminal = session.format == "table" and sys.stdout.isatty()

@@ -208,7 +208,8 @@ def _quit(_session: Session, _: str) -> CommandOutput:
 _KEYS: Final = """\
 Enter runs a query once it is complete. A write query could still get a RETURN,
 so end it with an empty line or a ; (which end any query). Ctrl-C stops a query.
-BEGIN or BEGIN READ ONLY starts a transaction; COMMIT or ROLLBACK ends it."""
+BEGIN or BEGIN READ ONLY starts a transaction; COMMIT or ROLLBACK ends it.
+BEGIN SCRIPT collects statements, which COMMIT sends as one transaction in one request."""
 
 COMMANDS: Final = {
     ".help": Command("[WORD]", "show help on an AQL keyword or function, or search functions", _help),

@@ -15,7 +15,6 @@ from themis.shell.session import Session
 from themis.shell.statements import split
 from themis.shell.summary import format_elapsed, format_row_count, format_summary
 from themis.shell.text import escape_controls
-from themis.shell.transaction import control_statement
 from themis.shell.writers import WRITERS
 
 __all__ = ["Prompt", "run_repl"]
@@ -98,8 +97,8 @@ class _Repl:
             return
         self.close_cursor()
         session = self._session
-        if control := control_statement(statement):
-            print(session.transaction.control(control, session.client.namespace))
+        if confirmation := session.control(statement):
+            print(confirmation)
         elif session.format in _LAYOUTS:
             self._cursor = session.run(statement, batch_size=_screen().lines + 1)
             self._show_more()

@@ -10,7 +10,7 @@ import msgspec
 from themis import QueryLanguage, ThemisClient
 from themis.shell.cursor import QueryCursor
 from themis.shell.statements import tokenize
-from themis.shell.transaction import ShellTransaction
+from themis.shell.transaction import ShellTransaction, control_statement
 
 __all__ = ["Session", "parse_parameter"]
 
@@ -42,8 +42,20 @@ class Session:
         """The namespace, and the state of the transaction."""
         return f"{self.client.namespace}{self.transaction.label}> "
 
+    def control(self, statement: str) -> str | None:
+        """Execute a statement that has no rows, and return its confirmation; None for one to `run`."""
+        control, transaction = control_statement(statement), self.transaction
+        if transaction.is_collecting and control is None:
+            transaction.collect(statement, self.params_of(statement))
+            return "Added to the script."
+        if control is None or (transaction.is_collecting and control == "COMMIT"):
+            return None
+        return transaction.control(control, self.client.namespace)
+
     def run(self, query: str, batch_size: int = 1000) -> QueryCursor:
-        """Start a query, in the transaction if one is open."""
+        """Start a query, in the transaction if one is open; for the COMMIT of a script, run that."""
+        if self.transaction.is_collecting:
+            return self.transaction.take_script().run()
         self.latest = query
         fetch_all = self.transaction.query if self.transaction.is_open else None
         return QueryCursor(self.client, query, self.params_of(query), batch_size=batch_size, fetch_all=fetch_all)

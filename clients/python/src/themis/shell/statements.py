@@ -31,7 +31,7 @@ _TOKEN: Final = re.compile(
 _ENDS: Final = {"comment": ("line", "block"), "text": ("quote",)}
 _WITH_A_QUERY: Final = re.compile(r"\.(?:explain|profile)\b")
 _CONTROL_LINE: Final = re.compile(
-    r"(?:begin|commit|rollback)(?: +transaction)?(?: +read +only)?[ \t\r]*\n(?!\s*read\b)", re.IGNORECASE
+    r"(?:begin|commit|rollback)(?: +transaction)?(?: +read +only| +script)?[ \t\r]*\n(?!\s*read\b)", re.IGNORECASE
 )
 _OPERATIONS: Final = frozenset(
     (

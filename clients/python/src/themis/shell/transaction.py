@@ -8,12 +8,14 @@ from typing import Any, Final
 from themis import Rows, ThemisClient, ThemisError, Transaction, TransactionConflict
 from themis.shell.cursor import WAIT_S, QueryInterrupted, new_query_id, stop_on_interrupt
 from themis.shell.errors import UsageError
+from themis.shell.script import ShellScript
 from themis.shell.statements import tokenize
 
 __all__ = ["ShellTransaction", "control_statement"]
 
 _VERBS: Final = ("BEGIN", "COMMIT", "ROLLBACK")
 _READ_ONLY: Final = "BEGIN READ ONLY"
+_SCRIPT: Final = "BEGIN SCRIPT"
 _UNKNOWN: Final = "The transaction may or may not have committed: read its data to find out."
 
 
@@ -29,7 +31,7 @@ class ShellTransaction:
 
     def __init__(self, client: ThemisClient) -> None:
         self._client = client
-        self._open: Transaction | None = None
+        self._open: Transaction | ShellScript | None = None
         self._query_id = ""
         self._state = ""
 
@@ -45,12 +47,14 @@ class ShellTransaction:
 
     def control(self, statement: str, namespace: str) -> str:
         """Execute a result of `control_statement`, and return its confirmation. Raises UsageError and ThemisError."""
-        if statement not in (*_VERBS, _READ_ONLY):
+        if statement not in (*_VERBS, _READ_ONLY, _SCRIPT):
             self._state = "failed"
-            raise UsageError("Usage: BEGIN; or BEGIN READ ONLY; then queries, then COMMIT; or ROLLBACK;")
+            raise UsageError(
+                "Usage: BEGIN; or BEGIN READ ONLY; or BEGIN SCRIPT; then queries, then COMMIT; or ROLLBACK;"
+            )
         if statement.startswith("BEGIN"):
-            self._begin(namespace, read_only=statement == _READ_ONLY)
-            return "Transaction started."
+            self._begin(namespace, statement)
+            return "Script started; COMMIT sends it." if statement == _SCRIPT else "Transaction started."
         if self._open is None:
             raise UsageError("No transaction is open; BEGIN starts one.")
         if statement == "ROLLBACK":
@@ -60,14 +64,35 @@ class ShellTransaction:
             self.roll_back()
             raise UsageError("Rolled back, because a statement of the transaction had failed. Nothing was written.")
         transaction, self._open = self._open, None
+        assert isinstance(transaction, Transaction), "a script is taken and run instead"
         _commit(transaction)
         return "Committed."
 
+    @property
+    def is_collecting(self) -> bool:
+        """Whether statements are added to a script."""
+        return self.is_open and self._state == "script"
+
+    def collect(self, statement: str, params: dict[str, Any]) -> None:
+        """Add a statement to the script. Raises UsageError."""
+        assert isinstance(self._open, ShellScript)
+        try:
+            self._open.add(statement, params)
+        except UsageError:
+            self._state = "failed"
+            raise
+
+    def take_script(self) -> ShellScript:
+        """End the script, and return it for the caller to run."""
+        script, self._open = self._open, None
+        assert isinstance(script, ShellScript)
+        return script
+
     def query(self, text: str, params: dict[str, Any]) -> Rows:
         """Run a statement in the open transaction. Raises UsageError, QueryInterrupted and ThemisError."""
-        assert self._open is not None
         if self._state == "failed":
             raise UsageError("The transaction has failed and runs no more statements; end it with ROLLBACK.")
+        assert isinstance(self._open, Transaction)
         try:
             with stop_on_interrupt(self._client, self._query_id, "Stopped. End the transaction with ROLLBACK."):
                 return self._open.query(text, params)
@@ -78,14 +103,18 @@ class ShellTransaction:
     def roll_back(self) -> bool:
         """Discard the open transaction; returns whether there was one."""
         transaction, self._open = self._open, None
-        if transaction is not None:
+        if isinstance(transaction, Transaction):
             with suppress(KeyboardInterrupt):  # a snapshot also expires by itself
                 transaction.__exit__(UsageError)
         return transaction is not None
 
-    def _begin(self, namespace: str, *, read_only: bool) -> None:
+    def _begin(self, namespace: str, statement: str) -> None:
         if self.is_open:
             raise UsageError("A transaction is already open; end it with COMMIT or ROLLBACK.")
+        if statement == _SCRIPT:
+            self._open, self._state = ShellScript(self._client.with_options(namespace=namespace)), "script"
+            return
+        read_only = statement == _READ_ONLY
         self._query_id, self._state = new_query_id(), "read only" if read_only else "transaction"
         client = self._client.with_options(namespace=namespace, query_id=self._query_id, timeout=WAIT_S)
         self._open = client.transaction(read_only=read_only).__enter__()

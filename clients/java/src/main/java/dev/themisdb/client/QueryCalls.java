@@ -150,6 +150,111 @@ abstract class QueryCalls extends UuidCalls {
   }
 
   /**
+   * Runs AQL statements as one serializable transaction, in one request.
+   *
+   * @param text statements separated by semicolons: queries, assertions, and LETs that later
+   *     statements can use
+   * @return the rows of the last statement
+   */
+  public QueryResult<JsonNode> runScript(String text) {
+    return runScript(text, JsonNode.class, Map.of(), QueryOptions.DEFAULT);
+  }
+
+  /**
+   * Runs AQL statements as one serializable transaction, in one request.
+   *
+   * <p>If a statement or an {@code ASSERT} fails, nothing is written. The server repeats the script
+   * after a conflict. If its response is lost, it is resent with the same idempotency key, so it
+   * applies once.
+   *
+   * @param text statements separated by semicolons: queries, assertions, and LETs that later
+   *     statements can use
+   * @param params the bind parameters, which all statements share
+   * @return the rows of the last statement
+   */
+  public QueryResult<JsonNode> runScript(String text, Map<String, ?> params) {
+    return runScript(text, JsonNode.class, params, QueryOptions.DEFAULT);
+  }
+
+  /**
+   * Runs AQL statements as one serializable transaction, in one request.
+   *
+   * @param text statements separated by semicolons: queries, assertions, and LETs that later
+   *     statements can use
+   * @param params the bind parameters, which all statements share
+   * @param options the options of the script; it is always atomic and strongly consistent
+   * @return the rows of the last statement
+   */
+  public QueryResult<JsonNode> runScript(String text, Map<String, ?> params, QueryOptions options) {
+    return runScript(text, JsonNode.class, params, options);
+  }
+
+  /**
+   * Runs AQL statements as one serializable transaction, in one request.
+   *
+   * @param <T> the row type
+   * @param text statements separated by semicolons: queries, assertions, and LETs that later
+   *     statements can use
+   * @param rowType the row type: a record, a bean, or a scalar such as {@code String}
+   * @param params the bind parameters, which all statements share
+   * @return the rows of the last statement
+   */
+  public <T> QueryResult<T> runScript(String text, Class<T> rowType, Map<String, ?> params) {
+    return runScript(text, rowType, params, QueryOptions.DEFAULT);
+  }
+
+  /**
+   * Runs AQL statements as one serializable transaction, in one request.
+   *
+   * @param <T> the row type
+   * @param text statements separated by semicolons: queries, assertions, and LETs that later
+   *     statements can use
+   * @param rowType the row type: a record, a bean, or a scalar such as {@code String}
+   * @param params the bind parameters, which all statements share
+   * @param options the options of the script; it is always atomic and strongly consistent
+   * @return the rows of the last statement
+   */
+  public <T> QueryResult<T> runScript(
+      String text, Class<T> rowType, Map<String, ?> params, QueryOptions options) {
+    return runScript(text, new ClassReference<>(rowType), params, options);
+  }
+
+  /**
+   * Runs AQL statements as one serializable transaction, in one request.
+   *
+   * @param <T> the row type
+   * @param text statements separated by semicolons: queries, assertions, and LETs that later
+   *     statements can use
+   * @param rowType a generic type, such as {@code new TypeReference<Box<Line>>() {}}
+   * @param params the bind parameters, which all statements share
+   * @return the rows of the last statement
+   */
+  public <T> QueryResult<T> runScript(
+      String text, TypeReference<T> rowType, Map<String, ?> params) {
+    return runScript(text, rowType, params, QueryOptions.DEFAULT);
+  }
+
+  /**
+   * Runs AQL statements as one serializable transaction, in one request.
+   *
+   * <p>If a statement or an {@code ASSERT} fails, nothing is written. The server repeats the script
+   * after a conflict. If its response is lost, it is resent with the same idempotency key, so it
+   * applies once.
+   *
+   * @param <T> the row type
+   * @param text statements separated by semicolons: queries, assertions, and LETs that later
+   *     statements can use
+   * @param rowType a generic type, such as {@code new TypeReference<Box<Line>>() {}}
+   * @param params the bind parameters, which all statements share
+   * @param options the options of the script; it is always atomic and strongly consistent
+   * @return the rows of the last statement
+   */
+  public <T> QueryResult<T> runScript(
+      String text, TypeReference<T> rowType, Map<String, ?> params, QueryOptions options) {
+    return run(() -> QueryFlows.script(core(), text, rowType, params, options));
+  }
+
+  /**
    * Runs a query and streams its rows, for results of any size.
    *
    * @param text the query in AQL

@@ -90,6 +90,40 @@ public final class QueryFlows {
   }
 
   /**
+   * Runs a script and fetches all of its rows. With its key it is retried like a commit.
+   *
+   * @param <T> the row type
+   * @param core the client's state
+   * @param text the script
+   * @param rowType the row type
+   * @param params the bind parameters
+   * @param options the call options
+   * @return the rows of its last statement
+   */
+  public static <T> Step<QueryResult<T>> script(
+      Core core,
+      String text,
+      TypeReference<T> rowType,
+      Map<String, ?> params,
+      QueryOptions options) {
+    Rows<T> rows = new Rows<>(core, text, rowType, params, options, PAGE_SIZE_MAX);
+    Call call = queryCall(core, Operation.RUN_SCRIPT, text, params, options, rows.pageSize);
+    if (!isReadOnly(text)) {
+      String key = options.idempotencyKey();
+      Headers.addKey(core, call.headers, key == null ? null : Checks.idempotencyKey(key), false);
+      call.writes = true;
+      call.repeatable = call.headers.containsKey(Headers.IDEMPOTENCY_KEY);
+    }
+    long startedAt = core.clock.getAsLong();
+    return RetryLoop.perform(core, call)
+        .then(
+            reply -> {
+              rows.begin(reply);
+              return all(rows, startedAt);
+            });
+  }
+
+  /**
    * POST /query/explain.
    *
    * @param core the client's state
@@ -113,7 +147,7 @@ public final class QueryFlows {
       QueryOptions options,
       @Nullable Integer size) {
     Freshness freshness =
-        operation == Operation.QUERY_IN_TRANSACTION
+        operation == Operation.QUERY_IN_TRANSACTION || operation == Operation.RUN_SCRIPT
             ? Freshness.UNSPECIFIED
             : core.freshness(options.consistency(), options.maxLag());
     ObjectNode values = params.isEmpty() ? null : core.options.json().parameters(params);

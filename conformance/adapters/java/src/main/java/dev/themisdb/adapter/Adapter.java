@@ -57,6 +57,7 @@ public final class Adapter {
     "indexes",
     "placement",
     "detached_queries",
+    "scripts",
     "many_shards",
     "change_images",
     "search",

@@ -37,7 +37,7 @@ final class AsyncOps {
           case "get", "get_entity", "exists" -> read(client, op, args);
           case "put", "patch", "delete" -> write(client, op, args);
           case "insert" -> insert(client, args);
-          case "query", "explain" -> query(client, op, args);
+          case "query", "run_script", "explain" -> query(client, op, args);
           case "batch_get", "batch_put", "batch_delete" -> batch(client, op, args);
           case "session_token", "merge_session", "forget_session" -> session(client, op, args);
           default -> other(client, op, args);
@@ -112,9 +112,11 @@ final class AsyncOps {
     Map<String, JsonNode> params = args.params();
     String text = args.text("query");
     args.done();
-    return op.equals("query")
-        ? client.query(text, params, options)
-        : client.explain(text, params, options);
+    return switch (op) {
+      case "query" -> client.query(text, params, options);
+      case "run_script" -> client.runScript(text, params, options);
+      default -> client.explain(text, params, options);
+    };
   }
 
   private static CompletableFuture<?> batch(AsyncThemisClient client, String op, Arguments args) {
