@@ -168,9 +168,7 @@ class QueryDataService:
         self.has_all_shards = not request.is_snapshot and all(place.shard_id in replicas for place in placements)
         """Whether this node has a replica of every shard, which the query may read."""
         self.scatters = reads.scatters and not self._is_fragment
-        # The commit of a transaction validates that its reads agree.
-        is_exempt = self._is_fragment or request.is_snapshot or request.validates_reads
-        self.reads_one_state = reads.reads_one_state and not is_exempt
+        self.reads_one_state = reads.reads_one_state and request.is_read_committed
         self._fallback = FallbackSnapshot(services.gateway, reads)
         self._has_storage_fault = False
         self.lease: Lease | None = None

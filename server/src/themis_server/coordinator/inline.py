@@ -297,6 +297,10 @@ class InlineExecutor:
                 plan, params = self._prepared.bind(request, execution.reads, store, run, last)
                 if not plan.can_inline or (request.validates_reads and plan.writes.allows_phantoms):
                     raise NeedsWorker
+                if plan.reads_several:
+                    if scatter is not None and store.reads_one_state:
+                        raise NeedsWorker  # each round of probes would see another state
+                    store.reads_several = True
                 if seed and plan.depends_on is None:
                     run.random = run.key_random = Random(seed)
                 time_slice.start_counting()

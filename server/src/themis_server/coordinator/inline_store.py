@@ -38,6 +38,7 @@ from themis_server.query.store import (
 )
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.shard.replica import owned_rows
+from themis_server.statemachine.committed_intents import with_committed
 from themis_server.storage import keys
 from themis_server.storage.ownership import OwnedPages, RowFilter
 from themis_server.storage.pages import STEP, PagedReader, Pair, batch_at, values_at
@@ -98,7 +99,12 @@ class InlineSources(NamedTuple):
 class _View:
     """The local shards at one point in time, for which the read guard has passed."""
 
+    is_overlaid = False
+    """Whether it shows committed intents, which no cache or search index has."""
+
     def __init__(self, reader: InlineReader, read: LocalRead) -> None:
+        self.may_be_torn = bool(read.intents) or read.guard.has_passed(read.applied)
+        """Whether it may show only a part of a transaction."""
         self.reader = reader
         self.read = read
         self.groups = read.guard.groups
@@ -107,6 +113,12 @@ class _View:
         self.collections: set[int] = set()
         """Those that may be read in it."""
         self.text_indexes: dict[tuple[int, tuple[str, ...]], MergedTextIndex] = {}
+
+    def show_committed(self) -> None:
+        """Complete the transactions that are half resolved."""
+        rows, self.may_be_torn = with_committed(self.rows, self.read.intent_floors()), False
+        if rows is not self.rows:
+            self.rows, self.indexes, self.is_overlaid = rows, IndexReader(rows, self.groups), True
 
 
 class InlineStore(msgspec.Struct, eq=False):
@@ -131,6 +143,8 @@ class InlineStore(msgspec.Struct, eq=False):
     """The collections of the namespace that this evaluation has resolved."""
     speculative: list[SpeculativeRead] = []
     """The attempt counts only once `ReadSession.confirm` has accepted these."""
+    reads_several: bool = False
+    """Whether the plan reads more than one document; False during planning."""
     _reader: InlineReader | None = None
     _view: _View | None = None
     """Set once the reader has passed the guard."""
@@ -142,12 +156,21 @@ class InlineStore(msgspec.Struct, eq=False):
         if self._reader is not None:
             self._reader.release()
 
-    def _view_of(self, collection: Collection) -> _View:
+    @property
+    def reads_one_state(self) -> bool:
+        """Whether its reads must all come from one view, with whole transactions."""
+        return self._reads.reads_one_state and self._request.is_read_committed
+
+    def _view_of(self, collection: Collection, uuids: Sequence[bytes] = ()) -> _View:
+        """Return the view, for reading a collection or only some of its entities."""
         view = self._view or self._open_view()
         if collection.id not in view.collections:
-            if collection.id <= 0 or not self._reads.may_read_local(view.read, collection):
+            if collection.id <= 0 or not self._reads.may_read_local(view.read, collection, uuids):
                 raise NeedsWorker
-            view.collections.add(collection.id)
+            if view.may_be_torn and self.reads_one_state and view.read.may_have_intents(collection.id):
+                view.show_committed()
+            if not (uuids and view.read.intents):
+                view.collections.add(collection.id)
         return view
 
     def _open_view(self) -> _View:
@@ -190,6 +213,8 @@ class InlineStore(msgspec.Struct, eq=False):
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read entities by uuid."""
+        if self.reads_several and self.reads_one_state and self._reads.covers(collection.id):
+            return self._fetch_in_view(collection, uuids)
         prefetched = self._prefetched
         if prefetched and all([(collection.id, uuid) in prefetched for uuid in uuids]):
             return self._budget.values([prefetched[collection.id, uuid] for uuid in uuids])
@@ -210,7 +235,7 @@ class InlineStore(msgspec.Struct, eq=False):
         return self._fetch_in_view(collection, uuids)
 
     def _fetch_in_view(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
-        view, groups = self._view_of(collection), self._reads.shard_map.groups_of(collection.id, uuids)
+        view, groups = self._view_of(collection, uuids), self._reads.shard_map.groups_of(collection.id, uuids)
         if self._request.fragment_shards and not set(groups).issubset(view.groups):
             raise NeedsFetch(collection, uuids)
         wanted = [keys.entity_prefix(group, collection.id) + uuid for group, uuid in zip(groups, uuids, strict=True)]
@@ -287,6 +312,8 @@ class InlineStore(msgspec.Struct, eq=False):
         """Return the keys of the few entities under a single entry, which the entity cache remembers."""
         if not isinstance(span, EntrySpan) or self._request.fragment_shards or not view.reader.is_current:
             return None
+        if view.is_overlaid:
+            return None
         found = self._sources.cache.lookup_entry(view.groups, collection.id, index, span.start, _CACHED_MATCHES_MAX)
         return found if found is not None and view.reader.is_current else None
 
@@ -316,11 +343,13 @@ class InlineStore(msgspec.Struct, eq=False):
 
     def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
         """Read a unique or global index. In a view of all shards, the local indexes are as cheap as copies."""
+        if (self.reads_several or not lookup.is_one_read) and self.reads_one_state:
+            return None  # with whole transactions, they miss no value that moves
         self._routed_lookups += 1
         if self.looked_up and (collection.id, lookup) in self.looked_up:
             if (found := self.looked_up[collection.id, lookup]) is not None:
                 self._budget.pairs(found.pairs)
-            return found
+            return None if found is not None and found.has_fetched and self.reads_one_state else found
         if not (hidden := self._sources.gateway.routed.hidden_id(self._reads, collection.id, lookup.route)):
             return None
         if self._routed_lookups > ROUTED_LOOKUPS_MAX and self._reads.has_local_replicas:
@@ -337,7 +366,7 @@ class InlineStore(msgspec.Struct, eq=False):
     def _shows_whole_transactions(self, view: _View) -> bool:
         """Whether no unique value can be between two documents in a view. In a cluster, shards lag differently."""
         is_alone = len(self._sources.gateway.routing.topology.current.nodes) == 1
-        return is_alone and not view.read.intents
+        return is_alone and not view.may_be_torn
 
     def _fetch_now(self, owner: Collection, number: int, uuids: Sequence[bytes]) -> Sequence[bytes | None] | None:
         """Read entities of a collection or of its claims; None if that needs another node."""
@@ -351,7 +380,7 @@ class InlineStore(msgspec.Struct, eq=False):
 
     def _live(self, view: _View) -> LocalView:
         """Return the present state, from which a search index reads the changes that it has yet to absorb."""
-        if self._request.fragment_shards:
+        if self._request.fragment_shards or view.is_overlaid:
             raise NeedsWorker
         return LocalView(owned_rows(self._sources.cache, view.read.guard.moving), view.read.guard.shards)
 

@@ -76,6 +76,11 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
         return snapshot is not None and snapshot.catalog_revision is not None and not self.fragment_shards
 
     @property
+    def is_read_committed(self) -> bool:
+        """Whether it is a whole query whose reads neither a snapshot nor the validation of a commit makes agree."""
+        return not (self.validates_reads or self.fragment_shards or self.consistency.snapshot)
+
+    @property
     def is_snapshot(self) -> bool:
         """Whether it reads from a snapshot of all shards."""
         return self.consistency.level == Level.SNAPSHOT

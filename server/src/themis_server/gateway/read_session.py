@@ -79,8 +79,23 @@ class LocalRead(msgspec.Struct, frozen=True):
     """Local replicas that were fresh enough before their state was read."""
 
     guard: NodeGuard
+    applied: list[int]
     intents: Sequence[tuple[str, ReadRequirement, Sequence[Intent]]]
     """The shards that had write intents, each with what the read needed of it."""
+
+    def may_have_intents(self, collection: int) -> bool:
+        """Whether a view that was taken since may have write intents in a collection."""
+        known = [one for _, _, intents in self.intents for one in intents]
+        return any([collection in one.collections for one in known]) or self.guard.has_passed(self.applied)
+
+    def intent_floors(self) -> dict[int, int]:
+        """Return the lowest version that such an intent can have, for the shards that may have one."""
+        known = {shard_id: [one.version for one in intents if one.written] for shard_id, _, intents in self.intents}
+        return {
+            replica.group: floor
+            for replica, applied in zip(self.guard.replicas, self.applied, strict=True)
+            if (floor := min([applied + 1, *known.get(replica.shard_id, ())])) <= replica.view.version_ahead
+        }
 
 
 class ReadSession(msgspec.Struct, eq=False):
@@ -259,7 +274,9 @@ class ReadSession(msgspec.Struct, eq=False):
             return None
         if not self._is_fresh(guard):
             raise BarrierRequired
-        return LocalRead(guard, [(shard_id, self._local_need(shard_id), some) for shard_id, some in guard.intents()])
+        return LocalRead(
+            guard, guard.applied(), [(shard_id, self._local_need(shard_id), some) for shard_id, some in guard.intents()]
+        )
 
     def _is_fresh(self, guard: NodeGuard) -> bool:
         """Whether some replicas satisfy the level and the session from now on."""
@@ -295,13 +312,16 @@ class ReadSession(msgspec.Struct, eq=False):
             advance_session(self.session, versions)
         return True
 
-    def may_read_local(self, read: LocalRead, collection: Collection) -> bool:
-        """Whether a collection may be read in the view; raises `BarrierRequired` if it has write intents."""
+    def may_read_local(self, read: LocalRead, collection: Collection, uuids: Sequence[bytes] = ()) -> bool:
+        """Whether a collection, or some entities, may be read in the view; raises `BarrierRequired` for intents."""
         if self.slot is not None and not self.covers(collection.id):
             return False
         for shard_id, need, intents in read.intents:
             is_awaited = shard_id in self._awaited_intents
-            if not is_awaited and blocking_intents(intents, need._replace(collections=(collection.id,))):
+            wanted = b"".join([collection.id.to_bytes(4) + uuid for uuid in uuids])
+            if not is_awaited and blocking_intents(
+                intents, need._replace(collections=(collection.id,), entity_keys=wanted)
+            ):
                 raise BarrierRequired
         # This node's catalog may not have seen a drop yet.
         return not (self._resolver.may_be_stale and any([one.is_dropped(collection.id) for one in read.guard.replicas]))

@@ -16,7 +16,7 @@ from themis_server.query.execution.profiling import Profiler
 from themis_server.query.explain import ExplainedStep, explain_steps, format_plan, number_steps
 from themis_server.query.index_advisor import IndexSuggestion, suggest_indexes
 from themis_server.query.parameterization import parameterize
-from themis_server.query.planner.data_access import AccessPattern, reads_several
+from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.planner.steps import Block
 from themis_server.query.planning import CACHED_CHARACTERS_MAX, Plan, Statement, plan_query
 from themis_server.query.routing import PredictedRouting, ShardedStore, targets_of
@@ -131,7 +131,6 @@ def execute_query(
         rows = checked_rows(read, run, plan.vector_searches, statement.params)
     else:
         rows = read()
-    several = reads_several(plan.block, plan.pattern)
     if profiler is not None:
         explain_profile = _explainer(statement, plan, run, store, profiler)
         return QueryExecution(
@@ -141,7 +140,7 @@ def execute_query(
             changes_data=changes_data,
             explain=explain_profile,
             pattern=plan.pattern,
-            reads_several=several,
+            reads_several=plan.reads_several,
         )
     return QueryExecution(
         rows,
@@ -151,7 +150,7 @@ def execute_query(
         can_inline=plan.can_inline,
         reads=plan.depends_on,
         pattern=plan.pattern,
-        reads_several=several,
+        reads_several=plan.reads_several,
     )
 
 

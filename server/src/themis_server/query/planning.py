@@ -41,7 +41,7 @@ from themis_server.query.parser import parse, parse_script
 from themis_server.query.plan_templates import PlanTemplate
 from themis_server.query.planner.analysis import is_deterministic
 from themis_server.query.planner.builder import PlanBuilder, with_full_count
-from themis_server.query.planner.data_access import AccessPattern, access_pattern, data_accesses
+from themis_server.query.planner.data_access import AccessPattern, access_pattern, data_accesses, reads_several
 from themis_server.query.planner.effects import with_failing_warnings
 from themis_server.query.planner.inline_checks import can_inline
 from themis_server.query.planner.parameters import Parameters
@@ -119,6 +119,8 @@ class Plan(NamedTuple):
     vector_searches: tuple[VectorSearch, ...]
     """The searches to validate (see `vector_check`). Empty for a fragment, which sees too few documents."""
     pattern: AccessPattern
+    reads_several: bool
+    """See `data_access.reads_several`."""
     is_simple: bool
     """See `parameterization.is_simple`."""
     alternatives: PlanSpace | None
@@ -356,7 +358,8 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
         else None,
         can_inline(block),
         () if statement.is_fragment else vector_searches(unoptimized),
-        access_pattern(data_accesses(block)),
+        access_pattern(accesses := data_accesses(block)),
+        reads_several(accesses),
         is_simple(block) and not vector_searches(unoptimized),
         space if space.has_alternatives else None,
         None if default is None else default.block,

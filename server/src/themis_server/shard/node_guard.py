@@ -74,6 +74,14 @@ class NodeGuard:
         """Whether all have applied their version in a session."""
         return all(map(ge, map(_version, self._views), map(session.get, self.shard_ids, repeat(0))))
 
+    def applied(self) -> list[int]:
+        """Return the version of each shard that a read is sure to see. Before `intents`, which then covers them."""
+        return list(map(_version, self._views))
+
+    def has_passed(self, applied: list[int]) -> bool:
+        """Whether a read can have seen anything after some `applied` versions."""
+        return list(map(_version_ahead, self._views)) != applied
+
     def intents(self) -> Sequence[tuple[str, tuple[Intent, ...]]]:
         """Return the shards that have write intents, with those."""
         if not any(map(_intents, self._views)):

@@ -84,7 +84,7 @@ async def bank(tmp_path_factory):
     await node.stop()
 
 
-@pytest.fixture(params=["worker"])
+@pytest.fixture(params=["worker", "inline"])
 def executor(request, monkeypatch):
     if request.param == "worker":
         monkeypatch.setattr(InlineExecutor, "history", lambda *_: None)

@@ -65,11 +65,10 @@ def access_pattern(accesses: Sequence[DataAccess]) -> AccessPattern:
     return AccessPattern.POINT if len(reads) == len(accesses) else AccessPattern.POINT_WRITE
 
 
-def reads_several(block: Block, pattern: AccessPattern) -> bool:
+def reads_several(accesses: Sequence[DataAccess]) -> bool:
     """Whether a plan reads by more than one key or index value, apart from the targets of its writes."""
-    if pattern is not AccessPattern.SET:
-        return pattern is AccessPattern.JOIN
-    return any(not isinstance(access.node, Modify) for access in _in_block(block, repeats=False))
+    reads = [access for access in accesses if not isinstance(access.node, Modify)]
+    return len(reads) > 1 or any(access.shards_max is None for access in reads)
 
 
 def _in_block(block: Block, *, repeats: bool) -> Iterator[DataAccess]:
