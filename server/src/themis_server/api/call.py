@@ -156,8 +156,7 @@ class Call(msgspec.Struct, eq=False):
 
     def header_list(self, name: str) -> str | None:
         """Return a header that is a list: its lines joined, as RFC 9110 (section 5.3) reads them."""
-        lines = self.request.headers.getall(name, None)
-        return None if lines is None else ", ".join(lines)
+        return ", ".join(self.request.headers.getall(name)) if name in self.headers else None
 
     def idempotency_key(self) -> IdempotencyKey | None:
         """Return the Idempotency-Key, checked, and scoped to the user so that nobody gets another's response."""

@@ -163,20 +163,6 @@ class Edge:
     async def handle(self, request: Request) -> Response:
         """Return the response to any request; the caller must call `finish` once it has been sent."""
         self.in_flight += 1
-        response = await self._dispatch(request)
-        if self._closing:
-            response.closes = True
-        return response
-
-    def finish(self, response: Response | None) -> None:
-        """Record that a response was sent or abandoned (None: none was produced)."""
-        self.in_flight -= 1
-        if response is not None and response.reserved_bytes:
-            self._response_budget.release(response.reserved_bytes)
-        if self._closing and not self.in_flight:
-            self._drained.set()
-
-    async def _dispatch(self, request: Request) -> Response:
         started_s = perf_counter()
         headers = request.headers
         given_id = headers.get("X-Request-Id")
@@ -205,17 +191,17 @@ class Edge:
                 response = Response(200, pem, media_type="application/x-pem-file")
             else:
                 route, parameters = self._routes.find(request.method, path)
-                metrics = route.metrics
+                operation, handler, metrics, defaults = route
                 metrics.begin()
-                if self.refusal is not None and route.operation.operation_id not in _PROBES:
+                if self.refusal is not None and operation.operation_id not in _PROBES:
                     raise not_ready(self.refusal)
-                if ANY_MEDIA_TYPE in route.operation.request_media_types:
+                if ANY_MEDIA_TYPE in operation.request_media_types:
                     self._cors.check_write(request, takes_any_type=True)
                 call = Call(
                     request,
                     headers,
-                    route.operation,
-                    route.defaults,
+                    operation,
+                    defaults,
                     parameters,
                     path,
                     query,
@@ -230,10 +216,10 @@ class Edge:
                 admitted = call
                 if self._meter.limits:
                     self._meter.charge_path(call)
-                is_audited = route.operation.operation_id in self._auditor.data_operations
-                response = await (self._auditor.track(call, route.handler) if is_audited else route.handler(call))
+                is_audited = operation.operation_id in self._auditor.data_operations
+                response = await (self._auditor.track(call, handler) if is_audited else handler(call))
                 size = len(response.body)
-                if size >= _LARGE_RESPONSE_BYTES and route.operation.idempotent:  # a write's result is never dropped
+                if size >= _LARGE_RESPONSE_BYTES and operation.idempotent:  # a write's result is never dropped
                     self._response_budget.reserve(size)
                     response.reserved_bytes = size
         except ThemisServerError as error:
@@ -247,12 +233,10 @@ class Edge:
             response.head = with_table_epoch(response.head, self._topology.table_epoch)
         if admitted is not None:
             self._hints.add(admitted, response)
-        if admitted is not None and (
-            failure is not None or admitted.operation.operation_id in self._auditor.operations
-        ):
-            self._auditor.conclude(admitted, response, failure)
-            if admitted.operation.operation_id in ADMINISTRATION:
-                self._gate.conclude(admitted, response.status)
+            if failure is not None or admitted.operation.operation_id in self._auditor.operations:
+                self._auditor.conclude(admitted, response, failure)
+                if admitted.operation.operation_id in ADMINISTRATION:
+                    self._gate.conclude(admitted, response.status)
         response.head += f"X-Request-Id: {request_id}\r\nThemis-Topology-Epoch: {self._topology.epoch}\r\n"
         if self._cors.enabled:
             response.head += self._cors.head(request)
@@ -269,7 +253,17 @@ class Edge:
                 status=response.status,
                 duration_ms=round(duration_s * 1000, 1),
             )
+        if self._closing:
+            response.closes = True
         return response
+
+    def finish(self, response: Response | None) -> None:
+        """Record that a response was sent or abandoned (None: none was produced)."""
+        self.in_flight -= 1
+        if response is not None and response.reserved_bytes:
+            self._response_budget.release(response.reserved_bytes)
+        if self._closing and not self.in_flight:
+            self._drained.set()
 
     def _warn_of_proxy(self, request: Request) -> None:
         if not self._gate.is_enforced:

@@ -40,8 +40,19 @@ class PlacementHints:
 
     def add(self, call: Call, response: Response) -> None:
         """Add the header to a response, if there is anything to correct."""
-        if not self._slots and HEADER not in call.headers:
+        sent = call.headers.get(HEADER)
+        if sent is None and not self._slots:
             return
+        if call.urns:
+            self._correct(call, response)
+            return
+        # Most requests name one namespace and have it right, which shows without parsing the header.
+        for name in (namespace_in_path(call), *call.namespaces):
+            if name and sent != (f"{name}={self._key(call, name)}" if name in self._slots else None):
+                self._correct(call, response)
+                return
+
+    def _correct(self, call: Call, response: Response) -> None:
         echo = _echo(call)
         names = dict.fromkeys([namespace_in_path(call), *call.namespaces, *map(namespace_of, call.urns)])
         wrong = (f"{name}={key}" for name in names if (key := self._key(call, name)) != echo.get(name, _HASHED))
