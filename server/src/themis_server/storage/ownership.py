@@ -7,6 +7,7 @@ read outside the state machine goes through a `RowFilter` during that time; othe
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import lru_cache
 from itertools import chain, islice
 from typing import Final
 
@@ -38,6 +39,8 @@ class Ownership(msgspec.Struct, array_like=True, frozen=True):
 
 
 _decode: Final = msgspec.msgpack.Decoder(Ownership).decode
+_hash_ranges: Final = lru_cache(128)(HashRanges)
+"""Every snapshot loads the ownership of each shard, which has over a hundred ranges."""
 
 
 class ShardOwnership:
@@ -50,7 +53,7 @@ class ShardOwnership:
         self.record = record
         self.is_assigned = record.revision > 0
         self.epoch = max(record.epoch, FIRST_EPOCH)
-        self.ranges = HashRanges(record.ranges) if self.is_assigned else ~HashRanges()
+        self.ranges = _hash_ranges(record.ranges) if self.is_assigned else ~HashRanges()
         """Until ranges are first assigned, the shard accepts all keys."""
         self.has_foreign_rows = record.has_foreign_rows
         self._known_since: int = self.epoch if before is None else before._known_since
