@@ -156,6 +156,7 @@ def running(
     shards: int = 8,
     replicas: int = 3,
     encrypted: bool = False,
+    program: str = "",
     **settings: str,
 ) -> Iterator[Cluster]:
     """Form a cluster, wait until its leaders are balanced, and kill it on exit.
@@ -166,6 +167,7 @@ def running(
         shards: Shards.
         replicas: Replicas per shard, limited by the number of nodes.
         encrypted: Whether its nodes are encrypted even without `--encrypted`.
+        program: The `themis-server` of another build.
         settings: Overrides for all nodes, `section__key="value"`.
 
     Raises:
@@ -177,6 +179,7 @@ def running(
         base_port=ports.block(),
         shards=shards,
         replicas=replicas,
+        program=program,
         encrypted=encrypted or node_keys.is_default(),
         settings={name.replace("__", "."): value for name, value in settings.items()},
     )
@@ -191,8 +194,8 @@ def running(
     except ClusterError as error:
         raise servers.ServerError(str(error)) from error
     finally:
-        for program in state.programs:
-            kill(program)
+        for member in state.programs:
+            kill(member)
 
 
 def kill(node: NodeState | EtcdState) -> None:

@@ -10,19 +10,24 @@ import socket
 import sys
 import tempfile
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
-from benchmarks import servers
+from benchmarks import clusters, servers
+from themis.placement import TokenTable
 from tools import previous, tree
+from tools.cluster import process
 
-_SETTINGS: Final = {
-    "query__inline_max_s": "60",
+_SETTINGS: Final[dict[str, Any]] = {
     "raft__fsync": "false",
+    # Nothing may depend on how slow the tracing or the host is.
+    "query__inline_max_s": "60",
     "limits__header_timeout_s": "300",
     "limits__idle_timeout_s": "3600",
+    "cluster__node_lease_s": "600",
 }
+_SHARDS_OF_ONE_NODE: Final = 8
 _TIMEOUT_S: Final = 120
 
 
@@ -54,13 +59,14 @@ class Sample(NamedTuple):
     functions: Counter[Function]
 
 
-class ProbedNode:
-    """Connections to a node and to its probe."""
+class ProbedCluster:
+    """Connections to the node that gets the requests, and to the probes of all nodes."""
 
-    def __init__(self, port: int, probe: socket.socket, client: socket.socket) -> None:
+    def __init__(self, port: int, tokens: TokenTable, probes: Sequence[socket.socket], client: socket.socket) -> None:
         self.port = port
+        self.tokens = tokens
         self.endpoint = f"http://{servers.HOST}:{port}"
-        self._probe = probe
+        self._probes = probes
         self._client = client
 
     def send(self, request: bytes) -> None:
@@ -76,32 +82,49 @@ class ProbedNode:
         """Count the work of the requests that `send` sends."""
         self._command("start")
         send()
-        answer = self._command("stop")
-        sample = Sample(Counter(answer["events"]), Counter())
-        for column, file, name, instructions in answer["functions"]:
-            sample.counts[column] += instructions
-            sample.functions[Function(column, file, name)] += instructions
+        self._command("settle")
+        sample = Sample(Counter(), Counter())
+        for answer in self._command("stop"):
+            sample.counts.update(answer["events"])
+            for column, file, name, instructions in answer["functions"]:
+                sample.counts[column] += instructions
+                sample.functions[Function(column, file, name)] += instructions
         return sample
 
-    def _command(self, name: str) -> Any:
-        self._probe.sendall(f"{name}\n".encode())
-        with self._probe.makefile() as lines:
-            return json.loads(lines.readline())
+    def _command(self, name: str) -> list[Any]:
+        for probe in self._probes:
+            probe.sendall(f"{name}\n".encode())
+        return list(map(_read_answer, self._probes))
+
+
+def _read_answer(probe: socket.socket) -> Any:
+    with probe.makefile() as lines:
+        return json.loads(lines.readline())
 
 
 @contextlib.contextmanager
-def running(build: Build) -> Iterator[ProbedNode]:
-    """Run a node in a temporary directory."""
-    with tempfile.TemporaryDirectory(prefix="budgets-") as name:
+def running(build: Build, count: int) -> Iterator[ProbedCluster]:
+    """Run nodes in a temporary directory.
+
+    Several nodes get one unreplicated shard each, so that neither elections nor the placement can change a route.
+    """
+    with tempfile.TemporaryDirectory(prefix="budgets-") as name, contextlib.ExitStack() as stack:
         folder = Path(name)
-        with (
-            servers.themis(folder / "node", _write_program(build, folder), **_SETTINGS) as node,
-            socket.socket(socket.AF_UNIX) as probe,
-            socket.create_connection((servers.HOST, node.port), _TIMEOUT_S) as client,
-        ):
+        program, shards = str(_write_program(build, folder)), _SHARDS_OF_ONE_NODE if count == 1 else count
+        cluster = stack.enter_context(
+            clusters.running(folder / "nodes", count, shards=shards, replicas=1, program=program, **_SETTINGS)
+        )
+        process.wait_for(
+            lambda: len(set(cluster.leaders().of_shard.values())) == count, "a node got no shard", _TIMEOUT_S
+        )
+        probes = [stack.enter_context(socket.socket(socket.AF_UNIX)) for _ in cluster.nodes]
+        for probe, node in zip(probes, cluster.nodes, strict=True):
             probe.settimeout(_TIMEOUT_S)
             probe.connect(str(folder / str(node.pid)))
-            yield ProbedNode(node.port, probe, client)
+        _, first = min(cluster.leaders().of_shard.items())
+        (port,) = [node.client_port for node in cluster.nodes if node.id == first]
+        with socket.create_connection((servers.HOST, port), _TIMEOUT_S) as client:
+            yield ProbedCluster(port, cluster.leaders().table, probes, client)
 
 
 def _write_program(build: Build, folder: Path) -> Path:

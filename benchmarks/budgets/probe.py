@@ -1,7 +1,7 @@
 """`themis-server` under a trace function that counts the work of requests.
 
 This file is run as a program, also by the interpreter of an earlier release, so it imports nothing from `benchmarks`.
-Each line on its Unix socket is a command, `start` or `stop`, and is answered by a line of JSON.
+Each line on its Unix socket is a command, `start`, `settle` or `stop`, and is answered by a line of JSON.
 """
 
 from __future__ import annotations
@@ -25,8 +25,15 @@ from typing import Any, Final
 import uvloop
 
 _APPLY: Final = "DataMachine.apply"
-_ROOTS: Final = frozenset({"Connection.start", "Connection.data_received", _APPLY})
-_EVENTS: Final = {"WorkerConnection.run_query": "dispatches", "PeerCalls.call": "calls"}
+_ROOTS: Final = {
+    "Connection.start": "instructions",
+    "Connection.data_received": "instructions",
+    _APPLY: "instructions",
+    "WorkerConnection.data_received": "spawned",
+    "_Connection._serve": "spawned",
+}
+"""Where a node begins to work for a client, a log entry, a worker or a peer, and the column for that work."""
+_EVENTS: Final = {"WorkerConnection.run_query": {"dispatches": 1}, "PeerCalls.call": {"frames": 2}}
 _SEEKS: Final = frozenset({"RdictIter.seek", "RdictIter.seek_for_prev"})
 _POLL_S: Final = 0.001
 
@@ -76,8 +83,8 @@ class ThreadSample:
             frame.f_trace = None  # a resumed coroutine still has that of an earlier sample
             return None
         if code.co_qualname in _EVENTS and frame not in self._seen:
-            self._seen.add(frame)
-            self.events[_EVENTS[code.co_qualname]] += 1
+            self._seen.add(frame)  # a coroutine is called again whenever it resumes
+            self.events.update(_EVENTS[code.co_qualname])
         elif code.co_qualname == _APPLY:
             self.events["entries"] += 1
             self.machines.add(frame.f_locals["self"])
@@ -90,14 +97,14 @@ class ThreadSample:
         caller: Any = frame.f_back and frame.f_back.f_trace
         if caller is not None:
             return str(caller.__self__.column)
-        is_root = frame.f_code.co_qualname in _ROOTS
+        column = _ROOTS.get(frame.f_code.co_qualname)
         if not self._is_main:
             _sample.set(None)  # whether a request or a timer wakes the Raft thread is a matter of timing
-        elif is_root:
+        elif column is not None:
             _sample.set(self)
         elif _sample.get() is self:
             return "spawned"
-        return "instructions" if is_root else None
+        return column
 
     def _on_native_call(self, frame: FrameType, event: str, function: Any) -> None:
         if event == "c_call" and frame.f_trace is not None and function.__qualname__ in _SEEKS:
@@ -118,7 +125,7 @@ class Probe:
 
     def serve(self, listener: socket.socket) -> None:
         """Answer the commands of one client."""
-        commands: dict[str, Callable[[], object]] = {"start": self._start, "stop": self._stop}
+        commands: dict[str, Callable[[], object]] = {"start": self._start, "settle": self._settle, "stop": self._stop}
         with listener, listener.accept()[0] as connection, connection.makefile() as lines:
             for line in lines:
                 connection.sendall(json.dumps(commands[line.strip()]()).encode() + b"\n")
@@ -128,10 +135,12 @@ class Probe:
         for loop, sample in zip(self._loops, self._samples, strict=True):
             _run_on(loop, sample.start)
 
-    def _stop(self) -> dict[str, object]:
-        # A transaction in several shards resolves its intents after the response.
+    def _settle(self) -> None:
+        """Wait until transactions have resolved their intents, which they do after the response."""
         while any(machine.intents for sample in self._samples for machine in list(sample.machines)):
             time.sleep(_POLL_S)
+
+    def _stop(self) -> dict[str, object]:
         for loop, sample in reversed(list(zip(self._loops, self._samples, strict=True))):
             _run_on(loop, sample.stop)
         counters = [counter for sample in self._samples for counter in sample.functions.values()]
@@ -143,8 +152,8 @@ class Probe:
         }
 
 
-def _run_on(loop: asyncio.AbstractEventLoop, function: Callable[[], None]) -> None:
-    done = Future[None]()
+def _run_on(loop: asyncio.AbstractEventLoop, function: Callable[[], object]) -> None:
+    done = Future[object]()
     loop.call_soon_threadsafe(lambda: done.set_result(function()))
     done.result()
 

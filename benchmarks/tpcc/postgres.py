@@ -11,6 +11,7 @@ from benchmarks.peers.database import END
 from benchmarks.peers.postgres import Server
 from benchmarks.tpcc import conditions
 from benchmarks.tpcc.data import PRIMARY_KEYS, SECONDARY_INDEXES, Scale, Tables, skew
+from benchmarks.tpcc.transactions import Form
 
 _LINES: Final = range(1, 16)
 # The tables are small enough to tempt the planner into scans, which lock whole tables at SERIALIZABLE.
@@ -19,6 +20,7 @@ _SETTINGS: Final = (
     "enable_hashjoin = off",
     "enable_mergejoin = off",
     "plan_cache_mode = force_generic_plan",
+    "default_transaction_isolation = serializable",
     "jit = off",
     "deadlock_timeout = '50ms'",
 )
@@ -36,7 +38,7 @@ class PostgresSystem:
         self._clients = clients
 
     def load(self, tables: Tables) -> None:
-        """Create the tables and indexes."""
+        """Create the tables, indexes and stored procedures."""
         execute = self._server.execute
         for name, rows in tables.items():
             file = self._scratch / f"{name}.csv"
@@ -47,11 +49,12 @@ class PostgresSystem:
                 columns.append(f"PRIMARY KEY ({', '.join(PRIMARY_KEYS[name])})")
             execute(f"CREATE TABLE {name} ({', '.join(columns)})", f"\\copy {name} FROM '{file}' CSV")
         execute(*[f"CREATE INDEX ON {name} ({', '.join(fields)})" for name, fields in SECONDARY_INDEXES.items()])
+        execute(Path(__file__).with_name("procedures.sql").read_text(encoding="utf-8"))
         execute("VACUUM ANALYZE", *[f"ALTER DATABASE postgres SET {setting}" for setting in _SETTINGS])
 
-    def measure(self, duration_s: float, seed: int) -> Tally:
+    def measure(self, form: Form, duration_s: float, seed: int) -> Tally:
         """Run the mix for one round."""
-        return self._server.transactions(_script(self._scale), self._clients, duration_s, seed)
+        return self._server.transactions(_script(form, self._scale), self._clients, duration_s, seed)
 
     def violations(self) -> list[str]:
         """Return the consistency conditions that do not hold."""
@@ -60,7 +63,7 @@ class PostgresSystem:
         return conditions.violations(tables, self._scale)
 
 
-def _script(scale: Scale) -> str:
+def _script(form: Form, scale: Scale) -> str:
     def nonuniform(count: int) -> str:
         return f"(random(0, {skew(count)}) | random(1, {count})) % {count} + 1"
 
@@ -75,6 +78,7 @@ def _script(scale: Scale) -> str:
     }
     template = Path(__file__).with_name("transactions.sql").read_text(encoding="utf-8")
     return template.format(
+        is_stored=int(form is Form.ONE_REQUEST),
         warehouses=scale.warehouses,
         customer=nonuniform(scale.customers),
         name=nonuniform(scale.names),

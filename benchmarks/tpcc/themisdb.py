@@ -6,38 +6,38 @@ import asyncio
 import itertools
 import time
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from random import Random
-from typing import Final, Literal
+from typing import Final, Literal, TypeAlias
 
 from benchmarks import process
 from benchmarks.load.transfers import Tally
-from benchmarks.tpcc import conditions
-from benchmarks.tpcc.data import DISTRICTS, PRIMARY_KEYS, SECONDARY_INDEXES, Scale, Tables, key
+from benchmarks.tpcc import conditions, one_request
+from benchmarks.tpcc.data import DISTRICTS, PRIMARY_KEYS, SECONDARY_INDEXES, Row, Scale, Tables, key
 from benchmarks.tpcc.inputs import Terminal
 from benchmarks.tpcc.interactive import UnknownItemError
-from benchmarks.tpcc.transactions import MIX, NEW_ORDER, PAYMENT, Profile
-from themis import AsyncThemisClient, AsyncTransaction, ThemisClient
+from benchmarks.tpcc.transactions import MIX, NEW_ORDER, PAYMENT, Form, Profile
+from themis import AsyncThemisClient, AsyncTransaction, QueryError, ThemisClient
 
 # Document keys have no order, so a range of a primary key needs an index.
 _INDEXES: Final = {**SECONDARY_INDEXES, "new_order": ("w", "d", "o"), "order_line": ("w", "d", "o")}
 _TIMEOUT_S: Final = 120.0
+
+Placement: TypeAlias = Literal["hashed", "colocated"]
 
 
 class ThemisSystem:
     """A namespace under the workload, named after its placement. Methods raise `ThemisError`.
 
     Attributes:
-        attempts: Of all rounds, by profile.
+        attempts: Of all rounds, by form and profile. The server's own retries of a script are not among them.
         completions: The transactions that committed, or rolled back as intended.
     """
 
-    def __init__(
-        self, endpoint: str, pids: Sequence[int], placement: Literal["hashed", "colocated"], scale: Scale, clients: int
-    ) -> None:
+    def __init__(self, endpoint: str, pids: Sequence[int], placement: Placement, scale: Scale, clients: int) -> None:
         self.name = placement
-        self.attempts = Counter[Profile]()
-        self.completions = Counter[Profile]()
+        self.attempts = Counter[tuple[Form, Profile]]()
+        self.completions = Counter[tuple[Form, Profile]]()
         self._rollbacks = 0
         self._endpoint = endpoint
         self._pids = pids
@@ -57,47 +57,68 @@ class ThemisSystem:
                 keys = [key(*[row[column] for column in PRIMARY_KEYS[name]] or [at]) for at, row in enumerate(rows)]
                 db.collection(name).put_many(dict(zip(keys, rows, strict=True)))
 
-    def measure(self, duration_s: float, seed: int) -> Tally:
+    def measure(self, form: Form, duration_s: float, seed: int) -> Tally:
         """Run the mix for one round."""
         attempts, completions = self.attempts.total(), self.completions.total()
         clock = process.CpuClock(self._pids)
-        busy_s = asyncio.run(self._run_clients(duration_s, Random(seed)))
+        end_s = time.monotonic() + duration_s
+        profiles = iter(lambda: next(self._deck) if time.monotonic() < end_s else None, None)
+        busy_s = asyncio.run(self._run_clients(form, profiles, seed))
         process.wait_until_quiet(*self._pids)
         count = self.completions.total() - completions
         retries = self.attempts.total() - attempts - count
         return Tally(count, retries, max(busy_s), sum(busy_s) / count * 1000, clock.elapsed_s())
+
+    def cpu_s_each(self, form: Form, count: int, seed: int) -> float:
+        """Run a number of transactions, and return the mean CPU time of the servers."""
+        clock = process.CpuClock(self._pids)
+        asyncio.run(self._run_clients(form, itertools.islice(self._deck, count), seed))
+        return clock.elapsed_s() / count
 
     def violations(self) -> list[str]:
         """Return the consistency conditions that do not hold, and any difference from the acknowledged commits."""
         with ThemisClient(self._endpoint, self.name, _TIMEOUT_S) as db:
             tables = {name: list(db.query("FOR row IN @@table RETURN row", {"@table": name})) for name in PRIMARY_KEYS}
         initial = self._scale.warehouses * DISTRICTS * self._scale.customers
-        added = {"orders": self.completions[NEW_ORDER] - self._rollbacks, "history": self.completions[PAYMENT]}
+        orders, payments = (sum(self.completions[form, profile] for form in Form) for profile in (NEW_ORDER, PAYMENT))
+        added = {"orders": orders - self._rollbacks, "history": payments}
         return conditions.violations(tables, self._scale) + [
             f"{name} has {len(tables[name]) - initial} new rows after {count} commits"
             for name, count in added.items()
             if len(tables[name]) != initial + count
         ]
 
-    async def _run_clients(self, duration_s: float, chance: Random) -> list[float]:
+    async def _run_clients(self, form: Form, profiles: Iterator[Profile], seed: int) -> list[float]:
         """Return for how long each client was busy."""
+        chance = Random(f"{form} {seed}")
         async with AsyncThemisClient(self._endpoint, self.name, _TIMEOUT_S) as db:
             began_s = time.monotonic()
 
             async def client(w: int) -> float:
-                while (busy_s := time.monotonic() - began_s) < duration_s:
-                    await self._run_transaction(db, next(self._deck), w, chance.getrandbits(64))
-                return busy_s
+                for profile in profiles:
+                    entered = profile.draw(Terminal(self._scale, w, chance.getrandbits(64)))
+                    await self.run_transaction(db, form, profile, entered)
+                return time.monotonic() - began_s
 
             return await asyncio.gather(*[client(at % self._scale.warehouses + 1) for at in range(self._clients)])
 
-    async def _run_transaction(self, db: AsyncThemisClient, profile: Profile, w: int, seed: int) -> None:
+    async def run_transaction(self, db: AsyncThemisClient, form: Form, profile: Profile, entered: Row) -> None:
+        """Run one transaction until it commits, or rolls back as intended."""
+
         async def attempt(tx: AsyncTransaction) -> None:
-            self.attempts[profile] += 1
-            await profile.interactive(tx, **profile.draw(Terminal(self._scale, w, seed)))
+            self.attempts[form, profile] += 1
+            await profile.interactive(tx, **entered)
 
         try:
-            await db.run_transaction(attempt, read_only=profile.read_only)
+            if form is Form.INTERACTIVE:
+                await db.run_transaction(attempt, read_only=profile.read_only)
+            else:
+                self.attempts[form, profile] += 1
+                await db.run_script(profile.script(entered), entered)
         except UnknownItemError:
             self._rollbacks += 1
-        self.completions[profile] += 1
+        except QueryError as error:
+            if one_request.UNKNOWN_ITEM not in error.detail:
+                raise
+            self._rollbacks += 1
+        self.completions[form, profile] += 1

@@ -1,4 +1,4 @@
--- The five transactions as one pgbench script. postgres.py fills in the braces.
+-- The five transactions as one pgbench script, step by step or by procedures.sql. postgres.py fills in the braces.
 \set kind random(1, 100)
 \set w :client_id % {warehouses} + 1
 \set d random(1, 10)
@@ -10,6 +10,9 @@
 \set n random(5, 15)
 {draw_lines}
 \set i1 case when random(1, 100) = 1 then 0 else :i1 end
+\if {is_stored}
+CALL new_order(:w, :d, :c, {suppliers}, {items}, {quantities}, NULL);
+\else
 BEGIN ISOLATION LEVEL SERIALIZABLE;
 SELECT tax, discount, last_name, credit FROM warehouse JOIN customer USING (w) WHERE w = :w AND d = :d AND c = :c;
 UPDATE district SET next_o = next_o + 1 WHERE w = :w AND d = :d RETURNING next_o - 1 AS o, tax \gset
@@ -32,12 +35,16 @@ INSERT INTO orders VALUES (:w, :d, :o, :c, extract(epoch FROM now()), NULL, :n);
 INSERT INTO new_order VALUES (:w, :d, :o);
 COMMIT;
 \endif
+\endif
 
 \elif :kind <= 88
 -- Payment
 \set amount random(100, 500000)
 \set c_w case when random(1, 100) <= 15 then {remote} else :w end
 \set c_d case when :c_w = :w then :d else random(1, 10) end
+\if {is_stored}
+SELECT payment(:w, :d, :c_w, :c_d, :c, :name, :amount);
+\else
 BEGIN ISOLATION LEVEL SERIALIZABLE;
 UPDATE warehouse SET ytd = ytd + :amount WHERE w = :w RETURNING name AS w_name, address \gset
 UPDATE district SET ytd = ytd + :amount WHERE w = :w AND d = :d RETURNING name AS d_name, address \gset
@@ -51,9 +58,13 @@ UPDATE customer SET
   WHERE w = :c_w AND d = :c_d AND c = :c RETURNING first_name, last_name, address, balance;
 INSERT INTO history VALUES (:w, :d, :c_w, :c_d, :c, :amount, extract(epoch FROM now()), :w_name || ' ' || :d_name);
 COMMIT;
+\endif
 
 \elif :kind <= 92
 -- Order-Status
+\if {is_stored}
+SELECT order_status(:w, :d, :c, :name);
+\else
 BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY;
 \if :name
 SELECT (array_agg(c ORDER BY first_name))[(count(*) + 1) / 2] AS c
@@ -63,10 +74,14 @@ SELECT * FROM customer WHERE w = :w AND d = :d AND c = :c;
 SELECT o, entered, carrier FROM orders WHERE w = :w AND d = :d AND c = :c ORDER BY o DESC LIMIT 1 \gset
 SELECT * FROM order_line WHERE w = :w AND d = :d AND o = :o;
 COMMIT;
+\endif
 
 \elif :kind <= 96
 -- Delivery
 \set carrier random(1, 10)
+\if {is_stored}
+SELECT delivery(:w, :carrier);
+\else
 BEGIN ISOLATION LEVEL SERIALIZABLE;
 WITH oldest AS (
   DELETE FROM new_order WHERE ctid = ANY(ARRAY(
@@ -83,13 +98,18 @@ UPDATE customer SET balance = balance + amount, delivery_count = delivery_count 
   FROM (SELECT d, c, sum(amount) AS amount FROM lines GROUP BY d, c) bill
   WHERE w = :w AND customer.d = bill.d AND customer.c = bill.c;
 COMMIT;
+\endif
 
 \else
 -- Stock-Level
 \set threshold random(10, 20)
+\if {is_stored}
+SELECT stock_level(:w, :d, :threshold);
+\else
 BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY;
 SELECT next_o FROM district WHERE w = :w AND d = :d \gset
 SELECT count(*) FROM stock WHERE w = :w AND quantity < :threshold
   AND i = ANY(ARRAY(SELECT i FROM order_line WHERE w = :w AND d = :d AND o >= :next_o::int - 20 AND o < :next_o));
 COMMIT;
+\endif
 \endif
