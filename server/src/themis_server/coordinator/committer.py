@@ -124,7 +124,10 @@ class Committer:
         if not self._gateway.router.has(Feature.TRANSACTIONS):
             return None
         limits = self._service.limits
-        return TransactionLimits(WRITES_MAX, limits.atomic_bytes_max, limits.document_bytes_max, row_bytes_max)
+        validates_upserts = self._gateway.router.has(Feature.VALIDATED_UPSERTS)
+        return TransactionLimits(
+            WRITES_MAX, limits.atomic_bytes_max, limits.document_bytes_max, row_bytes_max, validates_upserts
+        )
 
     def close(self) -> None:
         """Release the locks, and start no further commit."""
@@ -367,8 +370,14 @@ class Committer:
             raise outcome_unknown(f"{collection.name} was replaced since an earlier request with this idempotency key")
         updates = frozenset([handle.collection.id.to_bytes(4) + one.uuid for one in changes if one.is_update])
         options = WriteOptions(key or self._part_key(), atomic=request.atomic, updates=updates)
-        results = await self._gateway.writes.write(handle, writes, options, provenance)
-        if request.atomic and any(map(_is_too_large, results)):
+        if request.reads is None:
+            self._unlock()
+            results = await self._gateway.writes.write(handle, writes, options, provenance)
+        else:
+            results = await self._write_validated(
+                [Item.bound(handle, one) for one in writes], request, updates, provenance
+            )
+        if request.reads is None and request.atomic and any(map(_is_too_large, results)):
             options = WriteOptions(key or self._part_key(), updates=updates)
             results = await self._gateway.writes.write(handle, writes, options, provenance)
         for (position, mutation), result in zip(mutations.items(), results, strict=True):
@@ -386,6 +395,32 @@ class Committer:
         if failure is not None and failure.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
             failure = outcome_unknown("an earlier request with this idempotency key split its writes differently")
         return WriteSummary(outcomes if failure is None else [], written, failure)
+
+    async def _write_validated(
+        self, items: Sequence[Item], request: MutationRequest, updates: frozenset[bytes], provenance: Provenance
+    ) -> list[Applied | ThemisServerError]:
+        """Commit a streamed batch with its reads. If they are stale or it is too large, its writes are all aborted."""
+        assert request.reads is not None
+        retried = {ErrorCode.TRANSACTION_CONFLICT}
+        if len(items) > 1:  # the query then sends fewer
+            retried.add(ErrorCode.TRANSACTION_TOO_LARGE)
+        if request.key is None:  # no shard records a timeout, so a request that resumes the query could still commit
+            retried.add(ErrorCode.LOCK_TIMEOUT)
+        options = Options(
+            request.key or self._part_key(),
+            updates=updates,
+            reads=await self._read_set(request.reads),
+            reservation=b"" if self._reservation is None else self._reservation.id,
+        )
+        try:
+            results = (await self._service.run(self._bounded_context(), items, options, provenance)).results
+        except ThemisServerError as error:
+            results = [error] * len(items)
+        finally:
+            self._unlock()
+        if any([isinstance(one, ThemisServerError) and one.code in retried for one in results]):
+            return [Applied(Outcome(Status.ABORTED, 0), item.write, item.handle.collection, False) for item in items]
+        return results
 
     def _part_key(self) -> str | None:
         """Return a new idempotency key, with which a part is retried after a failover. A single node needs none."""

@@ -178,8 +178,8 @@ OPERATIONS: Final = (
             "UPSERT FILTER condition on CURRENT INSERT document UPDATE | REPLACE changes IN collection",
         ),
         "Updates the first document that matches the example, or inserts one if none matches. `OLD` can be used in the "
-        "changes; afterwards it is null if a document was inserted. Concurrent UPSERTs on an attribute other than "
-        "the key can insert twice.",
+        "changes; afterwards it is null if a document was inserted. Concurrent UPSERTs whose search no key or index "
+        "serves can insert twice.",
         Example(
             'FOR w IN ["a", "b", "a"] UPSERT {word: w} INSERT {word: w, n: 1} UPDATE {n: OLD.n + 1} IN words '
             "RETURN NEW.n",

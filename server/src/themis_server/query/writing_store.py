@@ -68,11 +68,18 @@ class WritingStore(Store, Protocol):
         ...
 
     def write(
-        self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
+        self,
+        collection: Collection,
+        changes: Sequence[Mutation],
+        *,
+        atomic: bool,
+        key: str | None = None,
+        reads: StatementReads | None = None,
     ) -> Sequence[WriteOutcome]:
         """Apply mutations in order; with `atomic`, all or none within each shard.
 
         With an idempotency `key` they are applied at most once, and a retry returns the same outcomes.
+        With `reads` they are one transaction, which validates those.
         """
         ...
 

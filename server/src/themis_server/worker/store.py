@@ -461,14 +461,22 @@ class NodeStore:
         return replies.POINTS.decode(reply).series
 
     def write(
-        self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
+        self,
+        collection: Collection,
+        changes: Sequence[Mutation],
+        *,
+        atomic: bool,
+        key: str | None = None,
+        reads: StatementReads | None = None,
     ) -> Sequence[WriteOutcome]:
         """Apply writes in order."""
         self.view.is_open = self.view.reads_one_state = False  # later reads must include these writes
         if not collection.id:
             self._collections.clear()  # the write creates the collection
         number = self._channel.next_number()
-        outcomes = replies.OUTCOMES.decode(self._call(MutationRequest(number, collection, tuple(changes), atomic, key)))
+        outcomes = replies.OUTCOMES.decode(
+            self._call(MutationRequest(number, collection, tuple(changes), atomic, key, reads))
+        )
         if written := sum([outcome.status is WriteStatus.WRITTEN for outcome in outcomes]):
             self._backoff.reset(written * self._runtime_per_write_s)
         return outcomes
@@ -478,6 +486,7 @@ class NodeStore:
         result = replies.COMMIT_RESULT.decode(self._call(CommitRequest(self._channel.next_number(), commit)))
         if commit.is_part and result.status is CommitStatus.COMMITTED and not commit.is_dry_run:
             self.view.reads_one_state = False
+            self.view.is_open &= commit.reads is None  # the next part may read the same ranges
             self._backoff.reset(len(commit.writes) * self._runtime_per_write_s)
         return result
 

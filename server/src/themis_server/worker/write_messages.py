@@ -17,6 +17,7 @@ class MutationRequest(msgspec.Struct, array_like=True, frozen=True, tag=16):
     changes: tuple[Mutation, ...]
     atomic: bool
     key: str | None = None
+    reads: StatementReads | None = None
 
 
 class RefreshRequest(msgspec.Struct, array_like=True, frozen=True, tag=50):

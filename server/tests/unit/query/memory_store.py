@@ -46,6 +46,7 @@ from themis_server.query.store import (
     WriteOutcome,
     WriteStatus,
 )
+from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.schema.keys import KeyField
 from themis_server.storage import values
@@ -407,7 +408,13 @@ class MemoryStore:
         return refusals
 
     def write(
-        self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
+        self,
+        collection: Collection,
+        changes: Sequence[Mutation],
+        *,
+        atomic: bool,
+        key: str | None = None,
+        reads: StatementReads | None = None,
     ) -> Sequence[WriteOutcome]:
         """Apply mutations, shard by shard."""
         if not collection.id:

@@ -21,6 +21,7 @@ import msgspec
 from themis_server.query.commit import Commit
 from themis_server.query.run import Run, Stats
 from themis_server.query.store import Collection, Mutation, Receipt, Refusal
+from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.writing_store import WritingStore
 from themis_server.storage import exact_json
 
@@ -38,6 +39,7 @@ class Batch(msgspec.Struct, frozen=True, array_like=True):
     changes: Sequence[Mutation]
     before: Sequence[bytes | None]
     atomic: bool
+    reads: StatementReads | None = None
 
 
 class Result(msgspec.Struct, frozen=True, array_like=True):

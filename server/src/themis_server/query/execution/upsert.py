@@ -4,7 +4,7 @@ Each row sees the writes of earlier rows, although writes are batched. Matches a
 index, or else through a hash index that is built for the first row and maintained from then on.
 
 A row is written only if its document still matches, or its key is still free; otherwise the search is repeated. The
-search is therefore not tracked as a read, and never forces the query to be re-evaluated.
+search is therefore not tracked as a read. If it finds nothing, its insert carries it to the commit (`missed_searches`).
 """
 
 from __future__ import annotations
@@ -18,10 +18,13 @@ from operator import itemgetter
 from typing import Any, Final, NamedTuple
 
 from themis_server.indexes.secondary.key_encoding import is_exact_scalar
+from themis_server.indexes.secondary.range_reads import IndexSpan, disjoint
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.access import attribute
+from themis_server.query.execution.documents import DocumentReader
 from themis_server.query.execution.example_index import ExampleIndex, example_key
 from themis_server.query.execution.index_scan import IndexScanner
+from themis_server.query.execution.intervals import spans_of
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.scan import as_stored, parse_key, scan_collection, uuid_of, uuids_of
 from themis_server.query.execution.spellings import UnknownSpellingsError, stored_spellings
@@ -36,6 +39,8 @@ from themis_server.query.store import Collection, Refusal
 from themis_server.query.values.arrays import distinct
 from themis_server.query.values.canonical import Conversion, Form, converter, key_as_text, key_in
 from themis_server.query.values.casts import to_bool
+from themis_server.query.values.order import fingerprint
+from themis_server.query.writes.missed_searches import MissedSearch, SearchValidator
 from themis_server.query.writes.pending_write import Document, PendingWrite, Row
 from themis_server.query.writes.retries import Conflict
 from themis_server.query.writes.tracking_store import TrackingStore
@@ -63,6 +68,35 @@ class _Upsert(NamedTuple):
     """For a generated key. Each row draws them, so that a skipped row does not change the keys of the others."""
 
 
+class _Examples:
+    """Compares documents with examples, which are given as the values of some attribute paths."""
+
+    def __init__(self, collection: Collection, paths: Sequence[Path], forms: Sequence[Form]) -> None:
+        self._namespace = collection.namespace
+        self._paths = paths
+        self._converters = list(map(converter, forms)) if any(forms) else None
+
+    def key(self, values: list[Any]) -> tuple[Any, ...]:
+        return example_key(self.canonical(values))
+
+    def canonical(self, values: list[Any]) -> list[Any]:
+        if self._converters is None:
+            return values
+        return [convert(value, self._namespace) for convert, value in zip(self._converters, values, strict=True)]
+
+    def values_of(self, document: Document | None) -> list[Any]:
+        found = []
+        for path in self._paths:
+            value: Any = document
+            for name in path:
+                value = attribute(value, name)
+            found.append(value)
+        return found
+
+    def fingerprint_of(self, documents: DocumentReader, uuid: bytes, stored: bytes) -> bytes:
+        return fingerprint(self.canonical(self.values_of(documents.whole(uuid, stored))))
+
+
 class Upserter(Writer):
     """Creates or changes a document for each row: (search, document, update, ...rest)."""
 
@@ -80,11 +114,14 @@ class Upserter(Writer):
         super().__init__(run, collection, options, returns_rows=returns_rows)
         self._paths = paths
         self._forms = forms
-        self._converters = list(map(converter, forms)) if any(forms) else None
+        self._examples = _Examples(self.collection, paths, forms)
         self._replaces = replaces
         self._key_at = paths.index(("_key",)) if ("_key",) in paths else None
         chosen = upsert_index(self.collection, paths)
         self._index = None if chosen is None else _IndexLookup(run, self.collection, paths, self._forms, chosen)
+        is_keyed = self.collection.primary_key and all([(name,) in paths for name in self.collection.primary_key])
+        self._validated_index = None if is_keyed else self._index
+        """It validates the searches, also if the hash index takes over."""
         self._hash_index: ExampleIndex | None = None
         self._input = RowBuffer(run)
         self._batch: dict[bytes, tuple[PendingWrite, _Upsert]] = {}
@@ -137,7 +174,9 @@ class Upserter(Writer):
     def _search_all(self, examples: Sequence[list[Any]]) -> None:
         run = self.run.speculative()
         if self._key_at is not None:
-            run.store.fetch(self.collection, uuids_of([self._canonical(values)[self._key_at] for values in examples]))
+            run.store.fetch(
+                self.collection, uuids_of([self._examples.canonical(values)[self._key_at] for values in examples])
+            )
         elif self._index is not None and (chosen := upsert_index(self.collection, self._paths)) is not None:
             index = _IndexLookup(run, self.collection, self._paths, self._forms, chosen)
             for values in examples:
@@ -150,7 +189,7 @@ class Upserter(Writer):
             found = self._find_match(row.search)
             # The hash index anticipates buffered writes, which may yet be skipped.
             if self.options.ignore_errors and (
-                found in self._batch or self._example_key(row.search) in self._unwritten
+                found in self._batch or self._examples.key(row.search) in self._unwritten
             ):
                 self._flush()
                 found = self._find_match(row.search)
@@ -158,12 +197,12 @@ class Upserter(Writer):
                 self._create(row)
             else:
                 self._update_match(found, "", row)
-                self._unwritten.add(self._example_key(row.search))
+                self._unwritten.add(self._examples.key(row.search))
 
     def _upsert_indexed(self, index: _IndexLookup, row: _Upsert) -> bool:
         """Process a row through the index. Returns False, and stops using the index, if it cannot answer."""
         values = row.search
-        if self._example_key(values) in self._unwritten:
+        if self._examples.key(values) in self._unwritten:
             self._flush()
         found = index.candidates(values)
         if found is not None and any(uuid in self._batch for uuid, _ in found):
@@ -177,20 +216,26 @@ class Upserter(Writer):
         old = next((candidate for candidate in documents if self._matches(candidate, values)), None)
         if old is None:
             self._create(row)
-            self._unwritten.add(self._example_key(self._values_of(self.require_object(row.document))))
+            self._unwritten.add(self._examples.key(self._examples.values_of(self.require_object(row.document))))
         else:
             pending = self._update_match(*parse_key(old["_key"]), row)
             with suppress(QueryError):  # raised again when the document is written
-                self._unwritten.add(self._example_key(self._values_of(pending.make(old))))
+                self._unwritten.add(self._examples.key(self._examples.values_of(pending.make(old))))
         return True
 
     def _upsert_filtered(self, row: _Upsert) -> None:
         """Process a row of UPSERT FILTER."""
         self._flush()
+        missed = None
         with self.store.untracked():
-            found = next(iter(row.search()), None)
+            with self.store.watching(self.collection) as ranges:
+                found = next(iter(row.search()), None)
+            spans = disjoint([(index, *span) for index, some in ranges for span in some]) if found is None else ()
+            if spans and (validator := self._validator()) is not None:
+                missed = MissedSearch(spans, rejected=validator.digests_in(spans))
+                found = next(iter(row.search()), None) if missed.rejected else None
         if found is None:
-            self._create(row)
+            self._create(row, missed)
         else:
             pending = self._update_match(*parse_key(found["_key"]), row)
             pending.precondition = lambda old: old is not None and old["_rev"] == found["_rev"]
@@ -203,15 +248,15 @@ class Upserter(Writer):
             return self._with_key(values, self._key_at)
         if self._hash_index is None:
             is_small = len(self._input) <= _EXAMPLES_MAX and not self._input.is_spilled
-            wanted = {self._example_key(row[0]) for row in self._input.rows} if is_small else None
+            wanted = {self._examples.key(row[0]) for row in self._input.rows} if is_small else None
             self._hash_index = ExampleIndex(self.run.spill, wanted)
             with self.store.untracked():
                 for uuid, stored in scan_collection(self.run, self.collection):
                     self._update_hash_index(uuid, self.documents.whole(uuid, stored))
-        return self._hash_index.first(self._canonical(values))
+        return self._hash_index.first(self._examples.canonical(values))
 
     def _with_key(self, values: list[Any], key_at: int) -> bytes | None:
-        uuid = uuid_of(self._canonical(values)[key_at])
+        uuid = uuid_of(self._examples.canonical(values)[key_at])
         if uuid is None:
             return None
         if uuid in self._batch:
@@ -223,45 +268,48 @@ class Upserter(Writer):
         return None if stored is None else self.documents.whole(uuid, stored)
 
     def _matches(self, document: Document | None, values: list[Any]) -> bool:
-        return document is not None and self._example_key(self._values_of(document)) == self._example_key(values)
-
-    def _example_key(self, values: list[Any]) -> tuple[Any, ...]:
-        return example_key(self._canonical(values))
-
-    def _canonical(self, values: list[Any]) -> list[Any]:
-        if self._converters is None:
-            return values
-        return [convert(value, self.store.namespace) for convert, value in zip(self._converters, values, strict=True)]
-
-    def _values_of(self, document: Document | None) -> list[Any]:
-        found = []
-        for path in self._paths:
-            value: Any = document
-            for name in path:
-                value = attribute(value, name)
-            found.append(value)
-        return found
+        return document is not None and self._examples.key(self._examples.values_of(document)) == self._examples.key(
+            values
+        )
 
     def _update_hash_index(self, uuid: bytes, document: Document | None) -> None:
         """Update the hash index with a document's new state."""
         if self._hash_index is not None:
-            self._hash_index.put(uuid, None if document is None else self._canonical(self._values_of(document)))
+            self._hash_index.put(
+                uuid, None if document is None else self._examples.canonical(self._examples.values_of(document))
+            )
 
     def _with_identity(self, document: Document, key: str) -> Document:
         return {**document, "_key": key, "_id": f"{self.collection.name}/{key}"}
 
     # Writing
 
-    def _create(self, row: _Upsert) -> None:
+    def _validator(self) -> SearchValidator | None:
+        writes, target = self.writes, self._target
+        if target.search_validator is None and writes.validates_searches:
+            example_of = partial(self._examples.fingerprint_of, self.documents)
+            target.search_validator = SearchValidator(writes.store, writes.findings, self.collection, example_of)
+        return target.search_validator
+
+    def _missed(self, values: list[Any]) -> MissedSearch | None:
+        """Return the search for an example, if its insert has to validate it and can."""
+        index = self._validated_index
+        if index is None or index.is_unique_for(values) or self._validator() is None:
+            return None
+        spans = index.spans(values)
+        return MissedSearch(spans, fingerprint(self._examples.canonical(values))) if spans else None
+
+    def _create(self, row: _Upsert, missed: MissedSearch | None = None) -> None:
         document = self.require_object(row.document)
         given = row.search[0] if list(self._paths) == [("_key",)] else None
         key = key_as_text(key_in(self.collection.name, given, self.store.namespace))
         if uuid_of(key) is not None and document.get("_key") is None and not self.collection.primary_key:
             document = {**document, "_key": key}  # or the next row with this key would not match it
-        inherited = self._unused_keys.pop(self._example_key(row.search), 0) if self._unused_keys else 0
+        inherited = self._unused_keys.pop(self._examples.key(row.search), 0) if self._unused_keys else 0
         row = row._replace(key_bits=inherited) if inherited else row
         pending = self._prepare_insert((document, *row.rest), row.key_bits)
         pending.precondition = lambda old: old is None or self._is_another(old, row)
+        pending.search = missed or self._missed(row.search)
         self._buffer(pending, row)
         self._update_hash_index(pending.uuid, self._with_identity(document, pending.key))
 
@@ -329,13 +377,15 @@ class Upserter(Writer):
                 self._update_hash_index(
                     pending.uuid, pending.new if pending.changes and not pending.postponed else pending.old
                 )
+                if pending.new_match is not None:
+                    self._update_hash_index(pending.new_match[0], self.documents.whole(*pending.new_match))
                 if pending.postponed:
                     retries.append(row)
                     continue
                 self._taken.pop(row.number, None)
                 self._refusals.pop(row.number, None)
                 if pending.failed and pending.has_fresh_key and self._paths:
-                    self._unused_keys[self._example_key(row.search)] = row.key_bits
+                    self._unused_keys[self._examples.key(row.search)] = row.key_bits
                 elif self.returns_rows and not pending.failed:
                     self._done.append((row.number, pending.output_row()))
             if retries:
@@ -356,6 +406,7 @@ class _IndexLookup:
         self, run: Run, collection: Collection, paths: Sequence[Path], forms: Sequence[Form], chosen: UpsertIndex
     ) -> None:
         self._index, self._fields, route = chosen
+        self._is_unique = route is not None and route.is_unique
         self._scanner = IndexScanner(
             run, collection, as_stored, self._index, route, is_joined=not run.store.has_all_data
         )
@@ -372,6 +423,29 @@ class _IndexLookup:
 
     def candidates(self, values: Sequence[Any]) -> list[Pair] | None:
         """Return the candidates for an example; None if the index is unusable or not selective."""
+        if (served := self._serving(values)) is None:
+            return None
+        lookup, equal = served
+        with self._untracked():
+            pairs = lookup._scanner.scan([[(lookup._index, equal, None, None)]])
+            return None if pairs is None else list(pairs)
+
+    def spans(self, values: Sequence[Any]) -> tuple[IndexSpan, ...]:
+        """Return the spans in which each match of an example has an entry; none if the index is unusable."""
+        if (served := self._serving(values)) is None:
+            return ()
+        lookup, equal = served
+        return tuple([(lookup._index.number, *span) for span in spans_of(lookup._index, equal, None, None) or ()])
+
+    def is_unique_for(self, values: Sequence[Any]) -> bool:
+        """Whether the index refuses a second match of an example."""
+        if not self._is_unique or (served := self._serving(values)) is None:
+            return False
+        lookup, equal = served
+        return lookup._is_unique and not any([None in some for some in equal])
+
+    def _serving(self, values: Sequence[Any]) -> tuple[_IndexLookup, list[list[Any]]] | None:
+        """Return this lookup or its fallback, whichever finds all matches, with the values of its leading fields."""
         if not self._lists_spellings:
             return None
         try:
@@ -379,10 +453,8 @@ class _IndexLookup:
         except UnknownSpellingsError:
             return None
         if equal is None:
-            return None if self._fallback is None else self._fallback.candidates(values)
-        with self._untracked():
-            pairs = self._scanner.scan([[(self._index, equal, None, None)]])
-            return None if pairs is None else list(pairs)
+            return None if self._fallback is None else self._fallback._serving(values)
+        return self, equal
 
     def _leading_values(self, values: Sequence[Any]) -> list[list[Any]] | None:
         """Return the values that a match may have in each field; None if a computed index may lack a match."""

@@ -326,7 +326,7 @@ class Writer:
                 self._record_written(pending, outcome)
             elif outcome.status not in (WriteStatus.TOO_LARGE, WriteStatus.REFUSED):
                 pending.conflicts += 1
-                if self.store.remainder_of(self.collection) is None:
+                if self.store.remainder_of(self.collection) is None and pending.new_match is None:
                     conflicted.append(pending)
                 else:
                     pending.postponed = True

@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 from array import array
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import partial
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
@@ -16,7 +17,10 @@ from themis_server.query.parts.schedule import Schedule, Unit
 from themis_server.query.parts.sources import SourceRows
 from themis_server.query.parts.staging import UUID_BYTES, StagingArea, decode_document
 from themis_server.query.planner.source_rows import IndivisibleError
-from themis_server.query.store import CommitStatus, Refusal
+from themis_server.query.store import CommitResult, CommitStatus, Refusal
+from themis_server.query.transactions.reads import StatementReads
+from themis_server.query.writes.missed_searches import validate_part
+from themis_server.query.writes.retries import back_off
 from themis_server.storage import values
 
 PART_WRITES_MAX: Final = 2000
@@ -24,6 +28,8 @@ PART_WRITES_MAX: Final = 2000
 PART_BYTES_MAX: Final = 2 << 20
 _TRIES: Final = 2
 """A part is sent again without its conflicting units. If others have changed by then, all of it is postponed."""
+_RANGE_TRIES: Final = 4
+"""Likewise while the ranges that its UPSERTs have searched keep changing. The last tries reserve them."""
 
 
 class PostponedPart(NamedTuple):
@@ -131,7 +137,7 @@ class Committer:
             # Another writer may have made the document of a later part a child of one that this part removes.
             is_bounded = context.may_cascade_to_own and not units[0].is_large
             cascades_max = self._schedule.cascades(units) if is_bounded else None
-            result = context.store.commit(self._part(documents, cascades_max))
+            result = self._send(documents, cascades_max)
             if result.status is CommitStatus.COMMITTED:
                 self._record(documents, result.versions)
                 return
@@ -147,6 +153,22 @@ class Committer:
                 self.is_postponed[staged.source[documents[at][0]]] = True
         for unit in units:
             self._postpone(unit)
+
+    def _send(self, documents: Sequence[Sequence[int]], cascades_max: int | None) -> CommitResult:
+        """Commit a part. An insert whose search has a new match is a conflict; other changes in its range are not."""
+        store, firsts = self._context.store, [writes[0] for writes in documents]
+        commit, conflicts = self._part(documents, cascades_max), 0
+        while True:
+            reads, matches = validate_part(store, partial(self._staged.validate_searches, firsts), conflicts)
+            if matches:
+                return CommitResult(
+                    CommitStatus.CONFLICT, changed=[at for at, one in enumerate(firsts) if one in matches]
+                )
+            result = store.commit(replace(commit, reads=StatementReads(reads) or None))
+            conflicts += 1
+            if not reads or result.status is not CommitStatus.CONFLICT or result.changed or conflicts == _RANGE_TRIES:
+                return result
+            back_off(store)
 
     def _commit_halves(self, units: list[Unit]) -> None:
         if len(units) == 1:

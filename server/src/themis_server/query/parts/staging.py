@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
 from math import inf
 from typing import Final, NamedTuple
 
@@ -23,6 +24,7 @@ from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection, TransactionLimits
 from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.writes.context import Findings, WriteContext
+from themis_server.query.writes.missed_searches import MissedSearch, Validation
 from themis_server.query.writes.overlay import Overlay
 from themis_server.query.writes.pending_write import PendingWrite
 from themis_server.query.writes.records import Records
@@ -45,6 +47,7 @@ class _Origin(msgspec.Struct, frozen=True, array_like=True, gc=False):
     submitted: bytes
     """The document without its defaults; empty if it has got none."""
     before: bytes | None
+    search: MissedSearch | None
 
 
 _decode_writes: Final = msgspec.msgpack.Decoder(list[Write]).decode
@@ -205,9 +208,12 @@ class StagingArea(BufferedWrites):
                 pending.is_update,
                 b"" if write.document == submitted.document else submitted.document,
                 pending.stored if retains and previous == ABSENT else None,
+                row.search,
             )
             self.writes.append(write, len(write.document))
-            self._origins.append(origin, len(origin.submitted) + len(origin.before or b""))
+            self._origins.append(
+                origin, len(origin.submitted) + len(origin.before or b"") + (row.search.size if row.search else 0)
+            )
             self.source.append(source)
             self.input_order.append(position := self._first_input + row.number)
             self._last_input = max(self._last_input, position)
@@ -261,6 +267,21 @@ class StagingArea(BufferedWrites):
         return Commit(
             self.by_number(), records, updates, placeholders, is_observed=True, is_part=True, is_dry_run=is_dry_run
         )
+
+    def validate_searches(self, writes: Sequence[int]) -> Validation:
+        """Check the searches of those writes that are the inserts of an UPSERT."""
+        found = Validation([], {})
+        for target in self.collections.values():
+            if target.search_validator is None:
+                continue
+            own = [one for one in writes if self.collection[one] == target.position]
+            if searches := {one: search for one in own if (search := self._origins[one].search)}:
+                reads, matches = target.search_validator.validate(searches, partial(self._first_write, target))
+                found = Validation(found.reads + reads, found.matches | matches)
+        return found
+
+    def _first_write(self, target: WrittenCollection, uuid: bytes) -> int:
+        return ABSENT if (last := target.latest.get(uuid)) == ABSENT else self.history(last)[0]
 
     def _net(self, writes: Sequence[int]) -> Write:
         last, previous = self.writes[writes[-1]], self.previous[writes[0]]

@@ -7,6 +7,7 @@ retries          why an evaluation is abandoned, and the loop that repeats it
 context          what the evaluations share
 write_set        one record for each written document
 pending_write    a row on its way into the write set
+missed_searches  makes concurrent UPSERTs insert once
 records          a list that spills
 placeholders     stand for revisions until the commit
 tracking_store   records reads, and applies each `overlay` of uncommitted documents

@@ -14,6 +14,7 @@ from themis_server.query.transactions.read_log import CONTRADICTORY
 from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.transactions.reads import CollectionReads, StatementReads
 from themis_server.query.writes.context import WriteContext, WriteId
+from themis_server.query.writes.missed_searches import MissedSearch, report_unvalidated
 from themis_server.query.writes.pending_write import PendingWrite
 from themis_server.query.writes.retries import (
     Conflict,
@@ -45,6 +46,7 @@ class AtomicWrites(BufferedWrites):
         """For `Findings.completed`."""
         self._reads = reads
         self._room_bytes = self.limits.bytes_max
+        self._searches: dict[int, MissedSearch] = {}
         self._updates: set[int] = set()
         self._submitted: dict[int, bytes] = {}
         """The JSON of each record without its defaults."""
@@ -78,6 +80,8 @@ class AtomicWrites(BufferedWrites):
                 raise too_many_writes(self.rows_max)
             target.latest.put(record.uuid, number)
             self.writes.append(record)
+            if pending.search is not None:
+                self._searches[number] = pending.search
             if pending.is_update:
                 self._updates.add(number)
         else:
@@ -120,6 +124,8 @@ class AtomicWrites(BufferedWrites):
 
     def commit(self) -> Commit:
         """Return the commit of the evaluation; raises `Conflict` or `RestartError` if there must be another."""
+        if self._searches:
+            self._validate_searches()
         reads, writes = self.other_reads(), self.writes
         if not self._reads.is_serializable:
             if not writes:
@@ -133,6 +139,18 @@ class AtomicWrites(BufferedWrites):
         return Commit(
             self.by_number(), writes, updates, self._stored_revisions, reads or None, is_observed=self.is_observed
         )
+
+    def _validate_searches(self) -> None:
+        """Add the ranges that UPSERTs have searched to the read set; raises `Conflict` if one has a match by now."""
+        for target in self.collections.values():
+            searches = {at: one for at, one in self._searches.items() if self.writes[at].collection == target.number}
+            if searches and target.search_validator is not None:
+                reads, matches = target.search_validator.validate(searches, target.latest.get)
+                for one in reads:
+                    self._reads.log_of(target.collection).ranges |= dict.fromkeys(one.ranges)
+                if matches:
+                    raise Conflict
+        report_unvalidated(self._query)
 
     def _checks(self, collections: list[CollectionReads]) -> list[Write]:
         """Take the reads by key out of a read set, since the commit tells which of its checks have failed."""

@@ -9,6 +9,8 @@ import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.store import Mutation
+from themis_server.query.writes.missed_searches import MissedSearch
+from themis_server.storage.pages import Pair
 from themis_server.storage.writes import Write
 
 Document = dict[str, Any]
@@ -52,6 +54,10 @@ class PendingWrite(msgspec.Struct):
     """The net effect of its own row and the following ones; None if they change nothing."""
     steps: Sequence[tuple[PendingWrite, Write]] = ()
     """If several rows change the document and the write set `keeps_steps`, the effect of each."""
+    search: MissedSearch | None = None
+    """For the insert of an UPSERT, the search that its commit validates."""
+    new_match: Pair | None = None
+    """Set if a streamed insert is held back, because another writer has given its `search` a match."""
 
     @property
     def key(self) -> str:

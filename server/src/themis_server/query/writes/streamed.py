@@ -8,12 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from copy import copy
+from functools import partial
 from typing import Any, Final
 
 from themis_server.query.execution.row_buffer import RowBuffer
+from themis_server.query.parts.compact import ABSENT
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.store import Collection, WriteOutcome, WriteStatus
+from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.writes.context import Checkpoint, WriteContext
+from themis_server.query.writes.missed_searches import SearchValidator, validate_part
 from themis_server.query.writes.overlay import Overlay
 from themis_server.query.writes.pending_write import Document, PendingWrite
 from themis_server.query.writes.remainder import Remainder
@@ -71,6 +75,41 @@ class StreamedWrites(WriteSet):
         self, target: WrittenCollection, collection: Collection, batch: Sequence[PendingWrite], options: ModifyOptions
     ) -> Sequence[WriteOutcome]:
         """Commit the records that an earlier evaluation has not."""
+        if target.search_validator is None or not any([pending.search for pending in batch]):
+            return self._send(collection, batch, options)
+        # These are transactions. Each conflict halves them, so that a hot document soon holds up no other.
+        assert self._query.limits is not None
+        largest = max([len(pending.record.document) for pending in batch if pending.record])
+        size = min(BATCH_MAX >> batch[0].conflicts, self._query.limits.bytes_max // max(largest, 1)) or 1
+        parts = [batch[start : start + size] for start in range(0, len(batch), size)]
+        return [
+            one for part in parts for one in self._send_validated(target.search_validator, collection, part, options)
+        ]
+
+    def _send_validated(
+        self, validator: SearchValidator, collection: Collection, batch: Sequence[PendingWrite], options: ModifyOptions
+    ) -> Sequence[WriteOutcome]:
+        """Commit a batch of an UPSERT, without the inserts whose searches have a match by now."""
+        committed = self._log.unreplayed(collection.name)
+        searches = {at: one.search for at, one in enumerate(batch, 1) if one.search and one.uuid not in committed}
+        if not searches:
+            return self._send(collection, batch, options)
+        positions = {pending.uuid: at for at, pending in enumerate(batch, 1)} | dict.fromkeys(committed, 0)
+        validate = partial(validator.validate, searches, lambda uuid: positions.get(uuid, ABSENT))
+        reads, matches = validate_part(self.store, validate, batch[0].conflicts)
+        for at, match in matches.items():
+            batch[at - 1].new_match = match
+        rest = [pending for pending in batch if pending.new_match is None]
+        outcomes = iter(self._send(collection, rest, options, StatementReads(reads) or None) if rest else ())
+        return [WriteOutcome(WriteStatus.CONFLICT, 0) if pending.new_match else next(outcomes) for pending in batch]
+
+    def _send(
+        self,
+        collection: Collection,
+        batch: Sequence[PendingWrite],
+        options: ModifyOptions,
+        reads: StatementReads | None = None,
+    ) -> Sequence[WriteOutcome]:
         changes, tries = [pending.mutation() for pending in batch], batch[0].conflicts
         if not any([change.versions for change in changes]):
             return [WriteOutcome(WriteStatus.CONFLICT, 0)] * len(batch)
@@ -78,7 +117,9 @@ class StreamedWrites(WriteSet):
             is_large = remainder.rows > BATCH_MAX or remainder.postponed > _POSTPONED_MAX
             tries = _ATOMIC_TRIES if is_large else remainder.conflicts
         atomic = not options.ignore_errors and tries < _ATOMIC_TRIES
-        outcomes = self._log.write(collection, changes, [pending.stored for pending in batch], atomic=atomic)
+        outcomes = self._log.write(
+            collection, changes, [pending.stored for pending in batch], atomic=atomic, reads=reads
+        )
         self.before_images_room = self._log.room
         self._rewind(collection.name)
         # An operation with a remainder writes no document twice.

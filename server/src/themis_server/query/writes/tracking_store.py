@@ -63,6 +63,8 @@ class TrackingStore:
     """A `query.store.Store`. It forwards no method that it does not define, so no read escapes it."""
 
     fragment_count = 1
+    _watched: list[tuple[int, IndexRanges, bool]] | None = None
+    """The collection and the ranges of each index read, and whether it was served."""
 
     def __init__(self, store: WritingStore, reads: ReadSet | None, writes: WriteSet | None) -> None:
         self.namespace, self.has_all_data = store.namespace, store.has_all_data
@@ -87,6 +89,19 @@ class TrackingStore:
             yield
         finally:
             self._is_tracking = was_tracking
+
+    @contextmanager
+    def watching(self, collection: Collection) -> Iterator[list[tuple[int, Sequence[Span]]]]:
+        """At its end, list the ranges that were read in a collection; or else the first that a scan has replaced."""
+        found: list[tuple[int, Sequence[Span]]] = []
+        outer, self._watched = self._watched, (reads := list[tuple[int, IndexRanges, bool]]())
+        try:
+            yield found
+        finally:
+            self._watched = outer
+        own = [(ranges, is_served) for number, ranges, is_served in reads if number == collection.id]
+        for ranges, _ in [one for one in own if one[1]] or own[:1]:
+            found += ranges
 
     def back_off(self) -> None:
         """Wait before a row is tried again on the latest data; raises `ContentionError` if no time is left."""
@@ -305,7 +320,10 @@ class TrackingStore:
     def _index_read(
         self, collection: Collection, ranges: IndexRanges, read: Callable[[], _Pages | None]
     ) -> _Pages | None:
-        if self._only(collection) is not None or (pages := read()) is None:
+        pages = read() if self._only(collection) is None else None
+        if self._watched is not None:
+            self._watched.append((collection.id, ranges, pages is not None))
+        if pages is None:
             return None
         return self._matches(collection, ranges, self._recorded(collection, ranges, pages))
 
@@ -340,7 +358,10 @@ class TrackingStore:
             return None
         if order.ties.skips and not self._is_untouched(collection):
             return None
-        if (batches := self.base.ordered_index_scan(collection, ranges, order)) is None:
+        batches = self.base.ordered_index_scan(collection, ranges, order)
+        if self._watched is not None:
+            self._watched.append((collection.id, ranges, batches is not None))
+        if batches is None:
             return None
         if (reads := self._recorder(collection)) is not None:
             batches = reads.recorded_batches(collection, ranges, order, batches)
@@ -362,7 +383,10 @@ class TrackingStore:
             return found
         if (reads := self._recorder(collection)) is not None:
             reads.add_claim(collection, lookup, found)
-        pages = self._matches(collection, [(lookup.route.index.number, lookup.spans)], iter([found.pairs]))
+        ranges = [(lookup.route.index.number, lookup.spans)]
+        if self._watched is not None and not lookup.is_of_one_claim:  # that refuses a second match by itself
+            self._watched.append((collection.id, ranges, True))
+        pages = self._matches(collection, ranges, iter([found.pairs]))
         return replace(found, pairs=list(chain.from_iterable(pages)))
 
     # Search indexes have only committed documents, and no ranges that could be validated.

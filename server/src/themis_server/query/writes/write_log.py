@@ -15,6 +15,7 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.journal import Batch, Journal
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
+from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.writing_store import WritingStore
 
 BATCH_MAX: Final = 1000
@@ -114,7 +115,13 @@ class WriteLog:
                 raise _diverged(collection)
 
     def write(
-        self, collection: Collection, changes: Sequence[Mutation], before: Sequence[bytes | None], *, atomic: bool
+        self,
+        collection: Collection,
+        changes: Sequence[Mutation],
+        before: Sequence[bytes | None],
+        *,
+        atomic: bool,
+        reads: StatementReads | None = None,
     ) -> list[WriteOutcome]:
         """Apply mutations of distinct documents, replaying committed ones; return all outcomes."""
         replayed = [self._replay(collection.name, change) for change in changes]
@@ -126,7 +133,7 @@ class WriteLog:
             ):  # the skipped writes can no longer be reached
                 raise _diverged(collection.name)
             named = Collection(collection.id, collection.name, collection.namespace, collection.model)
-            batch = Batch(self.batches, named, [changes[at] for at in new], [before[at] for at in new], atomic)
+            batch = Batch(self.batches, named, [changes[at] for at in new], [before[at] for at in new], atomic, reads)
             if self._journal is not None:
                 self._journal.append(batch)
             outcomes = self._send(batch)
@@ -151,7 +158,7 @@ class WriteLog:
     def _send(self, batch: Batch) -> Sequence[WriteOutcome]:
         journal, written = self._journal, self.written
         key = None if journal is None else journal.key_of(batch)
-        outcomes = self._store.write(batch.collection, batch.changes, atomic=batch.atomic, key=key)
+        outcomes = self._store.write(batch.collection, batch.changes, atomic=batch.atomic, key=key, reads=batch.reads)
         self.batches = batch.number + 1
         for change, before, outcome in zip(batch.changes, batch.before, outcomes, strict=True):
             if outcome.status is WriteStatus.WRITTEN:

@@ -24,6 +24,7 @@ from themis_server.query.parts.sources import SourceRows
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
 from themis_server.query.writes.context import WriteContext
+from themis_server.query.writes.missed_searches import SearchValidator
 from themis_server.query.writes.overlay import Overlay
 from themis_server.query.writes.pending_write import Document, PendingWrite
 from themis_server.query.writes.placeholders import first_placeholder, numbers_in
@@ -48,6 +49,7 @@ class WrittenCollection(msgspec.Struct):
     """The number of each document's last record."""
     constraints: Constraints | None = None
     key_random: Random | None = None
+    search_validator: SearchValidator | None = None
 
 
 class _Images(Mapping[bytes, bytes | None]):
@@ -105,6 +107,13 @@ class WriteSet(ABC):
         """The documents that the query sees in place of the stored ones, by the name of their collection."""
         self.seen = defaultdict[str, SeenVersions](partial(SeenVersions, run.spill))
         self._run = run
+        self._query = context
+
+    @property
+    def validates_searches(self) -> bool:
+        """Whether the inserts of an UPSERT need their searches. A serializable query validates all reads anyway."""
+        limits, allows_phantoms = self._query.limits, self._query.summary.allows_phantoms
+        return limits is not None and limits.validates_upserts and self._run.recorder is None and not allows_phantoms
 
     def target(self, collection: Collection) -> WrittenCollection:
         """Return the entry of a collection, which is added if necessary."""
