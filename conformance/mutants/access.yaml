@@ -831,9 +831,9 @@
 
 - name: foreign-graph-found-inline
   about: "An inline query finds a foreign graph."
-  file: themis_server/coordinator/inline_store.py
-  find: "not gateway.access.allows(self._request.principal, \"reader\", self.namespace)"
-  replace: "False"
+  file: themis_server/coordinator/inline_commit.py
+  find: "if not self._may_write():"
+  replace: "if False:"
   cases:
   - integration/access/test_isolation.py::test_a_graph_without_collections_is_not_found_inline_by_a_foreigner
 
@@ -855,9 +855,9 @@
 
 - name: reader-writes-inline
   about: "An inline query writes without the role writer."
-  file: themis_server/coordinator/inline_store.py
-  find: "not gateway.access.allows(request.principal, \"writer\", self.namespace)"
-  replace: "False"
+  file: themis_server/coordinator/inline_commit.py
+  find: "if not self._may_write():"
+  replace: "if False:"
   cases:
   - unit/coordinator/test_inline_access.py::test_the_write_of_a_reader_is_left_to_a_worker
 

@@ -77,8 +77,8 @@
 - name: delete-keeps-the-count
   about: "A deleted entity is still counted."
   file: themis_server/statemachine/collection_stats.py
-  find: "        if before is not None:\n            stats.entities -= 1\n"
-  replace: "        if before is not None and after is not None:\n            stats.entities -= 1\n"
+  find: "if change.after is None:"
+  replace: "if False:"
   cases:
   - scenarios/catalogue/a-collection-is-counted-over-its-shards
 
