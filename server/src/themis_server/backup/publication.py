@@ -20,15 +20,8 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.graphs import GraphChanges
-from themis_server.metadata.catalog import (
-    NO_EXTRAS,
-    Catalog,
-    Collection,
-    collection_key,
-    namespace_key,
-    schema_key,
-    stored_ids,
-)
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, stored_ids
+from themis_server.metadata.catalog_keys import collection_key, namespace_key, schema_key
 from themis_server.metadata.catalog_records import PendingFence
 from themis_server.metadata.collection import SEQUENCES
 from themis_server.metadata.registry import Registry

@@ -19,7 +19,8 @@ from themis_server.gateway.index_progress import SearchStatus
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.maintenance.min_version import MinVersion
 from themis_server.metadata import change_logs, indexes
-from themis_server.metadata.catalog import NO_EXTRAS, Collection, collection_key, indexes_key, schema_key, stored_ids
+from themis_server.metadata.catalog import NO_EXTRAS, Collection, stored_ids
+from themis_server.metadata.catalog_keys import collection_key, indexes_key, schema_key
 from themis_server.metadata.catalog_records import ChangeLog, Conversion, ConversionHistory, Namespace, NamespaceRecord
 from themis_server.metadata.store import Delete, Put
 from themis_server.shard.read_guard import STRONG

@@ -16,7 +16,8 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.namespace_placement import NamespacePlacement, PlacementMode
 from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog, namespace_key
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog
+from themis_server.metadata.catalog_keys import namespace_key
 from themis_server.metadata.catalog_records import Conversion, Namespace
 from themis_server.metadata.store import Delete, MetadataStore, Put
 

@@ -15,7 +15,8 @@ from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import digest
 from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.shards import Shards
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras, namespace_key
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
+from themis_server.metadata.catalog_keys import namespace_key
 from themis_server.metadata.foreign_key_changes import check_collection_drop
 from themis_server.metadata.limits import batches
 from themis_server.metadata.registry import marker_key

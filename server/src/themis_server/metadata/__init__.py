@@ -8,7 +8,7 @@ older epoch than it has seen, and collection ids are never reused. This package 
     topology -> transitions (pure) -> topology_manager (compare-and-swap, watch), guarded by fencing
     nodes (leased reports) -> controller -> placer/ (pure) | assignments: the replicas of one node
     join, address_change, topology_gossip: how nodes enter the cluster and find each other
-    catalog: catalog_records, indexes, schemas (run by schema_calls), graphs, saved_queries, registry
+    catalog: catalog_keys, catalog_records, indexes, schemas (run by schema_calls), graphs, saved_queries, registry
     foreign_keys, foreign_key_changes: references between collections, and the DDL checks that protect them
     releases: version compatibility | recovery, writeback: disaster recovery
 """

@@ -6,7 +6,8 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog, collection_key
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog
+from themis_server.metadata.catalog_keys import collection_key
 from themis_server.metadata.catalog_records import CascadeRecord
 from themis_server.metadata.store import FREES_SPACE, Put
 

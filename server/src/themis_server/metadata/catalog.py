@@ -29,6 +29,16 @@ from themis_server.errors import ErrorCode, ThemisServerError, model_mismatch, n
 from themis_server.lru import LruCache
 from themis_server.metadata import access
 from themis_server.metadata.catalog_barrier import CATCH_UP_S, CHANGED, CatalogBarrier
+from themis_server.metadata.catalog_keys import (
+    COLLECTIONS,
+    INDEXES,
+    NAMESPACES,
+    STAGED,
+    collection_key,
+    indexes_key,
+    namespace_key,
+    schema_key,
+)
 from themis_server.metadata.catalog_records import (
     CollectionOptions,
     CollectionRecord,
@@ -52,10 +62,6 @@ from themis_server.metadata.store import Compacted, Delete, MetadataStore, Put
 from themis_server.observability.log import get_logger
 
 ROOT = "/catalog/"
-_NAMESPACES = "/catalog/namespaces/"
-_COLLECTIONS = "/catalog/collections/"
-_STAGED = "/catalog/staged/"
-_INDEXES = "/catalog/indexes/"
 _DROPPING = "/catalog/dropping/"
 _DAY_MS = 86_400_000
 _RETRY_S = 0.5
@@ -192,7 +198,7 @@ class Catalog:
         Raises:
             ThemisServerError: the store is unreachable, or this node does not catch up in time.
         """
-        keys = [_NAMESPACES + namespace, *([f"{_COLLECTIONS}{namespace}/{name}"] if name else [])]
+        keys = [NAMESPACES + namespace, *([f"{COLLECTIONS}{namespace}/{name}"] if name else [])]
         await self.barrier.confirm(keys)
 
     async def confirm_all(self) -> None:
@@ -208,13 +214,13 @@ class Catalog:
         return [*known, *self.graphs.keys(), *self.queries.keys()]
 
     def _revision_of(self, key: str) -> int | None:
-        if key.startswith(_NAMESPACES):
-            namespace = self.namespaces.get(key.removeprefix(_NAMESPACES))
+        if key.startswith(NAMESPACES):
+            namespace = self.namespaces.get(key.removeprefix(NAMESPACES))
             return namespace and namespace.revision
         for registry in (self.graphs, self.queries):
             if key.startswith(registry.root):
                 return registry.revision_of(key)
-        space, _, name = key.removeprefix(_COLLECTIONS).partition("/")
+        space, _, name = key.removeprefix(COLLECTIONS).partition("/")
         collection = self.collections.get(space, {}).get(name)
         return collection and collection.revision
 
@@ -222,8 +228,8 @@ class Catalog:
         self.generation += 1
         if key.startswith(self.graphs.root):
             self._stale_keys.add(key.removeprefix(self.graphs.root).partition("/")[0])
-        if key.startswith(_NAMESPACES):
-            name = key.removeprefix(_NAMESPACES)
+        if key.startswith(NAMESPACES):
+            name = key.removeprefix(NAMESPACES)
             self.quotas.pop(name, None)
             self.converting.discard(name)
             self.ids.slots.pop(name, None)
@@ -243,14 +249,14 @@ class Catalog:
                     self.ids.slots[name] = record.slot
         elif key.startswith(COUNTERS):
             self.ids.apply(key, data, revision)
-        elif key.startswith(_COLLECTIONS):
-            namespace, _, name = key.removeprefix(_COLLECTIONS).partition("/")
+        elif key.startswith(COLLECTIONS):
+            namespace, _, name = key.removeprefix(COLLECTIONS).partition("/")
             self._apply_collection(namespace, name, data, revision)
-        elif key.startswith(_STAGED):
-            number, _, namespace = key.removeprefix(_STAGED).partition("/")
+        elif key.startswith(STAGED):
+            number, _, namespace = key.removeprefix(STAGED).partition("/")
             self._apply_staged(int(number), namespace, data, revision)
-        elif key.startswith(_INDEXES):
-            self._apply_indexes(int(key.removeprefix(_INDEXES)), data, revision)
+        elif key.startswith(INDEXES):
+            self._apply_indexes(int(key.removeprefix(INDEXES)), data, revision)
         elif key.startswith(_DROPPING):
             self.dropping_indexes.pop(hidden := int(key.removeprefix(_DROPPING)), None)
             if data and (owner := msgspec.json.decode(data).get("index_of")):
@@ -385,7 +391,7 @@ class Catalog:
 
     async def add_namespace(self, name: str, record: NamespaceRecord, extras: TransactionExtras) -> Namespace:
         """Create a namespace from a record whose slot, if any, was just chosen; or raise namespace_exists."""
-        compares, puts = {_NAMESPACES + name: 0}, [self._put_new(name, record)]
+        compares, puts = {NAMESPACES + name: 0}, [self._put_new(name, record)]
         if record.slot is not None:
             reserved = self.ids.reserve(record.slot)
             compares, puts = compares | reserved.compares, [*puts, *reserved.puts]
@@ -394,7 +400,7 @@ class Catalog:
 
     def _put_new(self, name: str, record: NamespaceRecord) -> Put:
         record = msgspec.structs.replace(record, colocates_keys=record.slot is not None and self.colocates_keys())
-        return Put(_NAMESPACES + name, msgspec.json.encode(record))
+        return Put(NAMESPACES + name, msgspec.json.encode(record))
 
     def _check_namespace_absent(self, name: str) -> None:
         if name in self.namespaces:
@@ -407,7 +413,7 @@ class Catalog:
         old = self.namespace(name)
         record = msgspec.structs.replace(old.record, options=options)
         await self.commit(
-            {_NAMESPACES + name: old.revision}, [Put(_NAMESPACES + name, msgspec.json.encode(record))], extras
+            {NAMESPACES + name: old.revision}, [Put(NAMESPACES + name, msgspec.json.encode(record))], extras
         )
         return self.namespace(name)
 
@@ -435,7 +441,7 @@ class Catalog:
         namespace = self.namespaces.get(prefix.namespace)
         slot = self.default_slot() if namespace is None else namespace.record.slot
         taken = self.ids.reserve(slot) if namespace is None and slot is not None else await self.ids.take(slot)
-        key, parent_key = f"{_COLLECTIONS}{prefix.namespace}/{prefix.collection}", _NAMESPACES + prefix.namespace
+        key, parent_key = f"{COLLECTIONS}{prefix.namespace}/{prefix.collection}", NAMESPACES + prefix.namespace
         record = CollectionRecord(taken.first, prefix.model, options, now_ms, staged_for=staged_for)
         compares = {**taken.compares, key: 0, parent_key: 0 if namespace is None else namespace.revision}
         ops = [*taken.puts, Put(key, msgspec.json.encode(record))]
@@ -443,8 +449,8 @@ class Catalog:
             ops.append(self._put_new(prefix.namespace, NamespaceRecord(NamespaceOptions(), now_ms, slot=slot)))
         elif namespace.record.quota is not None and not staged_for:
             # The comparisons fail if a collection or the quota comes between.
-            siblings = f"{_COLLECTIONS}{namespace.name}/"
-            await check_collections(self._store, _NAMESPACES + namespace.name, siblings, prefix.collection)
+            siblings = f"{COLLECTIONS}{namespace.name}/"
+            await check_collections(self._store, NAMESPACES + namespace.name, siblings, prefix.collection)
         await self.commit(compares, ops, extras(record), lambda: self._check_collection_absent(prefix))
         return self.collection(prefix.namespace, prefix.collection)
 
@@ -461,7 +467,7 @@ class Catalog:
     ) -> Collection:
         """Replace a collection's options. Without change_images, its change log is dropped."""
         old = self.collection(namespace, name)
-        key = f"{_COLLECTIONS}{namespace}/{name}"
+        key = f"{COLLECTIONS}{namespace}/{name}"
         expired_ms = old.record.points_expired_ms
         if days := old.record.options.points_retention_days:
             cutoff_ms = now_ms - days * _DAY_MS
@@ -498,7 +504,7 @@ class Catalog:
             )
         compares, ops = self.drop_operations(collections)
         # Creating a collection does not change the namespace's revision, so the id counter is compared as well.
-        compares[_NAMESPACES + name] = namespace.revision
+        compares[NAMESPACES + name] = namespace.revision
         compares |= (await self.ids.take(namespace.record.slot, 0)).compares
         compares[marker_key(name)] = marker.revision if (marker := await self._store.get(marker_key(name))) else 0
         await self.confirm_all()  # every collection up to that counter
@@ -510,7 +516,7 @@ class Catalog:
             await self.commit(compares | scopes[0], scopes[1], NO_EXTRAS)  # too many for one transaction
         ops += [*self.graphs.deletes(name), *self.queries.deletes(name), Delete(marker_key(name)), *scopes[1]]
         compares |= {access.MODE: self.access.revision, **scopes[0]}
-        await self.commit(compares, [*ops, *self.access.revocations(name), Delete(_NAMESPACES + name)], extras)
+        await self.commit(compares, [*ops, *self.access.revocations(name), Delete(NAMESPACES + name)], extras)
         return stored_ids(collections)
 
     def drop_operations(self, collections: Sequence[Collection]) -> tuple[dict[str, int], list[Put | Delete]]:
@@ -559,7 +565,7 @@ class Catalog:
         """
         precheck()
         for name in () if converts else self.converting:
-            if any(key.startswith(f"{_COLLECTIONS}{name}/") for key in (*compares, *extras.compares)):
+            if any(key.startswith(f"{COLLECTIONS}{name}/") for key in (*compares, *extras.compares)):
                 raise namespace_converting(name)
         ops = [*ops, *extras.puts, Put(CHANGED, b"{}")]
         revision = await self._store.transaction({**compares, **extras.compares}, ops)
@@ -583,25 +589,3 @@ def begin_removal(collection_id: int, index_of: int = 0) -> Put:
 def stored_ids(collections: Iterable[Collection]) -> list[int]:
     """Return the ids under which shards store some collections, hidden ones included."""
     return [number for one in collections for number in (one.id, *one.hidden_ids)]
-
-
-def namespace_key(name: str) -> str:
-    """Return the key of a namespace."""
-    return _NAMESPACES + name
-
-
-def collection_key(collection: Collection) -> str:
-    """Return the key of a collection; changes to its indexes or schema compare this key's revision."""
-    if collection.record.replaces:
-        return f"{_STAGED}{collection.id}/{collection.namespace}"
-    return f"{_COLLECTIONS}{collection.namespace}/{collection.name}"
-
-
-def indexes_key(collection: Collection) -> str:
-    """Return the key of a collection's indexes."""
-    return f"{_INDEXES}{collection.id}"
-
-
-def schema_key(collection: Collection) -> str:
-    """Return the key of a collection's schema."""
-    return f"{SCHEMAS}{collection.id}"

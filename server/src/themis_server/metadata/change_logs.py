@@ -5,14 +5,8 @@ from __future__ import annotations
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.metadata.catalog import (
-    NO_EXTRAS,
-    Catalog,
-    Collection,
-    TransactionExtras,
-    begin_removal,
-    collection_key,
-)
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras, begin_removal
+from themis_server.metadata.catalog_keys import collection_key
 from themis_server.metadata.catalog_records import ChangeLog
 from themis_server.metadata.store import Put
 from themis_server.storage.placement import prefix_placed, slot_of

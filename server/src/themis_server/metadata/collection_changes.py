@@ -13,16 +13,8 @@ from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import indexes
-from themis_server.metadata.catalog import (
-    NO_EXTRAS,
-    Catalog,
-    Collection,
-    TransactionExtras,
-    collection_key,
-    indexes_key,
-    schema_key,
-    stored_ids,
-)
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras, stored_ids
+from themis_server.metadata.catalog_keys import collection_key, indexes_key, schema_key
 from themis_server.metadata.catalog_records import ChangeLog, CollectionRecord, IndexesRecord, PendingFence
 from themis_server.metadata.foreign_key_changes import check_rename, check_truncate
 from themis_server.metadata.store import FREES_SPACE, Delete, Put

@@ -15,15 +15,8 @@ from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import indexes
-from themis_server.metadata.catalog import (
-    Catalog,
-    Collection,
-    TransactionExtras,
-    collection_key,
-    indexes_key,
-    namespace_key,
-    schema_key,
-)
+from themis_server.metadata.catalog import Catalog, Collection, TransactionExtras
+from themis_server.metadata.catalog_keys import collection_key, indexes_key, namespace_key, schema_key
 from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord
 from themis_server.metadata.foreign_keys import ForeignKey
 from themis_server.metadata.graphs import GraphRecord

@@ -8,15 +8,8 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.catalog import (
-    NO_EXTRAS,
-    Catalog,
-    Collection,
-    TransactionExtras,
-    begin_removal,
-    collection_key,
-    indexes_key,
-)
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras, begin_removal
+from themis_server.metadata.catalog_keys import collection_key, indexes_key
 from themis_server.metadata.catalog_records import BuildFailure, CopyState, IndexesRecord, IndexRecord, Uniqueness
 from themis_server.metadata.store import FREES_SPACE, Delete, Put
 from themis_server.storage.placement import (

@@ -15,7 +15,8 @@ from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.read_session import query_collection
-from themis_server.metadata.catalog import NO_EXTRAS, schema_key
+from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog_keys import schema_key
 from themis_server.metadata.schemas import SchemaRecord
 from themis_server.metadata.store import Put
 from themis_server.query.store import Mutation

@@ -16,7 +16,8 @@ from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
 from themis_server.gateway.quotas.meter import QuotaMeter
-from themis_server.metadata.catalog import NO_EXTRAS, namespace_key
+from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog_keys import namespace_key
 from themis_server.metadata.catalog_records import Quota
 from themis_server.metadata.quotas import counted_names
 from themis_server.metadata.store import Put

@@ -8,7 +8,8 @@ from typing import Final, TypeAlias
 import msgspec
 
 from themis_server.lru import LruCache
-from themis_server.metadata.catalog import Catalog, schema_key
+from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog_keys import schema_key
 from themis_server.metadata.graphs import GraphRecord
 from themis_server.metadata.saved_queries import QueryRecord
 from themis_server.metadata.schemas import SchemaRecord
