@@ -109,6 +109,7 @@ PATHS: Final = (
     _rule("filter-early", "join_three"),
     _rule("first-by-index", "top_by_index"),
     _rule("follow-by-index", "traversal"),
+    _rule("follow-matching-edges", "traversal"),
     _rule("join-by-value", "join"),
     _rule("largest-first", "join", "local"),
     _rule("look-up-by-index", "by_index"),

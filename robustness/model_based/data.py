@@ -222,6 +222,7 @@ _ALL: Final = (
     *("body", "embedding", "place"),
 )
 _ENDS: Final = (Index("by_from", ("_from",)), Index("by_to", ("_to",)))
+_LINK_INDEXES: Final = (_ENDS[0], Index("by_to_small", ("_to", "small")))
 
 ITEMS: Final = Collection(
     "items",
@@ -258,7 +259,7 @@ LARGE: Final = Collection("large", 66_500, ("flag", "kind", "n", "group", "small
 """More rows and distinct values than 16 bits count, and enough for column files on each of three nodes."""
 VECTORS: Final = Collection("vectors", 52_000, ("flag", "kind", "n", "small", "embedding", "body"))
 """Enough vectors for a matrix that is clustered."""
-LINKS: Final = Collection("links", 330, ("flag", "n", "small", "weight"), _ENDS, (NOTES, 150))
+LINKS: Final = Collection("links", 330, ("flag", "n", "small", "weight"), _LINK_INDEXES, (NOTES, 150))
 ROADS: Final = Collection("roads", 10_500, ("flag", "n", "weight"), _ENDS, (LARGE, 6000))
 """Enough edges for the adjacency cache."""
 

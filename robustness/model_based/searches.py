@@ -8,7 +8,7 @@ from typing import Any, Final
 from robustness.model_based import data
 from robustness.model_based.builder import Builder, Query
 from robustness.model_based.model import clauses, scores
-from robustness.model_based.model.clauses import Clause, where
+from robustness.model_based.model.clauses import Clause, SortKey, where
 from robustness.model_based.model.expressions import (
     COMPARISONS,
     Expression,
@@ -65,7 +65,24 @@ def traversal(build: Builder) -> Query:
         *(field("p", "edges[*]._key"), field("p", "vertices[*].n")),
     )
     body = [Clause(text, rows), *build.filters(*build.shape.choice((("v", vertices), ("e", edges))), 1)]
-    return build.select(body, array_of(build.shape.sample(shown, build.shape.randint(1, 2))))
+    result = array_of(build.shape.sample(shown, build.shape.randint(1, 2)))
+    if build.chance(0.4):
+        body.append(_on_all_edges(build))
+    if build.chance(0.4):
+        return build.select(body, result, [SortKey(field("e", "small"), build.chance(0.5))], slice(0, 2))
+    return build.select(body, result)
+
+
+def _on_all_edges(build: Builder) -> Clause:
+    """A FILTER on every edge of the path `p`."""
+    operator = build.shape.choice(list(COMPARISONS))
+    value = build.parameter(build.collection.value(build.values, "small"))
+    test = compare(field("e", "small"), operator, value)
+
+    def holds(row: Row) -> bool:
+        return all(is_true(test.evaluate({"e": edge})) for edge in row["p"]["edges"])
+
+    return where(Expression(f"p.edges[*].small ALL {operator} {value.text}", holds))
 
 
 def reachable(build: Builder) -> Query:

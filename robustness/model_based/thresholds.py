@@ -49,6 +49,7 @@ _READS: Final[Mapping[str, Mapping[str, float]]] = {
     "gateway.snapshots.snapshot": {"_PAGE_ITEMS": 3},
     "shard.feed_reads": {"_EVENTS_MAX": 9},
     "query.codegen.joins": {"_PARTITIONED_MIN": 5},
+    "query.cost.memberships": {"_DOCUMENTS_MIN": 5},
     "query.execution.aggregation": {"_ROWS_MAX": 12, "_BUFFER_MIN": 2, "_BUFFER_MAX": 4},
     "query.execution.grouping": {"_PIECE_VALUES": 4, "_FEW_VALUES": 2, "_CACHED_GROUPS": 4},
     "query.execution.hash_join": {"_PACKED_KEYS": 4},

@@ -123,6 +123,7 @@ def test_computed_urns_and_edges_do_not_lead_to_another_tenant_through_any_cache
     for text in (
         f"RETURN DOCUMENT('{urn('bank')}').of",
         f"FOR v IN OUTBOUND '{urn('shop')}' links RETURN v.of",
+        f"FOR v, e, p IN OUTBOUND '{urn('shop')}' links FILTER p.vertices[1].of == 'bank' RETURN 'bank'",
         f"LET n = SUM(FOR i IN 1..30000 RETURN i * i) FOR v IN OUTBOUND '{urn('shop')}' links RETURN n ? v.of : 0",
     ):
         for _ in range(4):

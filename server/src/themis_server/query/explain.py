@@ -15,11 +15,13 @@ from themis_server.query.cost.cardinality import ARRAY_LENGTH, default_selectivi
 from themis_server.query.cost.plan_estimates import ScanEstimate
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.index_advisor import IndexSuggestion
+from themis_server.query.optimizer.predicates import joined
 from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.data_access import spelled_fields
 from themis_server.query.planner.steps import (
+    AdaptiveMembership,
     AggregateCall,
     Block,
     Collect,
@@ -54,7 +56,7 @@ from themis_server.query.planner.steps import (
     Window,
 )
 from themis_server.query.planner.upsert_index import upsert_index
-from themis_server.query.planner.used_indexes import is_full_scan
+from themis_server.query.planner.used_indexes import edge_lookups, is_full_scan
 from themis_server.query.printer import to_aql
 from themis_server.query.routing import PredictedRouting
 from themis_server.query.store import Collection
@@ -293,15 +295,14 @@ class _Explainer:
                 return rows * min(count, step.index_range.limit or count**0.5), note
             selectivity = min(sum(map(_range_selectivity, ranges)), 1)
             indexes = dict.fromkeys([one.index for one in ranges])
-            names = " and ".join([f"{one.name} ({', '.join(one.labels)})" for one in indexes])
+            note = f"{_range_note(step.index_range)}{route}"
             if step.index_range.counted:
-                return rows * max(count * selectivity, min(count, 1)), f"index-only count using {names}{route}"
-            note = f"index {'union' if step.index_range.union else 'range scan'} using {names}{route}{columns}"
+                return rows * max(count * selectivity, min(count, 1)), note
+            note += columns
             note = note if step.union_key is None else f"key lookup and {note}"
             if columns and not projection.entity and len(indexes) == 1 and index.covers(projection.fields):
                 note += ", covering index"
-            if alternatives := " or ".join([alternative.index.name for alternative in step.index_range.alternatives]):
-                note += f"; or using {alternatives} if far more selective"
+            note += _alternatives_note(step.index_range)
             return rows * max(count * selectivity, min(count, 1)), note
         if step.order is not None:
             return rows * count, f"ordered index scan using {step.order.index.name}{columns}"
@@ -336,7 +337,14 @@ class _Explainer:
         how = f"using index {' and '.join(names)} for small searches" if names else "loaded once"
         if any(source.from_route or source.to_route for source in step.edge_sources):
             how += ", global index lookup in 1 shard per vertex"
-        return f"graph search over {_plural(edges, 'edge')}, {how}"
+        pushed = self._pushdown_notes(step) if isinstance(step, Traversal) else ()
+        return "; ".join(dict.fromkeys([f"graph search over {_plural(edges, 'edge')}, {how}", *pushed]))
+
+    def _pushdown_notes(self, step: Traversal) -> Iterator[str]:
+        for one in step.hop_filters:
+            depth = "every depth" if one.depth is None else f"depth {one.depth}"
+            yield f"at {depth} follows only {self._text(joined('&&', (*one.on_edge, *one.on_vertex)))}"
+        yield from [_lookup_note(lookup.within) for lookup in edge_lookups(step)]
 
     def _describe(self, step: Step) -> tuple[str, str]:
         """Return a step's AQL keyword and the rest of its text."""
@@ -405,6 +413,26 @@ class _Explainer:
 
     def _text(self, node: Node) -> str:
         return to_aql(_as_tree(node))
+
+
+def _lookup_note(within: IndexRange) -> str:
+    """Describe how a traversal reads the edges of one vertex."""
+    route = _route_note(within.route)
+    if within.ordering is not None:
+        return _ordered_note(within, route)
+    return f"{_range_note(within)}{route}{_alternatives_note(within)}"
+
+
+def _range_note(within: IndexRange) -> str:
+    indexes = dict.fromkeys([one.index for one in (within, *within.union)])
+    names = " and ".join([f"{one.name} ({', '.join(one.labels)})" for one in indexes])
+    method = "index-only count" if within.counted else "index union" if within.union else "index range scan"
+    return f"{method} using {names}"
+
+
+def _alternatives_note(within: IndexRange) -> str:
+    names = " or ".join([one.index.name for one in within.alternatives])
+    return f"; or using {names} if far more selective" if names else ""
 
 
 def _ordered_note(within: IndexRange, details: str) -> str:
@@ -476,6 +504,8 @@ def _as_tree(node: Node) -> Node:
             return _as_tree(operand)
         case Call("CALL_CANONICAL", (Literal(str() as name), FormLiteral(), *arguments)):
             return _as_tree(Call(name, tuple(arguments)))
+        case AdaptiveMembership(lookup, whole):
+            return Call(name="SEMI_JOIN", arguments=(_as_tree(lookup), _as_tree(whole)))
         case RowNumber():
             return Call(name="ROW_NUMBER", arguments=())
         case Subplan(once=once):

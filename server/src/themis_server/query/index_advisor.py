@@ -14,13 +14,17 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import FIELDS_MAX, KEY, Field, Index, InvalidField, parse_field
+from themis_server.query.cost.memberships import membership_links
 from themis_server.query.cost.plan_estimates import ScanEstimate, estimate_scans
 from themis_server.query.indexing.expressions import inputs_of
 from themis_server.query.optimizer import RUN_AT_THE_DATA
 from themis_server.query.optimizer.constraints import scan_conditions
 from themis_server.query.optimizer.index_fields import attribute_path, field_of, fields_in
+from themis_server.query.optimizer.index_orderings import null_placement
 from themis_server.query.optimizer.index_ranges import range_of
 from themis_server.query.optimizer.predicates import bound_to, operands
+from themis_server.query.optimizer.required_order import Requirement
+from themis_server.query.optimizer.traversal_pushdown import edge_scans
 from themis_server.query.planner.analysis import conjuncts, used_variables
 from themis_server.query.planner.steps import (
     AggregateCall,
@@ -33,12 +37,13 @@ from themis_server.query.planner.steps import (
     Scan,
     Sort,
     Step,
+    Traversal,
 )
-from themis_server.query.planner.used_indexes import is_full_scan, used_indexes
+from themis_server.query.planner.used_indexes import edge_lookups, is_full_scan, used_indexes
 from themis_server.query.planning import Statement, build_plan
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Store
-from themis_server.query.tree import Attribute, Current, Element, Node
+from themis_server.query.tree import Attribute, Current, Element, Literal, Node
 from themis_server.query.walk import nodes
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -111,10 +116,32 @@ def _candidates(plan: Block, estimates: Mapping[int, ScanEstimate]) -> Iterator[
             if wasteful and at >= wasteful[0]:
                 adequate = [] if at in wasteful else [index.fields[0] for index in used_indexes(scan)]
                 found += [(scan.collection, one) for one in _definitions(scan, steps[at:]) if one[0] not in adequate]
-        for step in steps:
-            if isinstance(step, GraphSearch) and is_full_scan(step):
+        for scan, link in membership_links(steps):
+            if fields := _definition(scan, [link], []):
+                found.append((scan.collection, fields))
+        for at, step in enumerate(steps):
+            if isinstance(step, Traversal):
+                found += _edge_definitions(step, steps[at + 1 :])
+            elif isinstance(step, GraphSearch) and is_full_scan(step):
                 found += [(source.collection, (end,)) for source in step.edge_sources for end in EDGE_ENDPOINTS]
         yield from [(one.name, fields) for one, fields in found if one.id > 0 and not _exists(one, fields)]
+
+
+def _edge_definitions(step: Traversal, following: Sequence[Step]) -> Iterator[tuple[Collection, Fields]]:
+    """Yield the indexes for each direction of a traversal: on the endpoint, then as for a scan."""
+    is_deep = isinstance(step.high, Literal) and step.high.value != 1
+    for side in edge_scans(step):
+        scan, source = side.scan, step.edge_sources[side.source]
+        order = [] if is_deep else _order(scan, following)
+        filters = [one.on_edge[:_CONDITIONS_MAX] for one in step.hop_filters] or [()]
+        compound = [fields for one in filters if len(fields := _definition(scan, [side.link, *one], order)) > 1]
+        lookups = [
+            one for one in edge_lookups(step) if (one.source, one.is_outbound) == (side.source, side.is_outbound)
+        ]
+        served = [set(one.within.index.fields) for one in lookups if one.within.ordering or not order]
+        yield from [(scan.collection, one) for one in compound if not any(set(one) <= some for some in served)]
+        if not (source.from_index or source.to_index) and all(map(_arrays, compound)):
+            yield scan.collection, (side.endpoint,)
 
 
 def _exists(collection: Collection, fields: Fields) -> bool:
@@ -176,7 +203,7 @@ def _order(scan: Scan, following: Sequence[Step]) -> list[str]:
     values: list[Node] = []
     match next((step for step in following if isinstance(step, Sort | Collect)), None):
         case Sort(keys) if any(isinstance(step, Limit) for step in following):
-            values = [key.value for key in keys]
+            values = [key.value for key in (keys[1:] if null_placement(scan, Requirement(keys, 1)) else keys)]
         case Collect((), (AggregateCall(_, "MIN" | "MAX", Node() as value), *_)):
             values = [value]
     return list(takewhile(bool, [_spelling(field_of(value, scan.variable)) for value in values]))

@@ -35,6 +35,7 @@ from themis_server.query.optimizer.fragmentation import fragment_of, has_same_ex
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
 from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_down_limits
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
+from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES, push_into_traversals
 from themis_server.query.ordering_checks.insertion import with_ordering_checks
 from themis_server.query.parameterization import is_simple
 from themis_server.query.parser import parse, parse_script
@@ -318,6 +319,9 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
             block = ordered
     space = PlanSpace(block, choices, is_inline=statement.is_inline, may_reorder=not statement.is_fragment)
     block = optimizer.optimize(block, partial(space.visit, constants) if enabled >= COSTED_RULES else None)
+    if FOLLOW_MATCHING_EDGES in enabled and (pushed := push_into_traversals(block, constants, enabled)) is not block:
+        optimizer.applied.append(FOLLOW_MATCHING_EDGES)
+        block = pushed
     # A write query must track the version of everything it reads, so it is not split.
     splits = (
         store.fragment_count > 1

@@ -28,6 +28,7 @@ from themis_server.query.execution import (
     index_scan,
     intervals,
     key_join,
+    membership,
     operators,
     ordered_scan,
     profiling,
@@ -46,7 +47,7 @@ from themis_server.query.execution import (
 from themis_server.query.execution.numeric_strings import LazyCheck
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.execution.size_checks import check_value_size, short_span_array
-from themis_server.query.graph import search_operators
+from themis_server.query.graph import edge_join, edge_lookups, search_operators
 from themis_server.query.planner.analysis import has_writing_subquery
 from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.steps import Block
@@ -86,10 +87,13 @@ _MODULES: Final = (
     grouping,
     incremental_sort,
     key_join,
+    membership,
     read_ahead,
     row_batches,
     row_buffer,
     search_operators,
+    edge_join,
+    edge_lookups,
     spellings,
     upsert,
     windows,

@@ -18,10 +18,12 @@ from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.steps import (
+    AdaptiveMembership,
     Block,
     CollectionName,
     Deferred,
     Forced,
+    HopOrigin,
     IndexRange,
     OrderingCheck,
     Parameter,
@@ -272,6 +274,13 @@ class ExpressionWriter:
                 return f"({self.value(checked)}, {is_due} and {check}({self._array(inputs, self.value)}))[0]"
             case ScriptStatement():
                 return emit_statement(self, node)
+            case AdaptiveMembership(lookup) if self.is_speculative:
+                return self.value(lookup)
+            case AdaptiveMembership(lookup, whole, documents):
+                budget = self.once(f"LookupBudget(run, {documents})")
+                return f"({budget}.spend(lambda: {self.value(lookup)}) if {budget}.left > 0 else {self.value(whole)})"
+            case HopOrigin():
+                return "origin"
             case RowNumber():
                 return f"next({self.once('iter(range(1 << 62))')})"
             case IndexRange():

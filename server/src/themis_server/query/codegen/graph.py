@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
+from msgspec.structs import replace
+
+from themis_server.query.codegen.index_scans import emit_lookups
 from themis_server.query.codegen.projection import Projection
 from themis_server.query.graph.edge_documents import EdgeProjection
 from themis_server.query.graph.search_operators import SearchOutputs
-from themis_server.query.planner.steps import GraphSearch, PathSearch, Traversal
+from themis_server.query.optimizer.predicates import joined
+from themis_server.query.planner.analysis import hop_conditions
+from themis_server.query.planner.steps import EdgeLookup, GraphSearch, PathSearch, Traversal
+from themis_server.query.tree import Node
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
@@ -22,18 +28,53 @@ def emit_graph_search(block: BlockWriter, step: GraphSearch, needs: Mapping[int,
     wants = _search_projection(step, needs) if write.reads_used_attributes else SearchOutputs(path=_PATHS)
     prune = step.prune if isinstance(step, Traversal) else None
     inputs = [step.start, *([step.end] if isinstance(step, PathSearch) else []), step.low, step.high]
-    block.read(*inputs, prune)
-    found = write.once(f"search_operator(run, {write.constant(step)}, {write.constant(wants)})")
+    block.read(*inputs, prune, *hop_conditions(step))
+    operator = "EdgeJoin" if isinstance(step, Traversal) and step.join_lookups else "search_operator"
+    found = write.once(f"{operator}(run, {write.constant(step)}, {write.constant(wants)})")
     arguments = [write.value(node) for node in inputs]
     names = [block.local(variable) for variable in step.variables]
     if isinstance(step, Traversal):
         names += ["_"] * (3 - len(names))
+        arguments.append(_hop_tests(block, step, *names[:2]))
         if prune is not None:
             arguments.append(_prune_function(block, step, names))
-        names.append("_" if step.pruned is None else block.local(step.pruned))
+        if step.join_lookups:
+            arguments.append(_bounds(block, step.join_lookups))
+            names.append(demand := write.name("t"))
+            limit = max([one.within.limit or 0 for one in step.join_lookups])
+            block.demands[demand] = step.variables[:2][-1], limit
+        else:
+            names.append("_" if step.pruned is None else block.local(step.pruned))
     elif isinstance(step, PathSearch) and step.kind == "SHORTEST_PATH":
         names += ["_"] * (2 - len(names))
     write.function.loop(f"for {''.join([f'{name}, ' for name in names])}in {found}({', '.join(arguments)})")
+
+
+def _hop_tests(block: BlockWriter, step: Traversal, vertex: str, edge: str) -> str:
+    """Generate the `HopTests` of each hop filter, given the Python names of the search's variables."""
+    write = block.write
+
+    def test(conditions: Sequence[Node], name: str) -> str:
+        return write.outline(lambda: write.truth(joined("&&", conditions)), name) if conditions else "None"
+
+    found = [
+        f"HopTests({test(one.on_edge, edge)}, {test(one.on_vertex, vertex)}, {_bounds(block, one.lookups)}), "
+        for one in step.hop_filters
+    ]
+    return f"({''.join(found)})"
+
+
+def _bounds(block: BlockWriter, lookups: Sequence[EdgeLookup]) -> str:
+    """Generate the `Bounds` of each lookup."""
+    write = block.write
+
+    def function(lookup: EdgeLookup) -> str:
+        within = lookup.within
+        members = [within] if within.ordering is None else [replace(one, union=()) for one in (within, *within.union)]
+        ranges = (*members, *within.alternatives)
+        return write.outline(lambda: f"[{', '.join([emit_lookups(write, one) for one in ranges])}]", "origin")
+
+    return f"[{', '.join(map(function, lookups))}]"
 
 
 def _prune_function(block: BlockWriter, step: Traversal, names: list[str]) -> str:

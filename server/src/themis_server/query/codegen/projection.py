@@ -20,7 +20,7 @@ from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
-from themis_server.query.planner.analysis import defined_variables
+from themis_server.query.planner.analysis import defined_variables, hop_conditions
 from themis_server.query.planner.steps import Block, GraphSearch, PathSearch, Result, Step, Subplan, Traversal, Variable
 from themis_server.query.tree import Array, Attribute, Call, Member, Node, Object
 from themis_server.query.walk import children
@@ -97,9 +97,9 @@ def variable_uses(node: Node, *, is_output: bool = False) -> Iterator[Use]:
         case Result(value, distinct):
             yield from variable_uses(value, is_output=is_output and not distinct)
         case GraphSearch(start=start, low=low, high=high):
-            # PRUNE uses the step's own variables.
+            # PRUNE and hop filters use the step's own variables.
             more = node.prune if isinstance(node, Traversal) else node.end if isinstance(node, PathSearch) else None
-            for part in (start, low, high, more):
+            for part in (start, low, high, more, *hop_conditions(node)):
                 if part is not None:
                     yield from variable_uses(part)
         case Step():

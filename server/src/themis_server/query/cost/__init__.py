@@ -9,5 +9,6 @@ cached plan if one is clearly cheaper. No choice changes the rows or their order
     join_search   the cost model, and the search for the cheapest order
     reordering    rewrites a join into another order
     semi_joins    narrows a scan by the join values of an existence test
+    memberships   tests IN a large subquery by lookups
     choices       the alternatives of a whole plan
 """

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from themis_server.query.cost.cardinality import Estimator
 from themis_server.query.cost.join_graph import AccessPath, JoinGraph, join_extents
 from themis_server.query.cost.join_search import JoinChoice, JoinRequirements, JoinSearch, best_candidate
+from themis_server.query.cost.memberships import Membership, Optimize, memberships
 from themis_server.query.cost.reordering import has_outer_loop, keeps_order, rewrite_join
 from themis_server.query.cost.sampling import Params
 from themis_server.query.cost.semi_joins import Reduction, reductions
@@ -31,8 +32,11 @@ from themis_server.query.store import Collection
 from themis_server.query.tree import Binary, Call, Node
 from themis_server.query.walk import nodes
 
-Choices = tuple[tuple[int, JoinChoice], ...]
-"""How a plan differs from the default. Joins are numbered as the optimizer reaches them."""
+Choices = tuple[tuple[int, JoinChoice | int], ...]
+"""How a plan differs from the default, by the number of a join, or by a `Membership.offset` with its budget.
+
+Joins are numbered as the optimizer reaches them.
+"""
 Finish = Callable[[Steps], Steps]
 """Applies the remaining optimizer rules."""
 
@@ -104,12 +108,15 @@ class PlanSpace(SharedPlanPart):
     def __init__(self, plan: Block, choices: Choices, *, is_inline: bool, may_reorder: bool) -> None:
         """With `choices` it applies them to the plan; without, it collects the alternatives."""
         self.identity = object()
-        self._choices = dict(choices)
+        self._is_default = not choices
+        self._choices = {number: one for number, one in choices if isinstance(one, JoinChoice)}
+        self._budgets = {number: one for number, one in choices if isinstance(one, int)}
         self._is_inline = is_inline
         self._may_reorder = may_reorder and not any(map(has_writing_subquery, plan.steps))
         self._plan = plan
         self._numbers = count()
         self._joins: list[_OpenJoin] = []
+        self._memberships: dict[int, Membership] = {}
 
     @cached_property
     def _variables(self) -> VariableAllocator:
@@ -118,10 +125,24 @@ class PlanSpace(SharedPlanPart):
     @property
     def has_alternatives(self) -> bool:
         """Whether statistics could select another plan."""
-        return bool(self._joins)
+        return bool(self._joins or self._memberships)
 
-    def visit(self, constants: Constants, steps: Steps, finish: Finish) -> Steps:
-        """Rewrite or examine the joins of a block whose predicates have been pushed down."""
+    def visit(self, constants: Constants, steps: Steps, finish: Finish, optimize: Optimize) -> Steps:
+        """Rewrite or examine the joins and memberships of a block whose predicates have been pushed down."""
+        found = memberships(steps, is_inline=self._is_inline) if self._may_reorder else []
+        numbered = {one.offset: one for one in found}
+        if self._is_default:
+            self._memberships |= numbered
+        chosen = [(one, self._budgets[number]) for number, one in numbered.items() if number in self._budgets]
+        driving = [(one, budget) for one, budget in chosen if one.drives_scan][:1]
+        joined = self._visit_joins(constants, steps, finish)
+        if not driving:  # otherwise the joins were estimated with an access path that is now gone
+            steps = joined
+        for one, budget in [*driving, *[pair for pair in chosen if not pair[0].drives_scan]]:
+            steps = one.apply(steps, budget, self._variables, optimize)
+        return steps
+
+    def _visit_joins(self, constants: Constants, steps: Steps, finish: Finish) -> Steps:
         extents, reduced = list(join_extents(steps)), next(self._numbers)
         is_single = bool(extents) and sum([isinstance(step, Scan) for step in steps[: extents[0][1]]]) == 1
         reduction = self._reduction(steps, constants) if is_single and self._may_reorder else None
@@ -130,14 +151,14 @@ class PlanSpace(SharedPlanPart):
                 graph, choice = JoinGraph(steps, start, end), self._choices[number]
                 if len(choice.order) == len(graph.scans):  # `order_joins` may have decided otherwise by now
                     steps = rewrite_join(graph, choice, self._variables)
-            elif not self._choices and _may_have_alternatives(steps[start:end]):
+            elif self._is_default and _may_have_alternatives(steps[start:end]):
                 graph = JoinGraph(steps, start, end, is_inline=self._is_inline)
                 demand = _demand(graph, finish) if self._may_reorder and _may_gain_by_order(graph) else None
                 if demand is not None or any(_has_rivals(step.paths) for step in graph.written_steps()):
                     self._joins.append(_OpenJoin(number, graph, demand))
         if reduction is not None and reduced in self._choices:
             return reduction.apply(steps, self._choices[reduced].candidates[0], self._variables, finish)
-        if reduction is not None and not self._choices and (demand := _demand(JoinGraph(steps, *extents[0]), finish)):
+        if reduction is not None and self._is_default and (demand := _demand(JoinGraph(steps, *extents[0]), finish)):
             graph = reduction.as_join(steps, is_inline=self._is_inline)
             demand = JoinRequirements(
                 keeps_order=False, repeats=demand.repeats, limit=None if demand.is_sorted else demand.limit
@@ -157,11 +178,14 @@ class PlanSpace(SharedPlanPart):
         self, collections: Mapping[str, Collection | None], run: Run, params: Params, *, may_read: bool
     ) -> Choices:
         """Return the cheapest plan's choices; for the arguments see `Estimator`."""
-        found = []
+        found: list[tuple[int, JoinChoice | int]] = []
         for join in self._joins:
             estimator = Estimator(join.graph, collections, run, params, may_read=may_read and join.depends_on_skew)
             if (choice := join.choose(estimator)) is not None:
                 found.append((join.number, choice))
+        for offset, membership in self._memberships.items():
+            if (budget := membership.budget(lambda graph: Estimator(graph, collections, run, params))) is not None:
+                found.append((offset, budget))
         return tuple(found)
 
 

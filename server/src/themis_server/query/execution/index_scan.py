@@ -45,7 +45,7 @@ SELECTIVITY_MAX: Final = 0.1
 _SELECTIVITY_STEPS: Final = (0.0, 0.005, 0.025, SELECTIVITY_MAX)
 """The selectivity limits at which alternative indexes are tried in turn. A few entries always qualify."""
 _PROBES_MIN: Final = 64
-_PROBE_COST: Final = 20
+PROBE_COST: Final = 20
 """The cost of one index probe, in documents scanned to build a hash table."""
 _REMOTE_PROBES_MIN: Final = 4
 _REMOTE_PROBE_COST: Final = 1000
@@ -64,7 +64,7 @@ _NO_SELECTION: Final = nullcontext()
 
 def probes_before_hashing(documents: float) -> float:
     """Return after how many lookups an equi-join builds a hash table of a collection instead."""
-    return max(documents / _PROBE_COST, _PROBES_MIN)
+    return max(documents / PROBE_COST, _PROBES_MIN)
 
 
 class IndexScanner:
@@ -100,7 +100,7 @@ class IndexScanner:
         self._declined: Sequence[Sequence[Lookup]] = ()
         """The last candidates that were not selective. An inner loop may have the same for every row."""
         self._probes = 0
-        self._probes_min, self._probe_cost = _PROBES_MIN, _PROBE_COST
+        self._probes_min, self._probe_cost = _PROBES_MIN, PROBE_COST
         if not run.store.has_all_data and route is None:
             self._probes_min, self._probe_cost = _REMOTE_PROBES_MIN, _REMOTE_PROBE_COST
         self._probes_max = self._probes_min if is_joined else None
@@ -197,7 +197,7 @@ class IndexScanner:
         count = prod(map(len, equal))
         if len(union) > 1 or not SPANS_MAX < count <= _LIST_MAX:
             return None
-        if count * _PROBE_COST > self.run.estimated_count(self.collection):
+        if count * PROBE_COST > self.run.estimated_count(self.collection):
             return None
         return spans_by_index([(index, [[value] for value in values], low, high) for values in product(*equal)])
 
@@ -389,7 +389,7 @@ def read_until(
 
 def is_scan_cheaper(run: Run, collection: Collection, lookups: int) -> bool:
     """Whether an ordered scan should give up after so many documents."""
-    if lookups <= _PROBES_MIN * _PROBE_COST:
+    if lookups <= _PROBES_MIN * PROBE_COST:
         return False
     return lookups > SELECTIVITY_MAX * run.shared(
         (is_scan_cheaper, collection.id), partial(run.estimated_count, collection)

@@ -190,7 +190,11 @@ class _OrderedScan(msgspec.Struct):
             ((number, some),) = spans.items()
             self._skipped, rest = skip_offset(scanner, self._lookups[0], some, ordering.descending, ordering.offset)
             spans = {number: dict(rest)}
-        batches = self._read(spans, examined_max) if any(spans.values()) else iter(())
+        if ordering.moves_nulls:
+            parts = _split_at_null(spans)[:: 1 if ordering.descending[0] else -1]
+            batches: Batches = chain.from_iterable(self._read(part, examined_max) for part in parts if part)
+        else:
+            batches = self._read(spans, examined_max) if any(spans.values()) else iter(())
         has_unsorted = self._unsorted and any(starmap(self._has_entries, self._unsorted.items()))
         if has_unsorted or not all(starmap(scanner.check_types, self._lookups)):
             return iter([None])
@@ -236,3 +240,15 @@ class _OrderedScan(msgspec.Struct):
                     size = sum(map(len, map(encode_sortable, values)))
                     found.setdefault(index.number, {}).update(dict.fromkeys(spans, size))
         return found
+
+
+def _split_at_null(spans: dict[int, dict[Span, int]]) -> list[dict[int, dict[Span, int]]]:
+    """Return the parts of some spans in which the first sorted field is null, and the others."""
+    parts: list[dict[int, dict[Span, int]]] = [{}, {}]
+    for index, some in spans.items():
+        for (start, end), fixed in some.items():
+            middle = start[:fixed] + encode_sortable(False)  # the least value after null
+            for part, span in zip(parts, (Span(start, min(end, middle)), Span(max(start, middle), end)), strict=True):
+                if span.start < span.end:
+                    part.setdefault(index, {})[span] = fixed
+    return parts

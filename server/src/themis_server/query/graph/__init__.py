@@ -1,6 +1,7 @@
 """Graph traversals and path searches: what generated code calls for a FOR with a direction.
 
     search_operators runs a plan step and produces its rows
+    edge_join        runs a traversal of depth 1 over ordered index scans
     traversal        depth-first, breadth-first and weighted traversals
     frontier_search  vectorized breadth-first search, where only distinct vertices are needed
     paths            the path type and helpers of bidirectional searches
@@ -11,6 +12,7 @@
     edges            the edge source protocol, and a source that scans a collection
     cached_edges     an edge source over column files, reused across queries
     indexed_edges    an edge source over secondary indexes, for searches that visit few edges
+    edge_lookups     reads the index ranges that filters and sorts on edges select
     adjacency        adjacency lists in compressed sparse row (CSR) form
     vertices         dense integer ids for vertices
     endpoints        assigns these ids to the `_from` and `_to` values of a scan

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final, Literal, TypeAlias
 
-from themis_server.query.execution.documents import DocumentReader
+from themis_server.query.execution.documents import DocumentReader, FieldReader
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
+from themis_server.storage.pages import Pair
 
 EdgeProjection: TypeAlias = tuple[str, ...] | Literal["whole", "text"]
 """What rows use of an edge: some attributes, the whole document, or only its JSON for the response."""
@@ -19,6 +20,17 @@ UUID_BYTES: Final = 16
 _VALUE_BYTES: Final = 64
 _RETAINED_BYTES_MAX: Final = 16 << 20
 """Scanned documents are retained up to this size; beyond it they are fetched again on demand."""
+
+
+def decode_edges(collection: Collection, pairs: Sequence[Pair], projection: EdgeProjection | None) -> list[Any]:
+    """Return as much of some stored edges as rows use."""
+    if not projection:
+        return [{}] * len(pairs)
+    if isinstance(projection, tuple):
+        return [dict(zip(projection, row, strict=True)) for row in FieldReader(projection)(pairs)]
+    documents = DocumentReader(collection)
+    make = documents.text if projection == "text" else documents.whole
+    return [make(uuid, stored) for uuid, stored in pairs]
 
 
 class EdgeAttributes:

@@ -8,9 +8,11 @@ from typing import Any, Final
 
 from themis_server.indexes.secondary.entries import Index, IndexCondition, equality_spans, spans
 from themis_server.indexes.secondary.routes import Needs, RoutedLookup, RoutedMatches, routing_key
-from themis_server.query.execution.documents import DocumentReader, FieldReader
+from themis_server.query.execution.documents import FieldReader
+from themis_server.query.execution.index_scan import count_lookups
 from themis_server.query.graph.adjacency import Directions, Hop
-from themis_server.query.graph.edge_documents import EdgeProjection, SizedDocument
+from themis_server.query.graph.edge_documents import EdgeProjection, SizedDocument, decode_edges
+from themis_server.query.graph.edge_lookups import Bounds, EdgeScanner, Pages
 from themis_server.query.graph.traversal import growing_batches
 from themis_server.query.planner.steps import EdgeSource, EdgeWeight
 from themis_server.query.run import Run
@@ -78,18 +80,9 @@ class IndexedEdges:
 
     def documents(self, edges: Sequence[int]) -> Iterable[SizedDocument]:
         """Yield the documents of edges."""
-        pairs, projection = [self._edges[edge] for edge in edges], self._projection
+        pairs = [self._edges[edge] for edge in edges]
         sizes = [len(stored) for _, stored in pairs]
-        if isinstance(projection, tuple):
-            found = (
-                [dict(zip(projection, row, strict=True)) for row in FieldReader(projection)(pairs)]
-                if projection
-                else [{}] * len(pairs)
-            )
-            return zip(found, sizes, strict=True)
-        documents = DocumentReader(self._collection)
-        make = documents.text if projection == "text" else documents.whole
-        return zip([make(uuid, stored) for uuid, stored in pairs], sizes, strict=True)
+        return zip(decode_edges(self._collection, pairs, self._projection), sizes, strict=True)
 
     def _look_up_routed(self, vertices: Sequence[str], outbound: bool) -> bool:
         """Read the edges of vertices from a global index; return False if there is none, or it cannot serve that."""
@@ -97,6 +90,7 @@ class IndexedEdges:
             return False
         hops: dict[str, list[Hop]] = {vertex: [] for vertex in vertices}
         if found.pairs:
+            self._run.stats.documents_looked_up += len(found.pairs)
             self._add_page(found.pairs, hops, outbound)
         self._hops[outbound].update(hops)
         return True
@@ -125,7 +119,7 @@ class IndexedEdges:
         if pages is None:
             return False
         hops: dict[str, list[Hop]] = {vertex: [] for vertex in vertices}
-        for page in pages:
+        for page in count_lookups(self._run, pages):
             self._add_page(page, hops, outbound)
         self._hops[outbound].update(hops)
         return True
@@ -147,16 +141,19 @@ class IndexedEdges:
         pages = self._pages_of(index, vertex, outbound)
         if pages is None:
             raise TooManyEdges
+        yield from self.hops_in(count_lookups(self._run, pages), vertex, outbound, self._hops[outbound])
+
+    def hops_in(self, pages: Pages, vertex: str, outbound: bool, cache: dict[str, list[Hop]]) -> Iterator[Hop]:
+        """Yield the steps from a vertex along some edges, and cache them once all are read."""
         hops: list[Hop] = []
         for page in pages:
             before = len(hops)
             self._add_page(page, {vertex: hops}, outbound)
             yield from hops[before:]
-        self._hops[outbound][vertex] = hops
+        cache[vertex] = hops
 
     def _add_page(self, page: Sequence[Pair], hops: Mapping[str, list[Hop]], outbound: bool) -> None:
         """Add a page of edges to the adjacency lists of their vertices."""
-        self._run.stats.documents_looked_up += len(page)
         for pair, row in zip(page, self._fields(page), strict=True):
             begins, ends = map(self._reference, row[:2])
             source, target = (begins, ends) if outbound else (ends, begins)
@@ -187,3 +184,38 @@ class IndexedEdges:
             self._edges.append(edge)
             self._bytes += len(edge[1])
         return number
+
+
+class MatchingEdges:
+    """A view of `IndexedEdges` for one hop filter and outer row, which may leave out edges that fail the filter."""
+
+    def __init__(self, edges: IndexedEdges, lookups: Mapping[bool, tuple[EdgeScanner, Bounds]]) -> None:
+        """`lookups` has those of the outbound (True) and the inbound direction."""
+        self._edges = edges
+        self._lookups = lookups
+        self._hops: dict[bool, dict[str, list[Hop]]] = {True: {}, False: {}}
+
+    def neighbors(self, vertices: Iterable[str], *, outbound: bool) -> Iterator[Iterable[Hop]]:
+        """Yield the steps from each vertex."""
+        if outbound not in self._lookups:
+            yield from self._edges.neighbors(vertices, outbound=outbound)
+            return
+        (scanner, bounds), cached = self._lookups[outbound], self._hops[outbound]
+        for batch in growing_batches(vertices):
+            scanner.read_ahead(bounds, [vertex for vertex in batch if vertex not in cached])
+            for vertex in batch:
+                yield cached[vertex] if vertex in cached else self._stream(vertex, outbound)
+
+    def frontier_search(self, directions: Directions) -> None:
+        """Return None: a vectorized search needs all edges."""
+
+    def documents(self, edges: Sequence[int]) -> Iterable[SizedDocument]:
+        """Yield the documents of edges."""
+        return self._edges.documents(edges)
+
+    def _stream(self, vertex: str, outbound: bool) -> Iterator[Hop]:
+        scanner, bounds = self._lookups[outbound]
+        if (pages := scanner.scan(bounds, vertex)) is None:
+            yield from next(self._edges.neighbors([vertex], outbound=outbound))
+        else:
+            yield from self._edges.hops_in(pages, vertex, outbound, self._hops[outbound])

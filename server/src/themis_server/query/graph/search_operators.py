@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, partial
 from itertools import chain, islice, repeat
 from typing import Any, Final, NamedTuple, TypeAlias, TypeVar
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.graph import document_cache
+from themis_server.query.graph.adjacency import Hop
 from themis_server.query.graph.cached_edges import CachedEdges
 from themis_server.query.graph.dijkstra import weighted_shortest_path
 from themis_server.query.graph.edge_documents import EdgeProjection
+from themis_server.query.graph.edge_lookups import EdgeScanner, HopTests
 from themis_server.query.graph.edges import ScannedEdges
 from themis_server.query.graph.frontier_search import FrontierSearch
-from themis_server.query.graph.indexed_edges import IndexedEdges, TooManyEdges
+from themis_server.query.graph.indexed_edges import IndexedEdges, MatchingEdges, TooManyEdges
 from themis_server.query.graph.k_paths import k_shortest_paths, paths_of_length
 from themis_server.query.graph.paths import Path
 from themis_server.query.graph.shortest import all_shortest_paths, shortest_path
@@ -60,6 +62,13 @@ def search_operator(run: Run, step: GraphSearch, outputs: SearchOutputs) -> Call
     )
 
 
+def vertex_named_by(value: Any, namespace: str) -> str | None:
+    """Return the vertex that a string or document identifies, if any."""
+    if value.__class__ is dict:
+        value = value.get("_id")
+    return canonical_reference(normalized_reference(value), namespace) if value.__class__ is str else None
+
+
 class _AdaptiveSearch:
     """Starts a search on indexes, and restarts it on a full scan once it visits too many edges."""
 
@@ -89,7 +98,8 @@ class _GraphOperator:
         self._outputs = outputs
         self._at = step.at
         self._by_index = by_index
-        self._graph = GraphView([self._source(step, along) for along in step.edge_sources])
+        self._sources = [self._source(step, along) for along in step.edge_sources]
+        self._graph = GraphView(self._sources)
         self._vertices = document_cache.vertex_cache(run, as_text=outputs.vertices_as_text)
         self._edges = document_cache.DocumentCache(self._graph.documents)
 
@@ -102,7 +112,8 @@ class _GraphOperator:
             _ignores_parallel_edges(step),
         )
         used = outputs.edges if outputs.edge or "edges" in outputs.path else None
-        if self._by_index and (along.from_route or along.to_route):  # the cache would need every shard
+        # The cache would need every shard, and cannot find the few matching edges of a hub.
+        if self._by_index and (along.from_route or along.to_route or _has_lookups(step, along)):
             return DirectedSource(IndexedEdges(self._run, along, weighing, projection=used), along.direction)
         cached = self._run.shared(
             (CachedEdges, collection, weighing, used, distinct),
@@ -130,13 +141,7 @@ class _GraphOperator:
 
     def _vertex(self, value: Any) -> str | None:
         """Return the vertex that a string or document identifies; otherwise warn and return None."""
-        if value.__class__ is dict:
-            value = value.get("_id")
-        found = (
-            canonical_reference(normalized_reference(value), self._run.store.namespace)
-            if value.__class__ is str
-            else None
-        )
+        found = vertex_named_by(value, self._run.store.namespace)
         if found is None:
             self._run.warn(Number.BAD_PARAMETER, "a graph search requires a document, an _id or a URN as its vertex")
         return found
@@ -163,15 +168,27 @@ class _GraphOperator:
         return {**path, **more}
 
 
+class _HopView(NamedTuple):
+    """The graph as the lookups of a hop filter show it, and the filter's tests."""
+
+    graph: GraphView
+    tests: HopTests
+
+
 class TraversalOperator(_GraphOperator):
     """Runs a traversal; called once per start vertex."""
 
     def __init__(self, run: Run, step: Traversal, outputs: SearchOutputs, *, by_index: bool = False) -> None:
         super().__init__(run, step, outputs, by_index=by_index)
         self._options = step.options
+        self._scanners: dict[int | None, list[EdgeScanner]] = {}
+        for one in step.hop_filters:
+            self._scanners[one.depth] = [EdgeScanner(run, step, lookup) for lookup in one.lookups]
 
-    def __call__(self, start: Any, low: Any, high: Any, prune: PruneRow | None = None) -> Iterator[Row]:
-        """Yield (vertex, edge, path, value of PRUNE) for each path."""
+    def __call__(
+        self, start: Any, low: Any, high: Any, tests: Sequence[HopTests], prune: PruneRow | None = None
+    ) -> Iterator[Row]:
+        """Yield (vertex, edge, path, value of PRUNE) for each path. `tests` are those of the step's `hop_filters`."""
         first, last = self._depths(low, high)
         vertex = self._vertex(start)
         if vertex is None:
@@ -183,9 +200,39 @@ class TraversalOperator(_GraphOperator):
             yield from self._frontier_rows(vertex, search, first, last)
             return
         judge = None if prune is None else partial(self._evaluate_prune, prune)
-        walk = Traverser(self._graph, self._options, last, judge)
+        follow = partial(self._follow, self._hop_views(tests) if tests else {})
+        walk = Traverser(follow, self._options, last, judge)
         for batch in self._batches(found for found in walk.trails(vertex) if found[0].depth >= first):
             yield from self._rows(batch)
+
+    def _hop_views(self, tests: Sequence[HopTests]) -> dict[int | None, _HopView]:
+        views = {}
+        for (depth, scanners), test in zip(self._scanners.items(), tests, strict=True):
+            sources, lookups = list(self._sources), list(zip(scanners, test.bounds, strict=True))
+            for at, (edges, direction) in enumerate(self._sources):
+                own = {scanner.is_outbound: (scanner, bounds) for scanner, bounds in lookups if scanner.source == at}
+                if own and isinstance(edges, IndexedEdges):
+                    sources[at] = DirectedSource(MatchingEdges(edges, own), direction)
+            views[depth] = _HopView(GraphView(sources), test)
+        return views
+
+    def _follow(
+        self, views: Mapping[int | None, _HopView], vertices: Sequence[str], depth: int
+    ) -> Iterator[Iterable[Hop]]:
+        if (view := views.get(depth) or views.get(None)) is None:
+            return self._graph.neighbors(vertices)
+        return (hops and self._passing(hops, view.tests) for hops in view.graph.neighbors(vertices))
+
+    def _passing(self, hops: Iterable[Hop], tests: HopTests) -> Iterator[Hop]:
+        """Apply a hop filter. The result is the same with and without its lookups, so that a search can restart."""
+        for batch in self._batches(hops):
+            if tests.on_edge is not None:
+                edges = self._edges.load([edge for _, edge, _ in batch])
+                batch = [hop for hop in batch if tests.on_edge(edges[hop[1]])]
+            if tests.on_vertex is not None:
+                vertices = self._vertices.load([vertex for vertex, _, _ in batch])
+                batch = [hop for hop in batch if tests.on_vertex(vertices[hop[0]])]
+            yield from batch
 
     @cached_property
     def _frontier_search(self) -> FrontierSearch | None:
@@ -317,6 +364,12 @@ def _cached_edges(
     if columns is None:
         return None
     return CachedEdges(run, collection, columns, names, weighing, projection=projection, distinct=distinct)
+
+
+def _has_lookups(step: GraphSearch, along: EdgeSource) -> bool:
+    if not isinstance(step, Traversal) or not step.hop_filters:
+        return False
+    return any(step.edge_sources[lookup.source] is along for one in step.hop_filters for lookup in one.lookups)
 
 
 def _ignores_parallel_edges(step: GraphSearch) -> bool:

@@ -13,7 +13,6 @@ from typing import Any, Final, NamedTuple, TypeVar
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.graph.adjacency import Hop
-from themis_server.query.graph.view import GraphView
 from themis_server.query.planner.steps import WalkOptions
 from themis_server.query.values.casts import to_bool
 
@@ -40,6 +39,8 @@ class Trail(NamedTuple):
             trail = trail.parent
 
 
+Follow = Callable[[Sequence[str], int], Iterator[Iterable[Hop]]]
+"""Yields the steps from each of some vertices, given the depth that they lead to."""
 Prune = Callable[[Sequence[Trail]], Iterable[Any]]
 """Evaluates PRUNE for a batch of paths; a value that is true in AQL stops the path."""
 
@@ -47,8 +48,8 @@ Prune = Callable[[Sequence[Trail]], Iterable[Any]]
 class Traverser:
     """Traverses a graph with the given options, up to `depth_max`."""
 
-    def __init__(self, graph: GraphView, options: WalkOptions, depth_max: int, prune: Prune | None) -> None:
-        self._graph = graph
+    def __init__(self, follow: Follow, options: WalkOptions, depth_max: int, prune: Prune | None) -> None:
+        self._follow = follow
         self._options = options
         self._depth_max = depth_max
         self._prune = prune
@@ -121,7 +122,7 @@ class Traverser:
         return trail.depth < self._depth_max and (pruned is None or not to_bool(pruned))
 
     def _neighbors(self, trails: Sequence[Trail]) -> Iterator[Iterable[Hop]]:
-        return self._graph.neighbors([trail.vertex for trail in trails])
+        return self._follow([trail.vertex for trail in trails], trails[0].depth + 1)
 
     def _extend(self, trail: Trail, hops: Iterable[Hop]) -> Iterator[Trail]:
         """Yield the paths that extend `trail` by one edge."""

@@ -1,9 +1,11 @@
 """The rule-based optimizer. Rules make a plan cheaper and never change its rows; each can be disabled by name.
 
-`RULES` are applied once each, in order, to every block, innermost first. `planning` applies join ordering before them
-and fragmentation after them. The examples in the rules' docstrings are EXPLAIN output, checked by a test.
+`RULES` are applied once each, in order, to every block, innermost first. `planning` applies join ordering before them,
+and traversal pushdown and fragmentation after them. The examples in the rules' docstrings are EXPLAIN output, checked
+by a test.
 
-    normalization        brings a plan into canonical form before all else, with the next six
+    normalization        brings a plan into canonical form before all else, with the next seven
+    union_pushdown       copies filters into the subqueries of a union
     expansion_pushdown   merges array expansions into the subqueries that they expand
     subquery_flattening  merges subqueries into the loops over them
     alias_inlining       replaces variables by their definitions
@@ -30,6 +32,8 @@ and fragmentation after them. The examples in the rules' docstrings are EXPLAIN 
     index_routing        lookups in unique and global indexes that read few shards
     geo_index            geospatial index scans
     edge_index           edge indexes for graph searches
+    path_conditions      what filters on paths demand of single edges and vertices
+    traversal_pushdown   gives traversals those conditions, and index ranges for them and for their order
     vector_search        nearest-neighbor search
     fulltext_search      inverted index search
     hash_join            hash joins, build-side filters and semi-join filters
@@ -74,14 +78,15 @@ from themis_server.query.optimizer.ordered_scans import select_ordered_index, se
 from themis_server.query.optimizer.predicate_pushdown import push_down_predicates
 from themis_server.query.optimizer.sort_reduction import remove_constant_sort_keys, use_top_k_sort
 from themis_server.query.optimizer.subquery_caching import cache_subqueries
+from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES
 from themis_server.query.optimizer.vector_search import select_vector_search
 from themis_server.query.planner.steps import Block, Step
 from themis_server.query.tree import Node
 from themis_server.query.walk import map_children
 
 Steps = tuple[Step, ...]
-Chooser = Callable[[Steps, Callable[[Steps], Steps]], Steps]
-"""Rewrites a block by cost, given a function that applies the remaining rules."""
+Chooser = Callable[[Steps, Callable[[Steps], Steps], Callable[[Block], Block]], Steps]
+"""Rewrites a block by cost, given functions that apply the remaining rules to it, and all to a new subquery."""
 
 
 class Rule(NamedTuple):
@@ -139,6 +144,7 @@ RULE_NAMES: Final = frozenset(
         NORMALIZE,
         PUSH_DOWN_LIMITS,
         LARGEST_FIRST,
+        FOLLOW_MATCHING_EDGES,
         CHOOSE_BY_COST,
         READ_USED_ATTRIBUTES,
         RUN_AT_THE_DATA,
@@ -178,7 +184,8 @@ class Optimizer:
         steps: Steps = tuple([map_children(step, subqueries) for step in block.steps])
         for at, rule in enumerate(self._rules):
             if chooser is not None and rule.apply is select_key_lookup:
-                steps = self._record(CHOOSE_BY_COST, steps, chooser(steps, partial(self._finish, at, is_nested)))
+                chosen = chooser(steps, partial(self._finish, at, is_nested), partial(self.optimize, is_nested=True))
+                steps = self._record(CHOOSE_BY_COST, steps, chosen)
             steps = self._record(rule.name, steps, rule.apply(steps, is_nested))
         return msgspec.structs.replace(block, steps=steps)
 

@@ -11,11 +11,11 @@ from msgspec.structs import replace
 from themis_server.indexes.secondary.entries import Field, Index, Ties, parse_field
 from themis_server.query.optimizer.constraints import PredicateAnalyzer
 from themis_server.query.optimizer.index_fields import field_of, usable_indexes
-from themis_server.query.optimizer.index_ranges import candidate_ranges
+from themis_server.query.optimizer.index_ranges import candidate_ranges, indexed_fields
 from themis_server.query.optimizer.predicates import NULL, binary
 from themis_server.query.optimizer.required_order import Requirement
 from themis_server.query.planner.steps import IndexRange, Ordering, Scan
-from themis_server.query.tree import Literal, Node, Object
+from themis_server.query.tree import Binary, Literal, Node, Object
 
 
 class PathKey(NamedTuple):
@@ -23,6 +23,8 @@ class PathKey(NamedTuple):
 
     field: Field | None
     descending: bool
+    moves_nulls: bool = False
+    """See `Ordering`."""
 
 
 def fields_of(index: Index) -> list[Field]:
@@ -33,11 +35,32 @@ def fields_of(index: Index) -> list[Field]:
 def path_keys(scan: Scan, conditions: Sequence[Node], required: Requirement) -> list[PathKey]:
     """Return the required keys without those that are repeated, or fixed by an equality."""
     keys: dict[Field | None, PathKey] = {}
-    for key in required.keys:
+    wanted = required.keys
+    first = null_placement(scan, required)
+    if first is not None and first.field is not None and not _is_fixed(first.field, scan, conditions):
+        keys[first.field], wanted = first, wanted[2:]
+    for key in wanted:
         field = field_of(key.value, scan.variable)
         if field is None or not _is_fixed(field, scan, conditions):
             keys.setdefault(field, PathKey(field, key.descending))
     return list(keys.values())
+
+
+def null_placement(scan: Scan, required: Requirement) -> PathKey | None:
+    """Combine `SORT d.x == null, d.x`, which is how AQL says NULLS LAST, into one key."""
+    if len(required.keys) < 2 or required.is_grouped:
+        return None
+    test, key = required.keys[:2]
+    match test.value:
+        case Binary("==" | "!=" as operator, value, Literal(None)) | Binary(
+            "==" | "!=" as operator, Literal(None), value
+        ):
+            field = field_of(key.value, scan.variable)
+            has_own_index = field_of(test.value, scan.variable) in indexed_fields(scan)
+            if field == field_of(value, scan.variable) and not has_own_index:
+                are_last = (operator == "==") != test.descending
+                return PathKey(field, key.descending, moves_nulls=are_last != key.descending)
+    return None
 
 
 def _is_fixed(field: Field, scan: Scan, conditions: Sequence[Node]) -> bool:
@@ -82,7 +105,8 @@ def ordered_ranges(scan: Scan, conditions: Sequence[Node], required: Requirement
         shared = [column[0] for column in takewhile(lambda column: len(set(column)) == 1, columns)]
         descending, served = _directions(shared, keys, [one for one in shared if _is_fixed(one, scan, conditions)])
         ties = Ties.SPLIT if served == len(keys) and not required.is_grouped else Ties.WHOLE
-        yield replace(within, ordering=Ordering(fixed_fields=tuple(starts), descending=descending, ties=ties))
+        ordering = Ordering(tuple(starts), descending, ties, moves_nulls=keys[0].moves_nulls)
+        yield replace(within, ordering=ordering)
 
 
 def _is_usually_empty(within: IndexRange) -> bool:

@@ -55,12 +55,15 @@ def select_index(steps: Steps, is_nested: bool) -> Steps:
         if not (ranked := ranked_candidates(scan, scan_conditions(steps, at))):
             return scan
         best = ranked[min(scan.candidate, len(ranked) - 1)]
-        alternatives = [one for one in undominated(ranked) if one is not best]
-        return msgspec.structs.replace(
-            scan, index_range=msgspec.structs.replace(best, alternatives=tuple(alternatives[:_ALTERNATIVES_MAX]))
-        )
+        return msgspec.structs.replace(scan, index_range=with_alternatives(best, ranked))
 
     return rewrite_scans(steps, rewrite)
+
+
+def with_alternatives(best: IndexRange, ranked: list[IndexRange]) -> IndexRange:
+    """Return one of some candidates, with those that may be more selective for the values of an execution."""
+    alternatives = [one for one in undominated(ranked) if one is not best]
+    return msgspec.structs.replace(best, alternatives=tuple(alternatives[:_ALTERNATIVES_MAX]))
 
 
 def ranked_candidates(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]:

@@ -17,6 +17,7 @@ from themis_server.query.optimizer.implied_filters import add_implied_filters
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.optimizer.simplification import Constants, Simplifier
 from themis_server.query.optimizer.subquery_flattening import flatten_subqueries
+from themis_server.query.optimizer.union_pushdown import push_into_unions
 from themis_server.query.planner.analysis import has_writing_subquery, is_constant, used_variables
 from themis_server.query.planner.steps import (
     Block,
@@ -57,13 +58,15 @@ def normalize(plan: Block, constants: Constants) -> Block:
           FILTER i.price < 5  about 165 rows
           RETURN i            about 165 rows
 
-    Does not apply to a plan without a scan, and moves nothing that has an effect.
+    Does not apply to a plan without a scan or a union, and moves nothing that has an effect.
     """  # noqa: E501
     parts = list(nodes(plan))
+    if (united := push_into_unions(plan, parts)) is not plan:
+        parts = list(nodes(united))
     if not any(isinstance(one, Scan) for one in parts):
-        return plan
-    found = push_down_expansions(plan, parts)
-    normalizer = _Normalizer(found, parts if found is plan else list(nodes(found)), constants)
+        return united
+    found = push_down_expansions(united, parts)
+    normalizer = _Normalizer(found, parts if found is united else list(nodes(found)), constants)
     found = normalizer.block(normalizer.flattened(found, is_nested=False), is_nested=False)
     return plan if found == plan else found
 

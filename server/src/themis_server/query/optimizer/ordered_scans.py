@@ -12,7 +12,14 @@ from themis_server.indexes.secondary.entries import Ties
 from themis_server.indexes.secondary.routes import route_rank
 from themis_server.query.execution.offset_seek import OFFSET_MIN
 from themis_server.query.optimizer.constraints import scan_conditions
-from themis_server.query.optimizer.index_orderings import fields_of, ordered_ranges, path_keys, ranges_with
+from themis_server.query.optimizer.fragmentation import may_limit_fragment
+from themis_server.query.optimizer.index_orderings import (
+    fields_of,
+    null_placement,
+    ordered_ranges,
+    path_keys,
+    ranges_with,
+)
 from themis_server.query.optimizer.index_ranges import is_exact, range_rank, route_of
 from themis_server.query.optimizer.required_order import (
     DistinctFields,
@@ -76,8 +83,11 @@ def select_ordered_index(steps: Steps, is_nested: bool) -> Steps:
             tried, required = _with_incremental_sort(steps, at)
         if required is None:
             continue
-        if (found := _ordered_range(step, scan_conditions(steps, at), required)) is not None:
-            if found.ordering is not None and (offset := _skippable(tried, at, step, found)):
+        places_nulls = null_placement(step, required) is not None
+        if places_nulls and not (at or is_nested or (tried is steps and may_limit_fragment(steps))):
+            continue
+        if (found := ordered_range(step, scan_conditions(steps, at), required)) is not None:
+            if found.ordering is not None and not places_nulls and (offset := _skippable(tried, at, step, found)):
                 found = replace(found, ordering=replace(found.ordering, offset=offset), alternatives=())
             ordered = replace(step, index_range=replace(found, limit=max(required.limit, 1)), order=None)
             steps = (*tried[:at], ordered, *tried[at + 1 :])
@@ -132,7 +142,8 @@ def _may_run_early(step: Step) -> bool:
     )
 
 
-def _ordered_range(scan: Scan, conditions: Sequence[Node], required: Requirement) -> IndexRange | None:
+def ordered_range(scan: Scan, conditions: Sequence[Node], required: Requirement) -> IndexRange | None:
+    """Return the best range in which a scan can stop early, with the ranges chosen so far as its alternatives."""
     chosen = scan.index_range if isinstance(scan.index_range, IndexRange) else None
     if path_keys(scan, conditions, required):
         best = max(ordered_ranges(scan, conditions, required), key=partial(_rank, scan), default=None)

@@ -4,15 +4,29 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from themis_server.query.optimizer.predicates import NULL
 from themis_server.query.planner.analysis import (
     conjuncts,
     defined_variables,
     is_constant,
+    is_infallible,
     is_pure,
+    needs_element,
     used_variables,
 )
 from themis_server.query.planner.effects import has_effect, may_fail
-from themis_server.query.planner.steps import Compute, Filter, GraphSearch, Scan, Sort, Speculative, Step, Unnest
+from themis_server.query.planner.steps import (
+    Block,
+    Compute,
+    Filter,
+    GraphSearch,
+    Scan,
+    Sort,
+    Speculative,
+    Step,
+    Unnest,
+    Variable,
+)
 from themis_server.query.tree import Node
 from themis_server.query.walk import map_children, nodes
 
@@ -69,13 +83,29 @@ def push_down_predicates(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step
     return tuple([step for group in groups for step in group])
 
 
+def can_copy(condition: Node) -> bool:
+    """Whether a condition can also be evaluated inside an earlier step, where nothing catches its errors."""
+    if any(isinstance(one, Block | Speculative) for one in nodes(condition)):
+        return False
+    return is_pure(condition) and not may_fail(condition) and not needs_element(condition)
+
+
+def warns_by_row(condition: Node, row: Variable) -> bool:
+    """Whether a function or arithmetic in a condition may warn for some values of a variable."""
+
+    def varying(node: Node) -> Node:
+        return map_children(node, varying) if row.id in used_variables(node) else NULL
+
+    return not is_infallible(varying(condition))
+
+
 def early_copy(condition: Node) -> list[Step]:
     """Return a filter that can run before the guards of a condition; none if nested copies would multiply."""
     if any(isinstance(one, Speculative) for one in nodes(condition)):
         return []
-    return [Filter(condition=Speculative(_copied(condition), at=condition.at), at=condition.at)]
+    return [Filter(condition=Speculative(copied(condition), at=condition.at), at=condition.at)]
 
 
-def _copied(node: Node) -> Node:
-    """Profiles and code generation tell steps apart by their identity."""
-    return replace(map_children(node, _copied))
+def copied(node: Node) -> Node:
+    """Return a deep copy. Profiles and code generation tell steps apart by their identity."""
+    return replace(map_children(node, copied))

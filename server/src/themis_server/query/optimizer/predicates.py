@@ -22,7 +22,7 @@ from themis_server.query.tree import (
     Ternary,
     Unary,
 )
-from themis_server.query.walk import map_children
+from themis_server.query.walk import NodeT, map_children
 
 NULL: Final = Literal(value=None)
 MIRRORED: Final = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
@@ -92,7 +92,12 @@ def items_of(node: Node) -> tuple[Node, ...] | None:
 
 def substituted(node: Node, old: Node, new: Node) -> Node:
     """Replace a variable."""
-    return new if node == old else map_children(node, lambda child: substituted(child, old, new))
+    return new if node == old else substituted_in(node, old, new)
+
+
+def substituted_in(node: NodeT, old: Node, new: Node) -> NodeT:
+    """Replace an expression below the root of a node."""
+    return map_children(node, lambda child: substituted(child, old, new))
 
 
 def bound_to(node: Node, kind: type[Current | Element], value: Node) -> Node:

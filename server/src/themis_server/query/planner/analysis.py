@@ -78,6 +78,12 @@ def defined_variables(step: Step) -> frozenset[int]:
     return frozenset()
 
 
+def hop_conditions(step: GraphSearch) -> list[Node]:
+    """Return the conditions that a search applies to single edges and vertices."""
+    filters = step.hop_filters if isinstance(step, Traversal) else ()
+    return [condition for one in filters for condition in (*one.on_edge, *one.on_vertex)]
+
+
 def used_variables(node: Node) -> frozenset[int]:
     """Return the variables that a step or expression uses, including in subqueries."""
     return frozenset({found.id for found in nodes(node) if isinstance(found, Variable)})

@@ -7,7 +7,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.query.tree import Array, Call, Literal, Node, Spread
-from themis_server.query.values.canonical import EACH, Form, form_text, inner_form
+from themis_server.query.values.canonical import EACH, Conversion, Form, form_text, inner_form
 
 CANONICAL: Final = "CANONICAL"
 _ITEMS_MAX: Final = 8
@@ -53,6 +53,14 @@ def split_conversion(node: Node) -> tuple[Node, Form]:
         case Call("CANONICAL", (operand, FormLiteral(form=form))):
             return operand, form
     return node, ()
+
+
+def split_array_conversion(node: Node) -> tuple[Node, Form]:
+    """Like `split_conversion` for an array whose elements are all converted alike; the form is that of an element."""
+    if isinstance(node, Call) and node.name == "REFERENCE":
+        return node.arguments[0], (Conversion((), "id"),)
+    array, form = split_conversion(node)
+    return (array, inner_form(form, EACH)) if all([one.path[:1] == (EACH,) for one in form]) else (node, ())
 
 
 def unconverted(node: Node) -> Node:

@@ -52,11 +52,16 @@ _WARNING_OPERATORS: Final = frozenset({"+", "-", "*", "/", "%", "=~", "!~"})
 _warnings_fail: Final = ContextVar("warnings_fail", default=False)
 
 
-def with_failing_warnings(warnings_fail: bool, plan: Callable[[], T]) -> T:
+def with_failing_warnings(is_strict: bool, plan: Callable[[], T]) -> T:
     """Plan a statement, given its `fail_on_warning`. An interruption cannot leave the copied context behind."""
     context = copy_context()
-    context.run(_warnings_fail.set, warnings_fail)
+    context.run(_warnings_fail.set, is_strict)
     return context.run(plan)
+
+
+def warnings_fail() -> bool:
+    """Whether the statement that is being planned has `fail_on_warning`."""
+    return _warnings_fail.get()
 
 
 def has_effect(node: Node) -> bool:
@@ -75,10 +80,10 @@ def _is_assertion(node: Node) -> bool:
 
 def may_fail(*parts: Node) -> bool:
     """Whether steps or expressions end the query for some values, other than by exhausting its time or memory."""
-    pending, warnings_fail = list(parts), _warnings_fail.get()
+    pending, is_strict = list(parts), warnings_fail()
     while pending:
         if not isinstance(node := pending.pop(), Literal | Speculative | Deferred):
-            if _raises(node) or (warnings_fail and _warns(node)):
+            if _raises(node) or (is_strict and _warns(node)):
                 return True
             pending += children(node)
     return False

@@ -86,6 +86,14 @@ class ScriptStatement(Node, frozen=True):
     number: int
 
 
+class AdaptiveMembership(Node, frozen=True):
+    """IN or NOT IN a subquery: by `lookup` until that has cost a `budget` of documents, then against the `whole`."""
+
+    lookup: Node
+    whole: Node
+    budget: int
+
+
 class RowChecker(Protocol):
     """The part of an `OrderingCheck` that the optimizer does not see."""
 
@@ -167,6 +175,8 @@ class Ordering(Node, frozen=True):
     """The aggregates, MIN or MAX, of the next index field that a skip scan finds in each tie."""
     offset: int = 0
     """How many of the first entries stand for rows that a LIMIT drops."""
+    moves_nulls: bool = False
+    """Whether the nulls of the first sorted field come at the other end: last if it ascends, otherwise first."""
 
 
 class IndexRange(Node, frozen=True):
@@ -344,6 +354,29 @@ class WalkOptions(Node, frozen=True):
     """Only vertices of these collections are visited; if empty, of any."""
 
 
+class HopOrigin(Node, frozen=True):
+    """In an `EdgeLookup`, the canonical reference of the vertex whose edges are read."""
+
+
+class EdgeLookup(Node, frozen=True):
+    """The index range with the edges of a vertex, in one direction of the edge source at the position `source`."""
+
+    source: int
+    is_outbound: bool
+    within: IndexRange
+
+
+class HopFilter(Node, frozen=True):
+    """Conditions on a traversal's edge and vertex variables, without which a path is neither returned nor extended."""
+
+    depth: int | None
+    """None: every depth from 1 on that has no filter of its own. That filter comes last."""
+    on_edge: tuple[Node, ...]
+    on_vertex: tuple[Node, ...]
+    lookups: tuple[EdgeLookup, ...]
+    """For the sources and directions in which an index serves `on_edge`."""
+
+
 class GraphSearch(Step, frozen=True, kw_only=True):
     """Base class of graph searches. `variables` receive the results, in source order."""
 
@@ -363,6 +396,9 @@ class Traversal(GraphSearch, frozen=True, kw_only=True):
     """Paths are not extended where this is true."""
     pruned: Variable | None = None
     """Receives the value of `prune`."""
+    hop_filters: tuple[HopFilter, ...] = ()
+    join_lookups: tuple[EdgeLookup, ...] = ()
+    """If its depth is at most 1 and an ordered scan can stop early: one for every source and direction."""
 
 
 class PathSearch(GraphSearch, frozen=True, kw_only=True):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from themis_server.indexes.secondary.entries import Index
-from themis_server.query.planner.steps import GraphSearch, IndexRange, Scan, Step
+from themis_server.query.planner.steps import EdgeLookup, GraphSearch, IndexRange, Scan, Step, Traversal
 from themis_server.query.tree import Node
 
 
@@ -16,11 +16,19 @@ def is_full_scan(step: Step) -> bool:
     )
 
 
+def edge_lookups(step: Traversal) -> tuple[EdgeLookup, ...]:
+    """Return the lookups that a traversal tries first."""
+    return step.join_lookups or tuple([lookup for one in step.hop_filters for lookup in one.lookups])
+
+
 def used_indexes(step: Node) -> list[Index]:
     """Return the indexes that a step is planned to read, without their run-time alternatives."""
     match step:
         case GraphSearch(edge_sources=sources):
-            return [index for source in sources for index in (source.from_index, source.to_index) if index]
+            ranges = [lookup.within for lookup in edge_lookups(step)] if isinstance(step, Traversal) else []
+            narrowed = [one.index for within in ranges for one in (within, *within.union)]
+            plain = [index for source in sources for index in (source.from_index, source.to_index) if index]
+            return list(dict.fromkeys([*narrowed, *plain]))
         case Scan(index_range=IndexRange() as within):
             return list(dict.fromkeys([one.index for one in (within, *within.union)]))
         case Scan():

@@ -23,11 +23,13 @@ from themis_server.query.optimizer.fragmentation import split_plan
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
 from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_down_limits
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
+from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES, push_into_traversals
 
 PAGE = Path(__file__).parents[5] / "docs/reference/optimizer-rules.md"
 IMPLEMENTATIONS = {rule.name: rule.apply for rule in RULES} | {
     LARGEST_FIRST: order_joins,
     CHOOSE_BY_COST: PlanSpace,
+    FOLLOW_MATCHING_EDGES: push_into_traversals,
     NORMALIZE: normalize,
     PUSH_DOWN_LIMITS: push_down_limits,
     RUN_AT_THE_DATA: split_plan,
@@ -44,6 +46,8 @@ def example_store(rule: str) -> MemoryStore:
     store.index("items", "price")
     store.index("shops", "at", is_geo=True)
     store.index("knows", "_from")
+    store.create("rated", model="graph")
+    store.index("rated", "_from", "stars")
     store.create("members", [{"_key": "k"}])
     store.index("members", "email")
     store.routes["members"] = (IndexRoute(store.indexes["members"][0], is_unique=True),)

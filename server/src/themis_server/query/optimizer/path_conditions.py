@@ -1,0 +1,113 @@
+"""Derives what a filter on the rows of a traversal demands of single edges and vertices.
+
+    p.edges[*].open ALL == true   e.open == true at every depth
+    p.vertices[2].age > 30        v.age > 30 at depth 2
+    e.km < 5                      e.km < 5 at the greatest depth; a shorter path may fail it and still lead to rows
+
+A path that fails such a condition gives no row, and neither does any extension of it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from themis_server.query.optimizer.predicates import binary, bound_to, negated
+from themis_server.query.planner.analysis import conjuncts, defined_variables, used_variables
+from themis_server.query.planner.conversions import converted, split_array_conversion
+from themis_server.query.planner.steps import Traversal, Variable
+from themis_server.query.tree import (
+    Attribute,
+    Binary,
+    Call,
+    Current,
+    Element,
+    Expansion,
+    Index,
+    Literal,
+    Match,
+    Node,
+    Quantified,
+    Unary,
+)
+from themis_server.query.walk import map_children
+
+
+class HopCondition(NamedTuple):
+    """A condition on the traversal's vertex or edge variable, the `subject`, at one depth or (None) at all."""
+
+    depth: int | None
+    subject: Variable
+    condition: Node
+
+
+class PathAnalyzer:
+    """Analyzes the filters after a traversal that has an edge variable."""
+
+    def __init__(self, step: Traversal, depth_max: int | None) -> None:
+        """`depth_max` is None if only the execution knows it."""
+        self._vertex, self._edge, *self._path = step.variables
+        self._own = defined_variables(step)
+        self._depth_max = depth_max
+
+    def implied_by(self, condition: Node) -> Iterator[HopCondition]:
+        """Yield what follows from one conjunct of a filter."""
+        used = self._own & used_variables(condition)
+        if used == {self._edge.id} and self._depth_max:
+            yield HopCondition(self._depth_max, self._edge, condition)
+        elif used and used == {path.id for path in self._path}:
+            found = self._on_all(condition) or self._on_one(condition)
+            if found is not None and self._own & used_variables(found.condition) == {found.subject.id}:
+                yield from [found._replace(condition=part) for part in conjuncts(found.condition)]
+
+    def _on_all(self, condition: Node) -> HopCondition | None:
+        test: Node
+        match condition:
+            case Quantified("ALL" | "NONE" as quantifier, _, operator, array, value) if each := self._each(array):
+                test = binary(each[1], operator, value)
+            case Match(array, "ALL" | "NONE" as quantifier, _, _, Node() as where) if each := self._each(array):
+                test = bound_to(where, Current, each[1])
+            case Binary("NOT IN", value, array) if each := self._each(array):
+                quantifier, test = "NONE", binary(each[1], "==", value)
+            case _:
+                return None
+        return HopCondition(None, each[0], test if quantifier == "ALL" else negated(test))
+
+    def _each(self, node: Node) -> tuple[Variable, Node] | None:
+        """For an array with a value for each edge or vertex of the path, return that variable and the value."""
+        array, form = split_array_conversion(node)
+        if (subject := self._subject(array)) is not None:
+            return subject, converted(subject, form)
+        match array:
+            case Expansion(of, 1, None, None, None, returns, each) if subject := self._subject(of):
+                value = bound_to(each or Element(), Element, bound_to(returns or Current(), Current, subject))
+                return subject, converted(value, form)
+        return None
+
+    def _on_one(self, condition: Node) -> HopCondition | None:
+        places: set[tuple[int, Variable]] = set()
+
+        def visit(node: Node) -> Node:
+            if (place := self._place(node)) is None:
+                return map_children(node, visit)
+            places.add(place)
+            return place[1]
+
+        test = visit(condition)
+        return HopCondition(*places.pop(), test) if len(places) == 1 else None
+
+    def _place(self, node: Node) -> tuple[int, Variable] | None:
+        """For one edge or vertex of the path, other than its start, return its depth and variable."""
+        depth, subject = None, None
+        match node:
+            case Index(array, Literal(position)) if type(position) is int and position >= 0:
+                subject = self._subject(array)
+                depth = position + 1 if subject == self._edge else position
+            case Index(array, Unary("-", Literal(1))) | Call("LAST", (array,)):
+                depth, subject = self._depth_max, self._subject(array)
+        return (depth, subject) if depth and subject else None
+
+    def _subject(self, array: Node) -> Variable | None:
+        if isinstance(array, Attribute) and array.of in self._path:
+            return {"vertices": self._vertex, "edges": self._edge}.get(array.name)
+        return None
