@@ -86,7 +86,7 @@ class ExpressionWriter:
             checks: the size checks of an inline query.
         """
         self.reads_used_attributes = reads_used_attributes
-        self._called_once: dict[str, str] = {}
+        self._called_once: dict[tuple[str, str], str] = {}
         self.constants = constants
         self.bindings: dict[int, Binding] = {}
         self.program = FunctionBuilder("program", "run, b")
@@ -293,10 +293,11 @@ class ExpressionWriter:
 
     def _call_once(self, node: Call) -> str:
         depth, self._depth = self._depth, 0  # an operand that is moved into a function would not be in scope
-        if (call := self._call(node)) not in self._called_once:
-            self._called_once[call] = self.once(call)
+        call = self._call(node)
+        if (key := (self.program.name, call)) not in self._called_once:  # a step's copy has a scope of its own
+            self._called_once[key] = self.once(call)
         self._depth = depth
-        return self._called_once[call]
+        return self._called_once[key]
 
     def _arguments(self, call: Node, expressions: list[str]) -> str:
         values = ", ".join(expressions)

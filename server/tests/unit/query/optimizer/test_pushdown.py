@@ -143,6 +143,10 @@ def test_few_documents_are_read(store, text, rows, read_max):
     assert found.execution.stats.documents_read <= read_max
 
 
+def test_a_traversal_and_its_read_ahead_both_convert_a_reference(store):
+    assert _run(f"{FOLLOWERS} FILTER e._from == 'users/u77' RETURN e.at", store, scatters=True).rows == [77]
+
+
 def test_a_partial_index_serves_the_traversals_that_imply_it():
     store = _store("follows _to", "follows _to at")
     whole, partial = store.indexes["follows"]
