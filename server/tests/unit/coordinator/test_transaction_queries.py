@@ -294,6 +294,17 @@ async def test_each_write_is_sent_indexed_and_reported_once(app, monkeypatch):
     assert await app.plain("FOR b IN @@c FILTER b.day == 8 SORT b.hour RETURN b.hour", c) == list(range(30))
 
 
+async def test_writes_that_no_statement_searches_are_indexed_only_if_they_are_many(app, monkeypatch):
+    c, tx, indexed = await app.bookings(), app.tx(), Mock(wraps=overlay._entries)
+    monkeypatch.setattr(overlay, "_entries", indexed)
+    for hours, is_indexed in (range(100), False), (range(100, 130), True):
+        for hour in hours:
+            tx.write(f"{c['@c']}/p{hour}", {"day": 7, "hour": hour})
+        await tx.query("RETURN 1")
+        assert indexed.called == is_indexed
+    assert await tx.query("FOR b IN @@c FILTER b.day == 7 SORT b.hour RETURN b.hour", **c) == list(range(130))
+
+
 async def test_cached_writes_read_like_those_that_are_sent_whole(app):
     random, tx = Random(3), app.tx()
     for text in QUERIES:

@@ -10,6 +10,7 @@ import asyncio
 from collections import ChainMap
 from collections.abc import Container, Mapping, Sequence
 from itertools import compress
+from operator import itemgetter
 from typing import Any, Final, NamedTuple
 
 from msgspec.structs import replace
@@ -40,6 +41,8 @@ _ANY_KEY: Final = PlacementKey(bytes(16))
 _STEPS_MAX: Final = 20_000
 _ENTRY_BYTES: Final = 256
 """Roughly the memory of the objects for a step, a document or an index entry."""
+_UNINDEXED_BYTES_MAX: Final = 256 << 10
+"""Of `Replay.work_bytes`. Up to here a collection gets index entries only once a statement has searched it."""
 _NAME_BASED: Final = 5
 """The version of a uuid that may belong to a name."""
 
@@ -65,24 +68,29 @@ class _WrittenCollection:
         self.pending = PendingCollection(name.namespace, name.collection, name.model, number)
         self.image_bytes = 0
         self._version = version
-        self._overlay = Overlay(name.namespace, self.pending.images)
+        self._overlay: Overlay | None = None
 
     def maintain_indexes(self) -> None:
-        if self.collection is not None:
+        if self._overlay is None and self.collection is not None:
+            self._overlay = Overlay(self.pending.namespace, self.pending.images)
             self.pending = replace(self.pending, entries=self._overlay.entries_in(self.collection.indexes))
 
     def store(self, state: EntityState) -> None:
         pending, uuid = self.pending, state.uuid
-        image = None if state.document is None else values.pack(self._version, state.document, state.name)
-        self.image_bytes += len(image or b"") - len(pending.images.get(uuid) or b"")
-        self._overlay.reindex(uuid, image)
-        pending.images[uuid] = image
-        if image is None:
-            pending.bases.pop(uuid, None)
-        if state.is_defaulted and image is not None:
-            pending.defaulted.add(uuid)
-        else:
+        if uuid in pending.images:
+            self.image_bytes -= len(pending.images[uuid] or b"")
             pending.defaulted.discard(uuid)
+        if state.document is None:
+            image = None
+            pending.bases.pop(uuid, None)
+        else:
+            image = values.pack(self._version, state.document, state.name)
+            self.image_bytes += len(image)
+            if state.is_defaulted:
+                pending.defaulted.add(uuid)
+        if self._overlay is not None:
+            self._overlay.reindex(uuid, image)
+        pending.images[uuid] = image
 
 
 _Step = tuple[bytes, _WrittenCollection, TransactionItem]
@@ -127,6 +135,7 @@ class PendingWrites:
         """Forget the reads that the client has received with the last statement."""
         for written in compress(self._collections.values(), has_reported_bases):
             written.pending.bases.clear()
+            written.maintain_indexes()  # only a search reports all bases
         if self._children is not None:
             self._children.reads.clear()
 
@@ -146,7 +155,8 @@ class PendingWrites:
         if not operations:
             return
         self._count(operations)
-        steps, parents = list[_Step](), list[bytes]()
+        steps: list[_Step] = []
+        parents: list[bytes] = []
         for (prefix, uuid), step in await parse_urns(operations, may_repeat=True):
             if step.op != WriteOp.CHECK:
                 written = self._collections.get(prefix) or self._add(prefix, await self._resolve(context, prefix))
@@ -177,8 +187,6 @@ class PendingWrites:
     def _add(self, prefix: str, collection: Collection | None) -> _WrittenCollection:
         written = _WrittenCollection(prefix, collection, unassigned_revision(self._prefix))
         self._collections[prefix] = self._by_key_prefix[written.key_prefix] = written
-        if self.is_cached:
-            written.maintain_indexes()
         return written
 
     async def _resolve(self, context: RequestContext, prefix: str) -> Collection | None:
@@ -191,18 +199,18 @@ class PendingWrites:
 
     def _needing_bases(self, steps: Sequence[_Step], parents: Container[bytes]) -> dict[bytes, _WrittenCollection]:
         """Return the entities to read: deleted parents, and those that are patched or whose names a put keeps."""
-        wanted, seen, known = {}, set[bytes](), self._replay.states
-        for key, written, step in steps:
-            keeps_name = not step.name and step.op == WriteOp.PUT and key[-10] >> 4 == _NAME_BASED
+        first_steps = dict(zip(map(itemgetter(0), reversed(steps)), reversed(steps), strict=True))
+        return {
+            key: written
+            for key, written, step in first_steps.values()
             if (
-                (keeps_name or step.op == WriteOp.PATCH or key in parents)
-                and key not in seen
-                and key not in known
-                and written.collection
-            ):
-                wanted[key] = written
-            seen.add(key)
-        return wanted
+                not step.name and key[-10] >> 4 == _NAME_BASED
+                if step.op == WriteOp.PUT
+                else step.op == WriteOp.PATCH or key in parents
+            )
+            and key not in self._replay.states
+            and written.collection
+        }
 
     async def _read_bases(self, reader: Transaction, wanted: Mapping[bytes, _WrittenCollection]) -> None:
         for (key, written), stored in zip(wanted.items(), await reader.read(list(wanted)), strict=True):
@@ -242,12 +250,14 @@ class PendingWrites:
             raise too_large(f"patches {step.urn} to {size} bytes", limit)
 
     async def _store_changes(self) -> None:
-        pacer = Pacer()
+        pacer, is_large = Pacer(), self._replay.work_bytes > _UNINDEXED_BYTES_MAX
         for key, state in self._replay.changed.items():
             if (written := self._by_key_prefix.get(key[:-16])) is None:  # only a cascade has reached it
                 assert state.collection is not None
                 written = self._add(state.collection.prefix.text, state.collection)
+            if is_large and self.is_cached:  # indexing all at once later would hold up other requests
+                written.maintain_indexes()
             written.store(state)
-            if pacer.is_due(state.document):
+            if is_large and pacer.is_due(state.document):
                 await asyncio.sleep(0)
         self._replay.changed.clear()

@@ -21,6 +21,10 @@ from themis_server.storage import values
 class EntityState:
     """One entity, from its committed state on."""
 
+    version = 0
+    """The committed one; 0 if there is none."""
+    name = ""
+    document: bytes | None = None
     is_update = False
     """See `Options.updates`."""
     is_validated = True
@@ -36,8 +40,9 @@ class EntityState:
         """An open transaction may write to a collection that does not exist yet."""
         self.collection = collection
         self.uuid = uuid
-        self.version, self.name, at = (0, "", 0) if stored is None else values.parse_header(stored)
-        self.document = None if stored is None else stored[at:]
+        if stored is not None:
+            self.version, self.name, at = values.parse_header(stored)
+            self.document = stored[at:]
 
     @property
     def id(self) -> str:
