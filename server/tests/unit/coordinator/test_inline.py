@@ -198,10 +198,11 @@ def test_a_cheap_execution_on_a_worker_ends_the_pause(documents: int, is_paused:
 
 @pytest.mark.parametrize(
     "options",
-    [{"profile": True}, {"explain": True}, {"idempotency_key": "k"}, {"namespace": "other"}, {"rules": ("-all",)}],
+    [{"profile": True}, {"explain": True}, {"namespace": "other"}, {"rules": ("-all",)}],
 )
 async def test_some_options_need_a_worker(node: _Node, options: dict[str, Any]) -> None:
     assert await node.run(BY_KEY, {"key": "alice"}, count=True, fail_on_warning=True, rows_max=1, materialize=True)
+    assert await node.run(BY_KEY, {"key": "alice"}, idempotency_key="k")
     assert await node.run(BY_KEY, {"key": "alice"}, consistency=Consistency(Level.EVENTUAL))
     assert await node.run(BY_KEY, {"key": "alice"}, **options) is None
 
