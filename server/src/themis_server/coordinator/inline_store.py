@@ -122,7 +122,7 @@ class _View:
 
 
 class InlineStore(msgspec.Struct, eq=False):
-    """A `query.store.WritingStore` for one attempt, apart from the commit.
+    """A `WritingStore` for one attempt, apart from the commit.
 
     Raises `NeedsWorker`, `NeedsFetch`, `LookupRequiredError`, `BarrierRequired` and `ViewOutdated`.
     """

@@ -96,7 +96,7 @@ _MEMORY_PER_KEY: Final = 1024
 
 
 class NodeStore:
-    """A `query.store.WritingStore` over a node's data. A rejected request raises `RequestError` and ends the query."""
+    """A `WritingStore` over a node's data. A rejected request raises `RequestError` and ends the query."""
 
     def __init__(
         self,

@@ -406,6 +406,23 @@ async def test_a_unique_index_claims_the_committed_revision(writes_max):
             await db.query("INSERT {n: CONCAT('j1', DOCUMENT('jobs/j1')._rev)} INTO done", seed=1)
 
 
+@pytest.mark.parametrize("target", ["done", "jobs", "fresh"])
+async def test_more_reads_by_key_than_a_transaction_checks_outlast_a_busy_writer(target):
+    async with database() as db:
+        is_locked, added = False, count(1)
+
+        async def interfere(request):
+            nonlocal is_locked
+            is_locked = bool(request.reads) if isinstance(request, DocumentLock) else is_locked
+            if is_commit(request) and not is_locked:
+                await db.patch("jobs/j9", money=next(added))
+
+        total = "SUM(FOR n IN 1..14 RETURN DOCUMENT(jobs, CONCAT('j', n)).money)"
+        text = f"INSERT {{total: {total}}} INTO {target} RETURN NEW.total"
+        output = await db.query(text, writes_max=FEW, on_request=interfere)
+        assert (output.rows, output.warnings) == ([(await db.rows("jobs"))["j9"]["money"]], [])
+
+
 # ignoreErrors
 
 

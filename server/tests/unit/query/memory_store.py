@@ -17,6 +17,7 @@ from themis_server.indexes.columnar.column_file import ColumnFile as ColumnFile
 from themis_server.indexes.columnar.column_file import ColumnFileBuilder
 from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, field_names
+from themis_server.indexes.secondary import range_reads
 from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.ordered import tie_of
 from themis_server.indexes.secondary.routes import IndexRoute
@@ -355,7 +356,8 @@ class MemoryStore:
         if receipt is not None and self.records.get(receipt.key):
             return CommitResult(CommitStatus.REPLAYED, self.versions.get(receipt.key, []))
         for read in commit.reads.collections if commit.reads else ():
-            if any(one.digest != self.last_write(self.collection(read.name)) for one in read.ranges if not one.spans):
+            digests = {one.digest for one in read.ranges if one.measure == range_reads.Measure.LAST_WRITE}
+            if digests and digests != {self.last_write(self.collection(read.name))}:
                 return CommitResult(CommitStatus.CONFLICT)
         found = [self.stored.get(name, {}).get(one.uuid) for name, one in named]
         current = [0 if stored is None else values.version_of(stored) for stored in found]

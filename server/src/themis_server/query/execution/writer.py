@@ -9,6 +9,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
+from functools import partial
 from itertools import compress, groupby, islice, repeat
 from operator import is_not, itemgetter
 from typing import Any, Final, TypeGuard
@@ -143,8 +144,7 @@ class Writer:
             current, given = old.get(attribute), change.get(attribute)
             if _is_number(current) and _is_number(given) and given <= current:
                 return old
-        plain = without_system(change)
-        return plain if replaces else self._merge(old, plain)
+        return without_system(change) if replaces else self._merge(old, change)
 
     def _check_revision(self, old: Document, given: Any) -> None:
         """With `ignoreRevs: false`, raise an error if `given` names this document with a different revision."""
@@ -158,8 +158,8 @@ class Writer:
         """Return a document with a change merged into it, as the options say."""
         options = self.options
         if options.has_operators:
-            return with_operators(without_system(old), change)
-        merged = merge(without_system(old), change, deep=options.merge_objects)
+            return without_system(with_operators(without_system(old), without_system(change)))
+        merged = without_system(merge(old, change, deep=options.merge_objects))
         return merged if options.keep_null else without_nulls(merged, change)
 
     def require_object(self, document: Any) -> Document:
@@ -176,24 +176,17 @@ class Writer:
         """Apply all writes before returning any row, so that abandoning the rows cancels no write."""
         remainder = self.store.remainder_of(self.collection)
         count = len(rows) if remainder is None or remainder.rows_max is None else min(len(rows), remainder.rows_max)
-        output = RowBuffer(self.run, (False,)) if remainder is None else remainder.output
-        numbered = islice(enumerate(rows), count)
-        documents = (
-            zip(numbered) if are_distinct or count == 1 else self._by_document(numbered, is_large=rows.is_spilled)
-        )
-        for batch in _batches(_coalesced(document, to_write) for document in documents):
+        numbered, is_ordered = islice(enumerate(rows), count), are_distinct or count == 1
+        output = RowBuffer(self.run, () if is_ordered else (False,)) if remainder is None else remainder.output
+        documents = zip(numbered) if is_ordered else self._by_document(numbered, is_large=rows.is_spilled)
+        writes = map(partial(_coalesced, to_write), documents)
+        while batch := list(islice(writes, BATCH_MAX)):
             self.write(batch)
-            for first in batch:
-                writes = (first, *first.following)
-                if remainder is not None and first.postponed:
-                    remainder.postpone(first.uuid, [pending.number for pending in writes])
-                    continue
-                if remainder is not None and remainder.has_limit:
-                    remainder.finish(first.uuid)
-                for pending in writes if self.returns_rows else ():
+            finished = batch if remainder is None else remainder.record(batch)
+            for first in finished if self.returns_rows else ():
+                for pending in (first, *first.following):
                     if not pending.failed:
-                        position = pending.number if remainder is None else remainder.position(pending.number)
-                        output.append((position, pending.output_row()))
+                        output.append((pending.number, pending.output_row()))
         if are_distinct and count > atomic_rows_max(self.run, self.options):
             raise too_many_writes(self.writes.rows_max)  # the input was cut short, so this must never commit
         if remainder is not None and not remainder.end_evaluation(count):
@@ -264,54 +257,55 @@ class Writer:
 
     def _make_record(self, first: PendingWrite) -> None:
         """Apply the rows of one document in turn."""
-        document, ignores_errors, changing = first.old, self.options.ignore_errors, []
-        if ignores_errors and document is not None and first.inserted is not None:
+        if self.options.ignore_errors and first.old is not None and first.inserted is not None:
             self.writes.record_duplicate(self._target, first.uuid, first.inserted)
-        for pending in (first, *first.following):
-            pending.old, pending.changes, pending.failed = document, False, False
-            try:
-                self._make(pending)
-            except QueryError as error:
-                if not ignores_errors or isinstance(error, MisorderedWriteError):
-                    raise
-                pending.failed = True
-            if ignores_errors and pending.changes and self._offends(first, pending.new):
-                pending.changes, pending.failed = False, True
-            if pending.changes:
-                document = pending.new
-                changing.append(pending)
-        if changing:
-            first.record = self._record(first, document)
+        last = first if self._apply(first, first) else None
+        for pending in first.following:
+            pending.old = first.old if last is None else last.new
+            last = pending if self._apply(first, pending) else last
+        if last is not None:
+            first.record = self._record(first, last)
         if first.following and self.writes.keeps_steps:
-            first.steps = [(pending, self._record(first, pending.new)) for pending in changing]
+            first.steps = [(one, self._record(first, one)) for one in (first, *first.following) if one.changes]
 
-    def _offends(self, first: PendingWrite, document: Document | None) -> bool:
-        """Whether one row's result must be skipped. The store would refuse all rows of the document together."""
-        if self.writes.findings.violations.include(self.collection.name, first.uuid, document):
-            return True
-        return bool(first.following) and len(self._record(first, document).document) > self.writes.document_bytes_max
-
-    def _record(self, first: PendingWrite, document: Document | None) -> Write:
-        number, expect = self._target.number, (first.version,)
-        if document is None:
-            return Write(WriteOp.DELETE, number, first.uuid, b"", expect)
-        plain = without_system(document)
-        if first.old is not None and first.stored is not None:
-            plain = preserve_raw_values(plain, first.old, values.document_of(first.stored))
-        name = first.name or ("" if document["_key"] == first.key else document["_key"])
-        return Write(WriteOp.PUT, number, first.uuid, exact_json.encode(plain), expect, name=name)
-
-    def _make(self, pending: PendingWrite) -> None:
-        old = pending.old
-        if pending.exists and old is None:
-            raise QueryError(Number.DOCUMENT_NOT_FOUND, f'{self.collection.name} has no document "{pending.key}"')
-        made = pending.make(old)
-        pending.changes = made is not old
+    def _apply(self, first: PendingWrite, pending: PendingWrite) -> bool:
+        """Compute the new document of one row, and return whether the row changes anything."""
+        old, pending.changes, pending.failed = pending.old, False, False
+        try:
+            if pending.exists and old is None:
+                raise QueryError(Number.DOCUMENT_NOT_FOUND, f'{self.collection.name} has no document "{pending.key}"')
+            made = pending.made = pending.make(old)
+        except QueryError as error:
+            if not self.options.ignore_errors or isinstance(error, MisorderedWriteError):
+                raise
+            pending.failed = True
+            return False
         if made is None or made is old:
             pending.new = None if pending.exists is False else made
-            return
-        name = pending.name or (pending.key if old is None else old["_key"])
-        pending.new = {"_key": name, "_id": f"{self.collection.name}/{name}", "_rev": old and old["_rev"], **made}
+        else:
+            name = pending.name or (pending.key if old is None else old["_key"])
+            pending.new = {"_key": name, "_id": f"{self.collection.name}/{name}", "_rev": old and old["_rev"], **made}
+        if made is not old:
+            pending.failed = self.options.ignore_errors and self._offends(first, pending)
+            pending.changes = not pending.failed
+        return pending.changes
+
+    def _offends(self, first: PendingWrite, pending: PendingWrite) -> bool:
+        """Whether one row's result must be skipped. The store would refuse all rows of the document together."""
+        if self.writes.findings.violations.include(self.collection.name, first.uuid, pending.new):
+            return True
+        return bool(first.following) and len(self._record(first, pending).document) > self.writes.document_bytes_max
+
+    def _record(self, first: PendingWrite, last: PendingWrite) -> Write:
+        """Return the net effect of the rows of a document, up to `last`."""
+        if (document := last.made) is None or last.new is None:
+            return Write(WriteOp.DELETE, self._target.number, first.uuid, b"", (first.version,))
+        if first.old is not None and first.stored is not None:
+            document = preserve_raw_values(document, first.old, values.document_of(first.stored))
+        name = first.name or ("" if last.new["_key"] == first.key else last.new["_key"])
+        return Write(
+            WriteOp.PUT, self._target.number, first.uuid, exact_json.encode(document), (first.version,), name=name
+        )
 
     def _send(self, batch: list[PendingWrite]) -> list[PendingWrite]:
         """Add records to the write set, and return the writes to try again."""
@@ -389,14 +383,14 @@ def random_uuid(bits: int) -> bytes:
     return (bits & _UUID_RANDOM_BITS | _UUID_VERSION_4).to_bytes(16)
 
 
-def _coalesced(rows: Sequence[_Numbered], to_write: Callable[[Row], PendingWrite]) -> PendingWrite:
+def _coalesced(to_write: Callable[[Row], PendingWrite], rows: Sequence[_Numbered]) -> PendingWrite:
     """Return one write for the rows of a document, so that no other writer can come between two changes to it."""
-    writes = []
-    for number, row in rows:
-        writes.append(pending := to_write(row))
-        pending.number = number
-    writes[0].following = writes[1:]
-    return writes[0]
+    number, row = rows[0]
+    first = to_write(row)
+    first.number = number
+    if len(rows) > 1:
+        first.following = list(map(partial(_coalesced, to_write), zip(rows[1:])))
+    return first
 
 
 def _batches(writes: Iterable[PendingWrite]) -> Iterator[list[PendingWrite]]:
@@ -417,9 +411,8 @@ def _is_number(value: Any) -> TypeGuard[float]:
 def without_system(document: Document) -> Document:
     """Return a document without its system attributes."""
     plain = document.copy()
-    for name in SYSTEM_ATTRIBUTES:
-        if name in plain:
-            del plain[name]
+    for name in plain.keys() & SYSTEM_ATTRIBUTES:
+        del plain[name]
     return plain
 
 

@@ -155,7 +155,7 @@ class StagingArea(BufferedWrites):
         self._is_dry_run = is_dry_run
         for name, before in rewound.items():
             if before.images:
-                overlay = self.overlays[name] = Overlay(context.store.namespace, before.images)
+                overlay = self._overlays[name] = Overlay(context.store.namespace, before.images)
                 overlay.growth = sum([(uuid in before.removed) - (not one) for uuid, one in before.images.items()])
                 overlay.leading = before.images
 
@@ -172,8 +172,8 @@ class StagingArea(BufferedWrites):
             self.context.collections.append(collection)
             self.context.constraints.extend(self.store.constraints([collection]))
         target.constraints = self.context.constraints[target.position]
-        if collection.name in self.overlays and self.overlays[collection.name].leading is not None:
-            del self.overlays[collection.name]
+        if collection.name in self._overlays and self._overlays[collection.name].leading is not None:
+            del self._overlays[collection.name]
         return target
 
     def needs_read(self, target: WrittenCollection, insert: PendingWrite, options: ModifyOptions) -> bool:

@@ -1,6 +1,6 @@
 """Finds out whether a plan computes with the `_rev` of a document that it may have written.
 
-Such a revision exists only after the commit. Until then a placeholder stands in for it (`execution.write_buffer`),
+Such a revision exists only after the commit. Until then a placeholder stands in for it (`writes.placeholders`),
 which can be copied, concatenated and tested for equality, but not hashed, cut or ordered. This is a taint analysis
 that tells the parts of a value apart, so a row that merely carries a revision can be counted, sorted and passed on.
 """

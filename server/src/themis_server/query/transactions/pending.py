@@ -32,7 +32,7 @@ class OpenTransaction(msgspec.Struct, array_like=True, frozen=True):
     """The uncommitted writes of a transaction, and how much of `READS_MAX` it has used."""
 
     prefix: int
-    """Of the placeholders for uncommitted versions: a random one of `write_buffer.PREFIXES`."""
+    """Of the placeholders for uncommitted versions: a random one of `placeholders.PREFIXES`."""
     collections: list[PendingCollection] = []
     read_count: int = 0
     cascade_reads: list[CollectionReads] = []

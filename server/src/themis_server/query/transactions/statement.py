@@ -11,6 +11,7 @@ import msgspec
 from themis_server._generated.urn import UrnPrefix, uuid_from_bytes
 from themis_server.query.commit import Commit
 from themis_server.query.errors import Number, RefusedWriteError, UnsupportedError
+from themis_server.query.execution.scripts import refuse_ignored_constraints
 from themis_server.query.planner.write_analysis import modifications
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
@@ -96,28 +97,16 @@ def evaluate_statement(plan: Plan, run: Run, transaction: OpenTransaction, evalu
 
 
 def _stage(plan: Plan, run: Run, evaluate: Callable[[], list[Any]]) -> StagedCommit:
-    context = WriteContext(run, plan.writes)
-    if plan.writes.ignores_errors:
-        _refuse_ignored_constraints(plan, context.store)
+    for change in modifications(plan.block) if plan.writes.ignores_errors else ():
+        if change.options.ignore_errors:
+            refuse_ignored_constraints(run, change.collection, change.at)
     try:
-        return AtomicPolicy(context, evaluate).stage()
+        return AtomicPolicy(WriteContext(run, plan.writes), evaluate).stage()
     except NotAtomic as why:
         if why.number is Number.RESOURCE_LIMIT:
             detail = f"the statement {why.reason}, which a transaction cannot; {why.remedy}"
             raise RefusedWriteError(Refusal("transaction_too_large", detail, {})) from None
         raise UnsupportedError(_NO_REVISION) from None
-
-
-def _refuse_ignored_constraints(plan: Plan, store: WritingStore) -> None:
-    for change in modifications(plan.block):
-        if change.options.ignore_errors and change.collection.id > 0:
-            (constraints,) = store.constraints([change.collection])
-            if constraints.exist:
-                raise UnsupportedError(
-                    f"ignoreErrors cannot skip the violations of the unique indexes and foreign keys of "
-                    f"{change.collection.name}, which a transaction checks at its commit; filter the rows instead",
-                    change.at,
-                )
 
 
 def _defaulted_writes(earlier: EarlierWrites, transaction: OpenTransaction) -> Iterator[bytes]:

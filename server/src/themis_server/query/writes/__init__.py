@@ -1,7 +1,7 @@
 """Evaluates a query that writes, and commits it by optimistic concurrency control (docs/internals/write-path.md).
 
 executor         chooses the commit policy, and keeps the journal of an idempotency key
-atomic           the policy of one transaction; `query.parts` is that of several
+atomic           the policy of one transaction, with its `atomic_writes`; `query.parts` is that of several
 streamed         the policy that commits each batch at once, with its `write_log` and `remainder`
 retries          why an evaluation is abandoned, and the loop that repeats it
 context          what the evaluations share

@@ -45,6 +45,8 @@ class PendingWrite(msgspec.Struct):
     version: int = 0
     """The version of the old document; 0 if there is none."""
     new: Document | None = None
+    made: Document | None = None
+    """The new document without its system attributes."""
     changes: bool = False
     failed: bool = False
     """Whether it failed under `ignoreErrors`; it then yields no row."""

@@ -13,6 +13,7 @@ from typing import Final
 
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.run import Run
+from themis_server.query.writes.pending_write import PendingWrite
 
 _UUID_BYTES: Final = 16
 
@@ -57,18 +58,21 @@ class Remainder:
         """Have the next evaluation yield the rows of the complete operation, and write nothing."""
         self.only = {}
 
-    def position(self, number: int) -> int:
+    def _position(self, number: int) -> int:
         """Return the position in the output for an input row of this evaluation."""
         return self._gaps[number] if number < len(self._gaps) else self.rows + number - len(self._gaps)
 
-    def postpone(self, uuid: bytes, numbers: Sequence[int]) -> None:
-        """Leave a conflicting document, with these input rows, to the next evaluation."""
-        self._postponed[uuid] = None
-        self._new_gaps += map(self.position, numbers)
-
-    def finish(self, uuid: bytes) -> None:
-        """Record a finished document; needed only if there is a limit."""
-        self._finished += uuid
+    def record(self, batch: Sequence[PendingWrite]) -> list[PendingWrite]:
+        """Leave the postponed documents to the next evaluation. Return the others, numbered by output position."""
+        for first in batch:
+            for pending in (rows := (first, *first.following)):
+                pending.number = self._position(pending.number)
+            if first.postponed:
+                self._postponed[first.uuid] = None
+                self._new_gaps += [pending.number for pending in rows]
+            elif self.has_limit:
+                self._finished += first.uuid
+        return [first for first in batch if not first.postponed]
 
     def end_evaluation(self, rows: int) -> bool:
         """End an evaluation that had this many input rows; return whether the operation is complete."""

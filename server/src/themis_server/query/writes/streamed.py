@@ -44,21 +44,20 @@ class StreamedWrites(WriteSet):
         self.remainder = remainder
         self.before_images_room = log.room
         self._log = log
-        for name in self.names:
-            self._rewind(name)
 
     def _remainder_of(self, name: str) -> Remainder | None:
         return self.remainder if self.remainder is not None and self.remainder.collection == name else None
 
-    def _rewind(self, name: str) -> None:
-        self.overlays.pop(name, None)
-        if ahead := self._log.unreplayed(name):
+    def overlay(self, name: str) -> Overlay | None:
+        """Return the before-images of a collection, if any."""
+        if name not in self._overlays and (ahead := self._log.unreplayed(name)):
             before = {uuid: writes[0].before for uuid, writes in ahead.items()}
             removed = [uuid for uuid, writes in ahead.items() if writes[-1].change.document is None]
-            overlay = self.overlays[name] = Overlay(self.store.namespace, before)
+            overlay = self._overlays[name] = Overlay(self.store.namespace, before)
             overlay.growth = len(removed) - list(before.values()).count(None)
             # Removed documents have no position in a scan.
             overlay.leading = before if (remainder := self._remainder_of(name)) and remainder.has_limit else removed
+        return self._overlays.get(name)
 
     def earlier_uuid(self, target: WrittenCollection, document: Document) -> bytes | None:
         """Return the key under which an earlier evaluation has inserted such a document."""
@@ -121,7 +120,7 @@ class StreamedWrites(WriteSet):
             collection, changes, [pending.stored for pending in batch], atomic=atomic, reads=reads
         )
         self.before_images_room = self._log.room
-        self._rewind(collection.name)
+        self._overlays.pop(collection.name, None)
         # An operation with a remainder writes no document twice.
         if remainder is None and (seen := self.seen.get(collection.name)):
             for change, outcome in zip(changes, outcomes, strict=True):

@@ -77,7 +77,6 @@ class TrackingStore:
         self._all_reads = reads if reads is not None and reads.is_serializable else None
         self._catalog = self._all_reads or store
         self._written = () if writes is None else writes.names
-        self._own = {} if writes is None else writes.overlays
         self._remainder = None if writes is None else writes.remainder
         self._is_tracking = True
 
@@ -135,8 +134,8 @@ class TrackingStore:
         overlays = []
         if self.earlier is not None and (overlay := self.earlier.overlay(collection, uuids)) is not None:
             overlays.append(overlay)
-        if collection.name in self._own and collection.namespace == self.namespace:
-            overlays.append(self._own[collection.name])
+        if self.writes and (own := self.writes.overlay(collection.name)) and collection.namespace == self.namespace:
+            overlays.append(own)
         return overlays
 
     def _is_written(self, collection: Collection) -> bool:

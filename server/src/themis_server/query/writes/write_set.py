@@ -103,8 +103,7 @@ class WriteSet(ABC):
         self.document_bytes_max = sys.maxsize if limits is None else limits.document_bytes_max
         self.collections: dict[tuple[str, str], WrittenCollection] = {}
         """By namespace and name."""
-        self.overlays: dict[str, Overlay] = {}
-        """The documents that the query sees in place of the stored ones, by the name of their collection."""
+        self._overlays: dict[str, Overlay] = {}
         self.seen = defaultdict[str, SeenVersions](partial(SeenVersions, run.spill))
         self._run = run
         self._query = context
@@ -122,6 +121,10 @@ class WriteSet(ABC):
             number = collection.id if collection.id > 0 else -1 - position
             found = self.collections[name] = WrittenCollection(collection, position, number, UuidMap(self._run.spill))
         return found
+
+    def overlay(self, name: str) -> Overlay | None:
+        """Return the documents that the query sees in place of a collection's stored ones, if any."""
+        return self._overlays.get(name)
 
     def begin_operation(self, collection: Collection) -> WrittenCollection:
         """Return the entry of a collection that is about to be written."""
@@ -203,9 +206,9 @@ class BufferedWrites(WriteSet):
         self, target: WrittenCollection, collection: Collection, batch: Sequence[PendingWrite], options: ModifyOptions
     ) -> Sequence[WriteOutcome]:
         """Add the records that the commit is not known to refuse, with the defaults of their schema."""
-        if (overlay := self.overlays.get(collection.name)) is None:
+        if (overlay := self._overlays.get(collection.name)) is None:
             images = _Images(self.writes, target.latest, self.first_placeholder)
-            overlay = self.overlays[collection.name] = Overlay(collection.namespace, images)
+            overlay = self._overlays[collection.name] = Overlay(collection.namespace, images)
             self._ranks[target.number] = len(self._ranks)
         failures, defaults = self._failures(collection, batch), {}
         if self.is_observed and collection.id > 0 and (collection.has_schema or self.findings.has_new_schema):
