@@ -286,14 +286,15 @@ class InlineStore(msgspec.Struct, eq=False):
         """Return None: column files are for collections that exceed the budget."""
 
     def index_scan(
-        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
+        self, collection: Collection, ranges: IndexRanges, part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[Pair]] | None:
-        """Read the entities with index entries in `spans`; None: scan instead."""
+        """Read the entities with index entries in some spans; None: scan instead."""
         view = self._view_of(collection)
+        index, spans = ranges[0]
         if covered:
             return view.indexes.lookup_covered(collection.id, index, spans, part_max)
-        cached = self._cached_lookup(view, collection, index, spans[0]) if len(spans) == 1 else None
-        return cached or view.indexes.lookup(collection.id, [(index, spans)], part_max)
+        cached = self._cached_lookup(view, collection, index, spans[0]) if len(ranges) == len(spans) == 1 else None
+        return cached or view.indexes.lookup(collection.id, ranges, part_max)
 
     def index_lookup(self, collection: Collection, index: int, entry: Span) -> Iterator[Sequence[Pair]] | None:
         """Lazily read the entities with one index entry; None: scan instead."""
@@ -316,12 +317,6 @@ class InlineStore(msgspec.Struct, eq=False):
             return None
         found = self._sources.cache.lookup_entry(view.groups, collection.id, index, span.start, _CACHED_MATCHES_MAX)
         return found if found is not None and view.reader.is_current else None
-
-    def index_union(
-        self, collection: Collection, ranges: IndexRanges, part_max: float
-    ) -> Iterator[Sequence[Pair]] | None:
-        """Read the entities with entries in the spans of several indexes; None: scan instead."""
-        return self._view_of(collection).indexes.lookup(collection.id, ranges, part_max)
 
     def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:
         """Count the entries in some spans; None: read the entities instead."""

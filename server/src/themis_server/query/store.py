@@ -372,13 +372,13 @@ class Store(Protocol):
         ...
 
     def index_scan(
-        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
+        self, collection: Collection, ranges: IndexRanges, part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
-        """Read the entities that have entries in the given spans of a secondary index.
+        """Read the entities that have entries in some spans of one or more secondary indexes, each once.
 
-        They come in scan order, or in uuid order without `has_all_data`. Returns None if the index is incomplete or
-        more than the fraction `part_max` of the collection matches. With `covered`, the values stored in the index may
-        be returned in place of the entities.
+        They come in scan order, or in uuid order without `has_all_data`. Returns None if an index is incomplete or
+        more than the fraction `part_max` of the collection matches. With `covered`, which is for a single index, the
+        values stored in it may be returned in place of the entities.
         """
         ...
 
@@ -389,12 +389,6 @@ class Store(Protocol):
 
         Returns None if the index cannot be used.
         """
-        ...
-
-    def index_union(
-        self, collection: Collection, ranges: IndexRanges, part_max: float
-    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
-        """Like `index_scan` for the spans of several indexes; each entity comes once."""
         ...
 
     def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:

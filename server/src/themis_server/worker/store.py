@@ -272,19 +272,21 @@ class NodeStore:
         return found
 
     def index_scan(
-        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
+        self, collection: Collection, ranges: IndexRanges, part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
-        """Read the entities with index entries in `spans`; None: scan instead."""
-        snapshot = self._get_snapshot()
+        """Read the entities with index entries in some spans; None: scan instead."""
+        if len(ranges) > 1 and self._complete_snapshot(collection) is None:
+            return None
+        snapshot, (index, spans) = self._get_snapshot(), ranges[0]
         local_shards = frozenset[int]() if snapshot is None else snapshot.shards
         remote_shards = tuple([shard for shard in self.view.shards_of(collection) if shard not in local_shards])
         if snapshot is not None and not remote_shards:
             if covered:
                 return snapshot.indexes.lookup_covered(collection.id, index, spans, part_max)
-            return snapshot.indexes.lookup(collection.id, [(index, spans)], part_max)
+            return snapshot.indexes.lookup(collection.id, ranges, part_max)
         if self.has_all_data:  # the local replicas will soon be readable again
             return None
-        local_keys = [] if snapshot is None else snapshot.indexes.lookup_keys(collection.id, [(index, spans)], part_max)
+        local_keys = [] if snapshot is None else snapshot.indexes.lookup_keys(collection.id, ranges, part_max)
         if local_keys is None:
             return None
         channel, numbers = self._channel, []
@@ -326,13 +328,6 @@ class NodeStore:
         """Lazily read the entities with one index entry; None: scan instead."""
         snapshot = self._complete_snapshot(collection)
         return None if snapshot is None else snapshot.indexes.scan_equal(collection.id, index, entry)
-
-    def index_union(
-        self, collection: Collection, ranges: IndexRanges, part_max: float
-    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
-        """Read the entities with entries in the spans of several indexes; None: scan instead."""
-        snapshot = self._complete_snapshot(collection)
-        return None if snapshot is None else snapshot.indexes.lookup(collection.id, ranges, part_max)
 
     def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:
         """Count the entries in some spans; None: read the entities instead."""

@@ -189,10 +189,10 @@ class MemoryStore:
         return MergedColumns(file, names, changed, collection.id, _Stored(stored))
 
     def index_scan(
-        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
+        self, collection: Collection, ranges: IndexRanges, part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities with entries in some spans, as a scan would."""
-        found = self._in_spans(collection, index, spans)
+        found = sorted({pair for index, spans in ranges for pair in self._in_spans(collection, index, spans)})
         return iter([found]) if len(found) <= max(part_max * len(self.stored[collection.name]), self.few) else None
 
     def index_lookup(
@@ -211,13 +211,6 @@ class MemoryStore:
             if any(span.start <= entry < span.end for entry in entries for span in spans):
                 found.append((uuid, stored))
         return found
-
-    def index_union(
-        self, collection: Collection, ranges: IndexRanges, part_max: float
-    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
-        """Read the entities with entries in the spans of several indexes."""
-        found = sorted({pair for index, spans in ranges for pair in self._in_spans(collection, index, spans)})
-        return iter([found]) if len(found) <= max(part_max * len(self.stored[collection.name]), self.few) else None
 
     def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:
         """Count the entries in some spans; one that is in several counts for each."""

@@ -55,10 +55,7 @@ class ShardedStore(MemoryStore):
         """Undo the writes since `build`."""
         self.stored = {name: dict(stored) for name, stored in self._built.items()}
 
-    def index_scan(self, collection, index, spans, part_max, *, covered=False):
-        return self.index_union(collection, [(index, spans)], part_max)
-
-    def index_union(self, collection, ranges, part_max):
+    def index_scan(self, collection, ranges, part_max, *, covered=False):
         return self._reader.lookup(collection.id, ranges, part_max)
 
     def index_count(self, collection, index, spans):

@@ -36,7 +36,7 @@ def geo_shape_scan(run: Run, collection: Collection, read: Read, index: Index, s
         return None
     if box is None:
         return None
-    pages = run.store.index_scan(collection, index.number, geo_spans([box]), SELECTIVITY_MAX)
+    pages = run.store.index_scan(collection, [(index.number, geo_spans([box]))], SELECTIVITY_MAX)
     return None if pages is None else chain.from_iterable(map(read, count_lookups(run, pages)))
 
 
@@ -47,7 +47,9 @@ def geo_radius_scan(
     point = _point(center)
     if point is None or not isinstance(radius_m, int | float) or radius_m.__class__ is bool:
         return None
-    pages = run.store.index_scan(collection, index.number, geo_spans(boxes_around(point, radius_m)), SELECTIVITY_MAX)
+    pages = run.store.index_scan(
+        collection, [(index.number, geo_spans(boxes_around(point, radius_m)))], SELECTIVITY_MAX
+    )
     return None if pages is None else chain.from_iterable(map(read, count_lookups(run, pages)))
 
 
@@ -82,7 +84,7 @@ def _rings(
     while radius_m < _GROWTH * _FARTHEST_M:
         guesses = run.scatter and run.scatter.guesses
         pages = run.store.index_scan(
-            collection, index.number, geo_spans(boxes_around(point, radius_m)), SELECTIVITY_MAX
+            collection, [(index.number, geo_spans(boxes_around(point, radius_m)))], SELECTIVITY_MAX
         )
         if pages is None:
             yield None

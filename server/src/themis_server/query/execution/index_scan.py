@@ -244,14 +244,12 @@ class IndexScanner:
         lookup = self._routed(self._route, equal, ranges, "covered") if index == self._index else None
         if lookup is not None and (found := store.routed_lookup(self.collection, lookup)) is not None:
             return [found.pairs]
-        return store.index_scan(self.collection, index.number, ranges, SELECTIVITY_MAX)
+        return store.index_scan(self.collection, [(index.number, ranges)], SELECTIVITY_MAX)
 
     def _pages(self, first: Index, ranges: dict[int, list[Span]], fraction: float) -> Iterator[Sequence[Pair]] | None:
         store, read = self.run.store, self.read
-        if len(ranges) > 1:
-            return store.index_union(self.collection, list(ranges.items()), fraction)
-        covered = isinstance(read, FieldReader) and first.covers(read.names)
-        return store.index_scan(self.collection, first.number, ranges[first.number], fraction, covered=covered)
+        covered = len(ranges) == 1 and isinstance(read, FieldReader) and first.covers(read.names)
+        return store.index_scan(self.collection, list(ranges.items()), fraction, covered=covered)
 
     def count(self, lookups: Sequence[Lookup]) -> Iterator[Any] | None:
         """Return a row of nulls for each match of disjoint lookups; None if the documents must be read."""

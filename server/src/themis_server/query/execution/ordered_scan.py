@@ -220,7 +220,7 @@ class _OrderedScan(msgspec.Struct):
             return self._scanner.run.store.ordered_index_scan(self._scanner.collection, ranges, order) or iter([None])
 
     def _has_entries(self, index: int, spans: set[Span]) -> bool:
-        pages = self._scanner.run.store.index_scan(self._scanner.collection, index, sorted(spans), 0.0)
+        pages = self._scanner.run.store.index_scan(self._scanner.collection, [(index, sorted(spans))], 0.0)
         return pages is None or any(pages)
 
     def _spans(self) -> dict[int, dict[Span, int]] | None:

@@ -114,7 +114,7 @@ class IndexedEdges:
         pages = (
             None
             if ranges is None
-            else self._run.store.index_scan(self._collection, index.number, ranges, _FRACTION_MAX)
+            else self._run.store.index_scan(self._collection, [(index.number, ranges)], _FRACTION_MAX)
         )
         if pages is None:
             return False

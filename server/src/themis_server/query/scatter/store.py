@@ -312,18 +312,12 @@ class ScatterStore:
     # Reading indexes
 
     def index_scan(
-        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
+        self, collection: Collection, ranges: IndexRanges, part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[Pair]] | None:
-        """Read the entities with index entries in `spans`; None: scan instead."""
+        """Read the entities with index entries in some spans; None: scan instead."""
         is_covered = covered and not self.reads_versions and collection.name not in self.written
-        probe = IndexProbe(collection.id, ((index, tuple(spans)),), None, self._selection, is_covered)
+        probe = IndexProbe(collection.id, _frozen(ranges), None, self._selection, is_covered)
         return self._lookup(collection, probe, part_max)
-
-    def index_union(
-        self, collection: Collection, ranges: IndexRanges, part_max: float
-    ) -> Iterator[Sequence[Pair]] | None:
-        """Read the entities with entries in the spans of several indexes; None: scan instead."""
-        return self._lookup(collection, IndexProbe(collection.id, _frozen(ranges), None, self._selection), part_max)
 
     def index_lookup(self, collection: Collection, index: int, entry: Span) -> Iterator[Sequence[Pair]] | None:
         """Read the entities in one span, however many; None: scan instead."""

@@ -132,7 +132,7 @@ class SearchValidator:
         for index, some in _by_index(spans):
             if collection.name in self._unvalidated or not is_indexed:
                 break
-            if (pages := self._store.index_scan(collection, index, some, 1.0)) is None:
+            if (pages := self._store.index_scan(collection, [(index, some)], 1.0)) is None:
                 pages, is_indexed = self._store.scan(collection), False
             found.update(islice(chain.from_iterable(pages), limit + 1))
             if len(found) > limit:

@@ -330,23 +330,18 @@ class TrackingStore:
         return part_max if self._all_reads is None else self._all_reads.part_max(collection, part_max)
 
     def index_scan(
-        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
+        self, collection: Collection, ranges: IndexRanges, part_max: float, *, covered: bool = False
     ) -> _Pages | None:
-        """Read the entities with entries in some spans of an index."""
+        """Read the entities with entries in some spans."""
         covered, part_max = covered and self._is_untouched(collection), self._part_max(collection, part_max)
-        read = partial(self.base.index_scan, collection, index, spans, part_max, covered=covered)
-        return self._index_read(collection, [(index, spans)], read)
+        read = partial(self.base.index_scan, collection, ranges, part_max, covered=covered)
+        return self._index_read(collection, ranges, read)
 
     def index_lookup(self, collection: Collection, index: int, entry: Span) -> _Pages | None:
         """Read the entities with one entry of an index."""
         return self._index_read(
             collection, [(index, [entry])], partial(self.base.index_lookup, collection, index, entry)
         )
-
-    def index_union(self, collection: Collection, ranges: IndexRanges, part_max: float) -> _Pages | None:
-        """Read the entities with entries in the spans of several indexes."""
-        read = partial(self.base.index_union, collection, ranges, self._part_max(collection, part_max))
-        return self._index_read(collection, ranges, read)
 
     def ordered_index_scan(
         self, collection: Collection, ranges: IndexRanges, order: ScanOrder
