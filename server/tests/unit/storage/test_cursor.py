@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import closing
-from itertools import chain, zip_longest
+from itertools import chain, product, zip_longest
 from pathlib import Path
 from random import Random
 
@@ -38,6 +38,13 @@ def test_interleaved_reads_show_the_state_at_the_creation_of_the_cursor(tmp_path
             up, down, pairs = [[row for turn in pages for row in turn[at]] for at in range(3)]
             assert (up, down, pairs) == (keys, keys[::-1], [(key, stored[key]) for key in keys])
             assert cursor.multi_get(list(bounds)) == list(map(stored.get, bounds))
+        prefixes = [b"a", b"key-00", b"key-29", b"key-30"]
+        for start, end, count, descends in product(
+            [b"", b"10", b"98"], [b"10", b"15", b"z"], [1, 3, 60], [False, True]
+        ):
+            within = [[key for key in stored if prefix + start <= key < prefix + end] for prefix in prefixes]
+            first = [sorted(keys, reverse=descends)[:count] for keys in within if keys]
+            assert cursor.first_keys(prefixes, start, end, count, descends) == first
         cursor.release()
 
 
