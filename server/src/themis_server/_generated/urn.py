@@ -17,6 +17,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 from enum import StrEnum
+from operator import itemgetter
 from typing import Final, NamedTuple, NoReturn, Self
 
 __all__ = [
@@ -37,6 +38,7 @@ __all__ = [
 MODELS: Final = ("relational", "document", "graph", "vector", "timeseries")
 NAME_MAX_CHARS: Final = 63
 NIL_UUID: Final = "00000000-0000-0000-0000-000000000000"
+_uuid_groups: Final = itemgetter(slice(8), slice(8, 12), slice(12, 16), slice(16, 20), slice(20, None))
 
 _UUID_CHARS: Final = 36
 _PREFIX_START: Final = "urn:themis:"
@@ -212,8 +214,7 @@ def uuid_to_bytes(uuid: str) -> bytes:
 
 def uuid_from_bytes(raw: bytes) -> str:
     """The 36 characters (lower case) of a uuid's 16 bytes."""
-    digits = raw.hex()
-    return f"{digits[:8]}-{digits[8:12]}-{digits[12:16]}-{digits[16:20]}-{digits[20:]}"
+    return "-".join(_uuid_groups(raw.hex()))
 
 
 def check_texts(model: object, namespace: object, collection: object) -> None:

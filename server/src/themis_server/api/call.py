@@ -6,6 +6,7 @@ import asyncio
 import re
 from collections.abc import Coroutine, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager
+from functools import cache
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 from urllib.parse import parse_qsl, unquote
 
@@ -71,6 +72,17 @@ class BodyBudget:
     def release(self, size: int) -> None:
         """Release reserved bytes."""
         self._reserved -= size
+
+
+@cache
+def _body_limit(kind: str | None, limits: Limits) -> int:
+    if kind == "entity":
+        return limits.body_bytes_max
+    if kind == "transaction":
+        return min(limits.batch_bytes_max + _TRANSACTION_OVERHEAD_BYTES, limits.bodies_bytes_max)
+    if kind == "query":
+        return min(max(limits.query_bytes_max, limits.body_bytes_max), limits.bodies_bytes_max)
+    return limits.batch_bytes_max if kind == "batch" else _SMALL_BODY_BYTES_MAX
 
 
 class Call(msgspec.Struct, eq=False):
@@ -322,14 +334,7 @@ class Call(msgspec.Struct, eq=False):
 
     def body_limit(self) -> int:
         """Return how many bytes a body may have."""
-        kind, limits = self.operation.body_limit, self._limits
-        if kind == "entity":
-            return limits.body_bytes_max
-        if kind == "transaction":
-            return min(limits.batch_bytes_max + _TRANSACTION_OVERHEAD_BYTES, limits.bodies_bytes_max)
-        if kind == "query":
-            return min(max(limits.query_bytes_max, limits.body_bytes_max), limits.bodies_bytes_max)
-        return limits.batch_bytes_max if kind == "batch" else _SMALL_BODY_BYTES_MAX
+        return _body_limit(self.operation.body_limit, self._limits)
 
     def _check_media_type(self) -> None:
         allowed = list(self.operation.request_media_types)

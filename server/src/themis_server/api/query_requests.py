@@ -38,7 +38,7 @@ _DETACHED_RUNTIME_S: Final = 86_400.0
 _MS_PER_S: Final = 1000
 _NO_PARAMS: Final = msgspec.Raw(b"{}")
 
-_INLINE_BYTES_MAX: Final = 256 << 10
+INLINE_BYTES_MAX: Final = 256 << 10
 _DEPTH_MAX: Final = 64
 _CACHEABLE_BYTES_MAX: Final = 4096
 """Bounds the size of the options in a template."""
@@ -79,7 +79,7 @@ class QueryRequestParser:
 
     async def run(self, call: Call, raw: bytes, parse: Callable[[QueryRequestParser], QueryRequest]) -> QueryRequest:
         """Apply a method to the body `raw`, in a helper process if that would build many values."""
-        if len(raw) <= _INLINE_BYTES_MAX or (not self._strict_json and is_ordinary_document(raw, _DEPTH_MAX)):
+        if len(raw) <= INLINE_BYTES_MAX or (not self._strict_json and is_ordinary_document(raw, _DEPTH_MAX)):
             return parse(self)
         try:
             with call.reserve_body(raw):

@@ -46,24 +46,15 @@ class Response(msgspec.Struct, eq=False):
     waited_s: float = 0.0
     """Time spent long-polling at the client's request; excluded from the latency metric."""
 
-    def encode(self, request: Request) -> bytes:
-        """Serialize the response to a request."""
-        head = self._head_for(request)
-        return head if request.method == "HEAD" or self.status in (304, 204) else head + self.body
-
     def encode_pieces(self, request: Request) -> tuple[bytes, ...]:
-        """Like `encode`, without copying a large body."""
-        if len(self.body) < _LARGE_BYTES or request.method == "HEAD":
-            return (self.encode(request),)
-        return self._head_for(request), self.body
-
-    def _head_for(self, request: Request) -> bytes:
-        connection = ""
+        """Serialize the response to a request. A large body is a piece of its own, so that it is not copied."""
         if self.closes or not request.keep_alive:
-            connection = "Connection: close\r\n"
-        elif request.version < HttpVersion11:
-            connection = "Connection: keep-alive\r\n"
-        return self._head(connection)
+            head = self._head("Connection: close\r\n")
+        else:
+            head = self._head("Connection: keep-alive\r\n" if request.version < HttpVersion11 else "")
+        if request.method == "HEAD" or self.status in (304, 204):
+            return (head,)
+        return (head + self.body,) if len(self.body) < _LARGE_BYTES else (head, self.body)
 
     def encode_standalone(self) -> bytes:
         """Serialize the response for a connection that has no valid request and is about to be closed."""

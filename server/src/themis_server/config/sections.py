@@ -238,7 +238,7 @@ class Http(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         return f"{'https' if self.tls else 'http'}://{host}:{self.port if port is None else port}"
 
 
-class Limits(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+class Limits(Struct, frozen=True, cache_hash=True, kw_only=True, forbid_unknown_fields=True):
     """Limits on client requests. Exceeding one returns an error that names it."""
 
     body_bytes_max: Annotated[

@@ -87,12 +87,15 @@ class QueryForwarder:
     def __init__(self, manager: QueryManager, gateway: Gateway, calls: NodeCalls, clock: Clock) -> None:
         self._manager = manager
         self._gateway = gateway
+        self._slots = gateway.placement.slots
         self._routing = gateway.routing
         self._calls = calls
         self._leader_watch = LeaderWatch(gateway.routing, clock)
 
     async def run(self, request: QueryRequest, await_worker: WorkerWaiter | None = None) -> FirstResponse:
         """Like `QueryManager.run`. The cursor in the response may be that of another node."""
+        if request.namespace not in self._slots:
+            return await self._manager.run(request, await_worker)
         slot = self._gateway.slot_for(request.principal, request.namespace)
         place = None if slot is None else self._routing.placement(self._gateway.placement.shard_of(slot))
         if place is not None and (nodes := self._better_nodes(request, place)):

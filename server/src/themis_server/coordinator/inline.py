@@ -32,7 +32,7 @@ from themis_server.coordinator.inline_store import (
     Prefetched,
     ViewOutdated,
 )
-from themis_server.coordinator.prepared import TEXT_MAX, PreparedStatements, text_max
+from themis_server.coordinator.prepared import PreparedStatements
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.result_cache import RUNTIME_MIN_S
 from themis_server.coordinator.statements import InlineHistory, StatementCache
@@ -48,13 +48,13 @@ from themis_server.query.errors import QueryError
 from themis_server.query.execution.direct_write import DirectWrite, NotDirectError
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.inline_engine import Evaluation, evaluate
-from themis_server.query.parser.shapes import split_literals
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.scatter.store import LongReadError, ScatterStore, SpeculationLimitError
 from themis_server.query.store import Collection
 from themis_server.query.transactions.statement import record_reads
 from themis_server.query.writes.retries import Conflict, NotAtomic, RestartError
+from themis_server.shard.read_guard import Level
 from themis_server.shard.scatter import LocalReader
 from themis_server.storage.engine import EngineError
 from themis_server.worker.api_models import query_extra
@@ -141,6 +141,8 @@ class InlineExecutor:
         self._time_slice = time_slice
         self._clock = clock
         limits = sources.limits
+        self._is_enabled = limits.inline_s > 0
+        self._statistics = sources.gateway.statistics
         self._bytes_max = min(RESULT_BYTES_MAX, limits.batch_bytes_max, limits.row_bytes_max)
         select = partial(select_inline, time_slice) if limits.inline_s else None
         sources.gateway.routing.local_host.scatter_server.reader = LocalReader(
@@ -149,25 +151,12 @@ class InlineExecutor:
 
     def register(self, request: QueryRequest, rows: Rows | None) -> None:
         """Record that a worker has run a query; `rows` is None unless they fitted one batch."""
-        if rows is not None and rows.can_run_inline and self._may_run(request):
+        if rows is not None and rows.can_run_inline and _may_run(request):
             self._statements.allow_inline(request)
 
     def history(self, request: QueryRequest) -> InlineHistory | None:
         """Return how earlier attempts have ended; None if the query must not be attempted."""
-        return self._statements.history(request) if self._may_run(request) else None
-
-    def _may_run(self, request: QueryRequest) -> bool:
-        return (
-            (len(request.text) <= TEXT_MAX or sum(map(len, split_literals(request.text)[0])) <= text_max(request))
-            and len(request.params) <= PARAMS_BYTES_MAX
-            and (
-                request.idempotency_key is None
-                or not (request.transaction or request.fragment_shards or request.is_snapshot)
-            )
-            and not (request.explain or request.profile)
-            and (not request.is_snapshot or request.is_in_read_only_transaction)
-            and self._sources.limits.inline_s > 0
-        )
+        return self._statements.history(request) if self._is_enabled and _may_run(request) else None
 
     async def execute(self, request: QueryRequest, reads: ReadSession, history: InlineHistory) -> Rows | None:
         """Return the complete result; None if nothing was written and the query needs a worker.
@@ -215,7 +204,9 @@ class InlineExecutor:
                 break
             if attempt.store.speculative and not await reads.confirm(attempt.store.speculative):
                 continue
-            self._statements.record_success(request, history, attempt.cost_s)
+            history.record_success(attempt.cost_s)
+            if attempt.cost_s >= RUNTIME_MIN_S:
+                self._statements.own_history(request, history).record_success(attempt.cost_s)
             if attempt.evaluation.commit is None and request.idempotency_key is None:
                 return _rows(attempt, attempt.evaluation.json)
             committed = await committer.commit(attempt.evaluation, attempt.plan, attempt.run)
@@ -288,10 +279,10 @@ class InlineExecutor:
             random=_RANDOM,
             fails_on_warning=request.fail_on_warning,
             warnings_max=request.max_warning_count,
-            statistics=self._sources.gateway.statistics.for_query(execution.reads.shard_map),
+            statistics=self._statistics.for_query(execution.reads.shard_map),
         )
         try:
-            with time_slice.times(_TRANSACTION_SLICES if request.validates_reads else 1):
+            with time_slice.times(_TRANSACTION_SLICES) if request.validates_reads else time_slice:
                 if request.validates_reads:
                     record_reads(run, request.transaction)
                 plan, params = self._prepared.bind(request, execution.reads, store, run, last)
@@ -319,6 +310,14 @@ class InlineExecutor:
         execution_s = clock.monotonic_s() - started_s
         cost_s = execution_s if execution_s < RUNTIME_MIN_S else time_slice.counted_s()
         return _Attempt(store, plan, run, evaluation, execution_s, cost_s)
+
+
+def _may_run(request: QueryRequest) -> bool:
+    if request.explain or request.profile or len(request.params) > PARAMS_BYTES_MAX:
+        return False
+    if request.consistency.level == Level.SNAPSHOT:
+        return request.is_in_read_only_transaction and request.idempotency_key is None
+    return request.idempotency_key is None or not (request.transaction or request.fragment_shards)
 
 
 async def _prefetch(missing: NeedsFetch, reads: ReadSession, prefetched: Prefetched) -> bool:

@@ -33,11 +33,11 @@ class ReadBudget(msgspec.Struct):
 
     def values(self, values: list[bytes | None]) -> list[bytes | None]:
         """Deduct stored values."""
-        self._bytes += sum(map(len, filter(None, values)))
+        self._bytes = size = sum(map(len, filter(None, values)), self._bytes)
         self.reads = reads = self.reads + len(values)
-        if reads > self._reads_max or reads - self._entries > DOCUMENTS_MAX or self._bytes > BYTES_MAX:
+        if reads > self._reads_max or reads - self._entries > DOCUMENTS_MAX or size > BYTES_MAX:
             raise NeedsWorker
-        if self._bytes > DOCUMENT_BYTES_MAX and max(map(len, filter(None, values)), default=0) > DOCUMENT_BYTES_MAX:
+        if size > DOCUMENT_BYTES_MAX and max(map(len, filter(None, values)), default=0) > DOCUMENT_BYTES_MAX:
             raise NeedsWorker
         if self._time_slice and self._time_slice.is_expired:
             raise NeedsWorker

@@ -123,6 +123,7 @@ class QueryManager:
         self._data = data
         self.access = data.gateway.access
         self._snapshot_namespaces = data.gateway.catalog_sync.catalog.snapshot_namespaces
+        self._quotas = data.gateway.request_quotas.limits
         self._limits = limits
         self._clock = clock
         self._slow = SlowQueryLog()
@@ -201,7 +202,9 @@ class QueryManager:
             if history.execution_s >= RUNTIME_MIN_S and request.idempotency_key is None:
                 cached = await self._look_up(request, reads)
             if cached is None or cached.rows is None:
-                rows = await self._run_inline(request, reads, history)
+                run = self._run_in_quota if self._quotas and not request.fragment_shards else self._inline.execute
+                with reads.trace:
+                    rows = await run(request, reads, history)
                 if rows is not None:
                     self._metrics.count_inline()
                     if cached is not None:
@@ -233,14 +236,9 @@ class QueryManager:
         with reads.trace:
             return await self._results.look_up(request, reads.provenance)
 
-    async def _run_inline(self, request: QueryRequest, reads: ReadSession, history: InlineHistory) -> Rows | None:
+    async def _run_in_quota(self, request: QueryRequest, reads: ReadSession, history: InlineHistory) -> Rows | None:
         quotas = self._data.gateway.request_quotas
-        with (
-            reads.trace,
-            quotas.query(request.principal, request.namespace)
-            if quotas.limits and not request.fragment_shards
-            else nullcontext(),
-        ):
+        with quotas.query(request.principal, request.namespace):
             return await self._inline.execute(request, reads, history)
 
     def _reads(self, request: QueryRequest) -> ReadSession:

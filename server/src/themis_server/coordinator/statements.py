@@ -11,8 +11,8 @@ from collections.abc import Hashable
 from dataclasses import dataclass, field
 from typing import Final
 
+from themis_server.coordinator.prepared import text_max
 from themis_server.coordinator.request import QueryRequest
-from themis_server.coordinator.result_cache import RUNTIME_MIN_S
 from themis_server.lru import LruCache
 from themis_server.query.cost.choices import LastChoices
 from themis_server.query.parser.shapes import split_literals
@@ -59,8 +59,10 @@ class InlineHistory:
 
     def skip(self) -> bool:
         """Whether this execution goes straight to a worker."""
+        if not self._skips:
+            return False
         self._skips -= 1
-        return self._skips >= 0
+        return True
 
     def record_success(self, execution_s: float) -> None:
         """Record an attempt within the budget."""
@@ -98,19 +100,15 @@ class StatementCache:
         if history is None:
             if not (request.prefer_inline or self._inlinable.get(statement)):
                 return None
+            if min(len(request.text), sum(map(len, split_literals(request.text)[0]))) > text_max(request):
+                return None
             self._histories.put((statement, request.namespace), history := InlineHistory())
         return (history.has_costly_values and self._costly.get(_values_key(request))) or history
-
-    def record_success(self, request: QueryRequest, history: InlineHistory, execution_s: float) -> None:
-        """Record an attempt within the budget. Values whose result is worth caching get their own history."""
-        history.record_success(execution_s)
-        if execution_s >= RUNTIME_MIN_S:
-            self._own_history(request, history).record_success(execution_s)
 
     def record_failure(self, request: QueryRequest, history: InlineHistory) -> None:
         """Record an attempt over the budget. The same values count against their statement only once."""
         history.record_failure()
-        if (own := self._own_history(request, history)) is not history:
+        if (own := self.own_history(request, history)) is not history:
             own.record_failure()
 
     def record_worker(self, request: QueryRequest, documents: int) -> None:
@@ -121,7 +119,8 @@ class StatementCache:
         elif history is not None and documents * _CHEAPER < history.costly_documents:
             history.resume()
 
-    def _own_history(self, request: QueryRequest, history: InlineHistory) -> InlineHistory:
+    def own_history(self, request: QueryRequest, history: InlineHistory) -> InlineHistory:
+        """Return the history of values that exceed the budget, or whose result is worth caching."""
         history.has_costly_values = True
         if (own := self._costly.get(key := _values_key(request))) is None:
             self._costly.put(key, own := InlineHistory(needs_barrier=history.needs_barrier))

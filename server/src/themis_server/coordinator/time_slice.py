@@ -42,7 +42,7 @@ class TimeSlice:
         self._cpu_s = self._usual_cpu_s = cpu_s
         self._is_active = False
         self._cpu_start_s: float | None = None
-        self._deadline_s = 0.0
+        self._entered_s = 0.0
         self.is_expired = False
         """For code that is not interrupted, to check between its steps."""
         signal.signal(signal.SIGALRM, self._on_timer)
@@ -54,7 +54,7 @@ class TimeSlice:
         return self
 
     def __enter__(self) -> None:
-        self._deadline_s = time.monotonic() + _ELAPSED_FACTOR * self._cpu_s
+        self._entered_s = time.monotonic()
         self._cpu_start_s, self.is_expired, self._is_active = None, False, True
         signal.setitimer(signal.ITIMER_REAL, self._cpu_s, _REPEAT_S)
 
@@ -75,7 +75,7 @@ class TimeSlice:
         if not self._is_active:
             return
         start_s = self._cpu_start_s
-        if time.monotonic() >= self._deadline_s or (
+        if time.monotonic() - self._entered_s >= _ELAPSED_FACTOR * self._cpu_s or (
             start_s is not None and time.thread_time() - start_s >= self._cpu_s
         ):
             self.is_expired = True

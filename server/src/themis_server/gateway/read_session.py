@@ -307,8 +307,7 @@ class ReadSession(msgspec.Struct, eq=False):
         if not guard.is_intact():
             return False
         self.provenance.add_local(versions := guard.versions())
-        if self.is_strong:
-            self._synced.update(versions)
+        if self._synced:  # otherwise later reads are strong again, or need not be monotonic
             advance_session(self.session, versions)
         return True
 
@@ -393,8 +392,9 @@ class ReadSession(msgspec.Struct, eq=False):
     @property
     def scatters(self) -> bool:
         """Whether it reads indexes by probes: this node's state does not suffice, and all nodes know them."""
-        is_local = self._requested.snapshot is None and self.has_local_replicas
-        return not is_local and is_enabled(Feature.PROBES, self._shards.routing.topology.current)
+        if self._requested.snapshot is None and self.has_local_replicas:
+            return False
+        return is_enabled(Feature.PROBES, self._shards.routing.topology.current)
 
     @property
     def has_synced_all(self) -> bool:

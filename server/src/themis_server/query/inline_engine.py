@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from functools import partial
 from typing import Any
 
 import msgspec
@@ -42,6 +43,25 @@ def evaluate(
 
     A write that is planned as direct takes that path if `admits_direct` agrees; it may raise `NotDirectError`.
     """
+    if transaction is not None or plan.writes.collections:
+        return _stage(plan, run, params, rows_max, bytes_max, admits_direct, transaction)
+    if plan.vector_searches:
+        rows = checked_rows(partial(plan.program, run, params), run, plan.vector_searches, params)
+    else:
+        rows = plan.program(run, params)
+    encoded = _encode(rows, rows_max, bytes_max)
+    return Evaluation(b",".join(encoded), len(encoded))
+
+
+def _stage(
+    plan: Plan,
+    run: Run,
+    params: Mapping[str, Any],
+    rows_max: int,
+    bytes_max: int,
+    admits_direct: Callable[[Modify], bool],
+    transaction: OpenTransaction | None,
+) -> Evaluation:
     encoded: list[bytes] = []
 
     def evaluate_rows() -> list[Any]:
@@ -51,13 +71,6 @@ def evaluate(
     if transaction is not None:
         check_searches(run, plan.vector_searches, params)
         return Evaluation(evaluate_statement(plan, run, transaction, evaluate_rows)[1:-1], len(encoded))
-    if not plan.writes.collections:
-        if plan.vector_searches:
-            rows = checked_rows(lambda: plan.program(run, params), run, plan.vector_searches, params)
-        else:
-            rows = plan.program(run, params)
-        encoded = _encode(rows, rows_max, bytes_max)
-        return Evaluation(b",".join(encoded), len(encoded))
     for step in () if plan.writes.computes_with_revisions else plan.block.steps:
         if isinstance(step, Modify) and step.is_direct and admits_direct(step):
             if run.recorder is not None:

@@ -492,7 +492,7 @@ class Replica:
 
     def get(self, collection: int, uuid: bytes) -> bytes | None:
         """Return the stored form of an entity (see storage.values), or None."""
-        return self.engine.get(self.key_prefix(collection) + uuid)
+        return self.engine.get((self._prefixes.get(collection) or self.key_prefix(collection)) + uuid)
 
     def multi_get(self, entity_keys: bytes) -> list[bytes | None]:
         """Return the stored forms of many entities, each given by 4 bytes of collection and 16 of uuid."""

@@ -100,17 +100,15 @@ class RocksCursor:
             else:
                 iterator.seek(low)
                 key = current()
-            page = []
-            while key is not None and low <= key < high:
-                page.append(key)
-                if len(page) == count:
-                    break
-                advance()
-                key = current()
+            if key is not None and low <= key < high:
+                pages.append(page := [key])
+                for _ in range(count - 1):
+                    advance()
+                    if (key := current()) is None or not low <= key < high:
+                        break
+                    page.append(key)
             if key is None:
                 self._check(iterator)
-            if page:
-                pages.append(page)
         return pages
 
     def scan_ranges(self, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[list[bytes]]:

@@ -14,7 +14,7 @@ def parts(raw: bytes) -> tuple[str, dict[str, str], bytes]:
 
 
 def test_a_response_is_a_status_line_headers_and_a_body() -> None:
-    line, headers, body = parts(Response(200, b'{"a":1}', 'ETag: "5"\r\n').encode(request()))
+    line, headers, body = parts(*Response(200, b'{"a":1}', 'ETag: "5"\r\n').encode_pieces(request()))
 
     assert line == "HTTP/1.1 200 OK"
     assert headers.pop("Date").endswith(" GMT")
@@ -29,14 +29,14 @@ def test_a_response_is_a_status_line_headers_and_a_body() -> None:
 
 
 def test_a_head_has_the_headers_of_the_get_and_no_body() -> None:
-    line, headers, body = parts(Response(200, b'{"a":1}').encode(request("HEAD")))
+    line, headers, body = parts(*Response(200, b'{"a":1}').encode_pieces(request("HEAD")))
 
     assert (line, headers["Content-Length"], body) == ("HTTP/1.1 200 OK", "7", b"")
 
 
 @pytest.mark.parametrize("status", [204, 304])
 def test_a_response_without_content_has_no_content_headers(status: int) -> None:
-    _, headers, body = parts(Response(status).encode(request()))
+    _, headers, body = parts(*Response(status).encode_pieces(request()))
 
     assert "Content-Length" not in headers
     assert "Content-Type" not in headers
@@ -44,13 +44,13 @@ def test_a_response_without_content_has_no_content_headers(status: int) -> None:
 
 
 def test_a_response_is_not_cacheable_by_default() -> None:
-    _, headers, _ = parts(Response(200, b"{}", "Cache-Control: private, no-cache\r\n").encode(request()))
+    _, headers, _ = parts(*Response(200, b"{}", "Cache-Control: private, no-cache\r\n").encode_pieces(request()))
 
     assert headers["Cache-Control"] == "private, no-cache"
 
 
 def test_a_problem_has_its_own_media_type() -> None:
-    _, headers, _ = parts(Response(404, b"{}", media_type=PROBLEM_JSON).encode(request()))
+    _, headers, _ = parts(*Response(404, b"{}", media_type=PROBLEM_JSON).encode_pieces(request()))
 
     assert headers["Content-Type"] == "application/problem+json"
 
@@ -71,7 +71,7 @@ def test_keep_alive_unless_either_side_closes(
     response = Response(200)
     response.closes = server_closes
 
-    _, headers, _ = parts(response.encode(request(version=version, closes=client_closes)))
+    _, headers, _ = parts(*response.encode_pieces(request(version=version, closes=client_closes)))
 
     assert headers.get("Connection") == said
 

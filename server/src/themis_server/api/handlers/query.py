@@ -13,7 +13,7 @@ import msgspec
 from themis_server._generated import models
 from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
-from themis_server.api.query_requests import QueryRequestParser
+from themis_server.api.query_requests import INLINE_BYTES_MAX, QueryRequestParser
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.config import Query as Settings
@@ -69,8 +69,10 @@ class QueryHandlers:
         call.query()
         raw, token = await call.body(), call.header_list(session.HEADER)
         key = call.idempotency_key()
-        parse = partial(QueryRequestParser.parse, raw=raw, token=token)
-        request = await self.parser.run(call, raw, parse)
+        if len(raw) <= INLINE_BYTES_MAX:
+            request = self.parser.parse(raw, token)
+        else:
+            request = await self.parser.run(call, raw, partial(QueryRequestParser.parse, raw=raw, token=token))
         # No SDK generates a key for a query, so it is the caller's whatever it looks like.
         request = msgspec.structs.replace(request, principal=call.principal, idempotency_key=key and str(key))
         call.use_for_query(request.namespace)

@@ -21,7 +21,12 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from themis_server.indexes.geo import cells
-from themis_server.indexes.secondary.key_encoding import encode_sortable, is_exact_scalar, ordering_prefix
+from themis_server.indexes.secondary.key_encoding import (
+    encode_sortable,
+    is_exact_scalar,
+    is_scalar_encoding,
+    ordering_prefix,
+)
 from themis_server.storage.keys import after_prefix
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -243,8 +248,8 @@ def exact_spans(index: Index, condition: IndexCondition) -> list[Span] | None:
 
 def _bounded(condition: IndexCondition) -> list[Span]:
     """A bound with a lossy encoding is always included."""
-    low = ordering_prefix(encode_sortable(condition.low)) if condition.has_low else b""
-    high = ordering_prefix(encode_sortable(condition.high)) if condition.has_high else b""
+    low = _encode_bound(condition.low) if condition.has_low else b""
+    high = _encode_bound(condition.high) if condition.has_high else b""
     if condition.is_open[0] and is_exact_scalar(condition.low):
         low = after_prefix(low)
     ends_before = condition.is_open[1] and is_exact_scalar(condition.high)
@@ -253,6 +258,11 @@ def _bounded(condition: IndexCondition) -> list[Span]:
         last = prefix + high
         found.append(Span(prefix + low, last if ends_before else after_prefix(last) if last else b"\xff"))
     return found
+
+
+def _encode_bound(value: Any) -> bytes:
+    encoded = encode_sortable(value)
+    return encoded if is_scalar_encoding(encoded) else ordering_prefix(encoded)
 
 
 def _prefixes(condition: IndexCondition) -> set[bytes]:

@@ -6,8 +6,9 @@ from collections.abc import Callable
 from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
+from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.codegen.arrays import emit_expansion, emit_match
-from themis_server.query.codegen.bindings import Binding
+from themis_server.query.codegen.bindings import Binding, DocumentBinding
 from themis_server.query.codegen.comparisons import emit_binary, emit_quantified
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.index_scans import emit_lookups
@@ -288,6 +289,10 @@ class ExpressionWriter:
         raise AssertionError(f"unknown expression {type(node).__name__}")
 
     def _call(self, node: Call) -> str:
+        match node:
+            case Call("CANONICAL", (Attribute(Variable(id=of), "_key"), FormLiteral(form=[((), "key", *_)]))):
+                if isinstance(document := self.bindings[of], DocumentBinding):  # it is stored under that UUID
+                    return f"{self.constant(uuid_from_bytes)}({document.uuid})"
         self.constants[f"f_{node.name}"] = FUNCTIONS[node.name].call
         return f"f_{node.name}(run, {self._arguments(node, [self.value(argument) for argument in node.arguments])})"
 
