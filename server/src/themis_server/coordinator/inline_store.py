@@ -37,7 +37,6 @@ from themis_server.query.store import (
     VectorQuery,
 )
 from themis_server.query.values.relevance import RelevanceFormula
-from themis_server.shard.replica import owned_rows
 from themis_server.statemachine.committed_intents import with_committed
 from themis_server.storage import keys
 from themis_server.storage.ownership import OwnedPages, RowFilter
@@ -377,7 +376,7 @@ class InlineStore(msgspec.Struct, eq=False):
         """Return the present state, from which a search index reads the changes that it has yet to absorb."""
         if self._request.fragment_shards or view.is_overlaid:
             raise NeedsWorker
-        return LocalView(owned_rows(self._sources.cache, view.read.guard.moving), view.read.guard.shards)
+        return LocalView(view.read.owned_rows(self._sources.cache), view.read.guard.shards)
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Sequence[Pair]]:
         """Read entities in order of vector similarity."""

@@ -47,11 +47,11 @@ from themis_server.shard.read_guard import (
     blocking_intents,
     requirement_for,
 )
-from themis_server.shard.replica import BARRIER_WAIT_S, Replica
+from themis_server.shard.replica import BARRIER_WAIT_S, Replica, owned_rows
 from themis_server.shard.snapshot_intents import intent_floors
 from themis_server.shard.wire import LookupPart
 from themis_server.statemachine.intents import Intent
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.engine import BatchReader, CorruptionError
 from themis_server.storage.placement import (
     colocated_id,
     placement_key,
@@ -82,6 +82,10 @@ class LocalRead(msgspec.Struct, frozen=True):
     applied: list[int]
     intents: Sequence[tuple[str, ReadRequirement, Sequence[Intent]]]
     """The shards that had write intents, each with what the read needed of it."""
+
+    def owned_rows(self, state: BatchReader) -> BatchReader:
+        """Return a reader that hides the rows which they store but do not own."""
+        return owned_rows(state, self.guard.moving)
 
     def may_have_intents(self, collection: int) -> bool:
         """Whether a view that was taken since may have write intents in a collection."""
@@ -206,8 +210,10 @@ class ReadSession(msgspec.Struct, eq=False):
             if (guard := routing.replicas.guard(shard_map.ranges_since, (shard_map.groups[shard_id],))) is None:
                 return None
             (replica,) = guard.replicas
-            is_fresh = self._is_fresh(guard)
-            if is_fresh and replica.view.intents and shard_id not in self._awaited_intents:
+            if not (is_fresh := self._is_fresh(guard)):
+                if speculative is None or not self._may_speculate(shard_id):
+                    return None
+            elif replica.view.intents and shard_id not in self._awaited_intents:
                 need = self._local_need(shard_id)._replace(entity_keys=number.to_bytes(4) + uuid)
                 if blocking_intents(replica.view.intents, need):
                     return None
@@ -216,8 +222,7 @@ class ReadSession(msgspec.Struct, eq=False):
             except CorruptionError:
                 return None
             if not is_fresh:
-                if speculative is None or not self._may_speculate(shard_id):
-                    return None
+                assert speculative is not None
                 speculative.append((replica.group, collection, uuid, stored))
             elif (stored is None and replica.is_dropped(number)) or not self.end_local_read(guard):
                 return None

@@ -20,7 +20,7 @@ from typing import Final
 from themis_server.shard.read_guard import is_state_intact
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.intents import Intent
-from themis_server.storage.ownership import FIRST_EPOCH
+from themis_server.storage.ownership import FIRST_EPOCH, ShardOwnership
 
 INSTALL_BITS: Final = 32
 
@@ -48,11 +48,12 @@ class NodeGuard:
         self._now_s = replicas[0].now_s
         self._views = [one.view for one in replicas]
         self._stamps = list(map(_stamp, self._views))
-        self.shards = []
+        self.shards: list[tuple[int, int]] = []
         """The group of each, and the `generation` of its state."""
-        self.moving = []
+        self.moving: list[tuple[int, ShardOwnership]] = []
         """Those that store rows which they do not own."""
         self.is_readable = True
+        """Whether each has a complete state, and the ranges of the shard map."""
         for group, view, (installs, owned, _) in zip(self.groups, self._views, self._stamps, strict=True):
             is_routed = view.ownership is owned and owned.epoch == ranges_since.get(group)
             if not (is_routed and is_state_intact(view, installs) and view.members.voters):

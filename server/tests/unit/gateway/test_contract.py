@@ -53,7 +53,6 @@ from themis_server.query.scatter.probes import KeyProbe, ScanProbe
 from themis_server.query.store import Mutation
 from themis_server.query.update_operators import parse_changes
 from themis_server.shard.read_guard import STRONG
-from themis_server.shard.replica import owned_rows
 from themis_server.shard.scatter import LocalReader
 from themis_server.statemachine.command import SetOwnership, Write, WriteOp, encode_command
 from themis_server.storage import keys, values
@@ -197,7 +196,7 @@ async def query_read_local(node):
         await session.await_local_barriers(LocalState(node.me.node_id, node.state), GROUPS, 1.0)
         read = session.begin_local_read()
         if read is not None and session.end_local_read(read.guard) and session.may_read_local(read, collection):
-            rows = owned_rows(node.state, read.guard.moving)
+            rows = read.owned_rows(node.state)
             return sum(len(list(rows.scan(*keys.entity_range(group, collection.id)))) for group in read.guard.groups)
     return DECLINED
 
