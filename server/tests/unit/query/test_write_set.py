@@ -10,6 +10,7 @@ import pytest
 from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.test_atomic_executor import bank, contents
 from server.tests.unit.query.test_write_executor import KEYS
+from themis_server._generated.names import key_of
 from themis_server.query.execution.writer import random_uuid
 from themis_server.query.transactions import read_log
 
@@ -73,3 +74,21 @@ def test_many_reads_of_a_query_that_writes_nothing_take_one_evaluation() -> None
 def test_a_generated_key_is_a_uuid_of_version_4() -> None:
     for bits in (0, (1 << 128) - 1, Random(1).getrandbits(128)):
         assert random_uuid(bits) == UUID(int=bits, version=4).bytes
+
+
+def test_a_geo_index_shows_uncommitted_points() -> None:
+    store = bank()
+    store.create("places", [{"_key": key, "lat": lat, "lon": 7} for key, lat in [("far", 10), ("near", 50)]])
+    store.index("places", "lat", "lon", is_geo=True)
+    text = (
+        "FOR p IN ['far', 'near'] UPDATE p WITH {lat: p == 'far' ? 50 : 10} IN places; "
+        "FOR p IN places FILTER DISTANCE(p.lat, p.lon, 50, 7) < 1000 RETURN p._key"
+    )
+    assert run_query(text, store, is_script=True, validates_reads=True).rows == ["far"]
+    assert "scan places" not in store.asked
+
+
+def test_a_write_by_uuid_keeps_the_name() -> None:
+    store = bank("a")
+    rows("FOR key IN [@uuid] UPDATE key WITH {n: 1} IN c", store, uuid=key_of("a").uuid)
+    assert rows("FOR d IN c RETURN [d._key, d.n]", store) == [["a", 1]]

@@ -46,13 +46,7 @@ class DocumentReader:
 
     def whole(self, uuid: bytes, stored: bytes) -> dict[str, Any]:
         """Return an entity as a document."""
-        key = self.key(uuid, stored)
-        return {
-            "_key": key,
-            "_id": self._id_prefix + key,
-            "_rev": str(values.version_of(stored)),
-            **_document(values.document_of(stored)),
-        }
+        return _document(self._writer.one(uuid, stored))
 
     def text(self, uuid: bytes, stored: bytes) -> msgspec.Raw:
         """Return an entity as raw JSON for the query result, without parsing it."""

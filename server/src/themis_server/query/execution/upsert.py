@@ -100,6 +100,8 @@ class _Examples:
 class Upserter(Writer):
     """Creates or changes a document for each row: (search, document, update, ...rest)."""
 
+    _needs_new = True
+
     def __init__(
         self,
         run: Run,

@@ -45,6 +45,9 @@ _MISSING: Final = object()
 class Writer:
     """Writes documents of one collection for the rows of a query."""
 
+    _needs_new = False
+    """Whether anything looks at the new documents."""
+
     def __init__(self, run: Run, collection: Collection, options: ModifyOptions, *, returns_rows: bool) -> None:
         """`returns_rows`: whether later steps consume the output rows, with OLD and NEW."""
         assert isinstance(run.store, TrackingStore)
@@ -55,6 +58,7 @@ class Writer:
         self.returns_rows = returns_rows
         self.collection = collection
         self.options = options
+        self._needs_new |= returns_rows or options.ignore_errors
         self.documents = DocumentReader(collection)
         self._find_collection()
         self._target = self.writes.begin_operation(self.collection)
@@ -282,12 +286,13 @@ class Writer:
             return False
         if made is None or made is old:
             pending.new = None if pending.exists is False else made
-        else:
+        elif self._needs_new or first.following:
             name = pending.name or (pending.key if old is None else old["_key"])
             pending.new = {"_key": name, "_id": f"{self.collection.name}/{name}", "_rev": old and old["_rev"], **made}
-        if made is not old:
-            pending.failed = self.options.ignore_errors and self._offends(first, pending)
-            pending.changes = not pending.failed
+        if self.options.ignore_errors and made is not old and self._offends(first, pending):
+            pending.failed = True
+            return False
+        pending.changes = made is not old
         return pending.changes
 
     def _offends(self, first: PendingWrite, pending: PendingWrite) -> bool:
@@ -298,11 +303,12 @@ class Writer:
 
     def _record(self, first: PendingWrite, last: PendingWrite) -> Write:
         """Return the net effect of the rows of a document, up to `last`."""
-        if (document := last.made) is None or last.new is None:
+        if (document := last.made) is None:
             return Write(WriteOp.DELETE, self._target.number, first.uuid, b"", (first.version,))
         if first.old is not None and first.stored is not None:
             document = preserve_raw_values(document, first.old, values.document_of(first.stored))
-        name = first.name or ("" if last.new["_key"] == first.key else last.new["_key"])
+        if not (name := first.name or last.name) and last.old is not None and last.old["_key"] != first.key:
+            name = last.old["_key"]
         return Write(
             WriteOp.PUT, self._target.number, first.uuid, exact_json.encode(document), (first.version,), name=name
         )
@@ -317,7 +323,10 @@ class Writer:
         conflicted = []
         for pending, outcome in zip(batch, outcomes, strict=True):
             if outcome.status is WriteStatus.WRITTEN:
-                self._record_written(pending, outcome)
+                if self._needs_new or pending.following:
+                    self._record_written(pending, outcome)
+                else:
+                    self.run.stats.writes_executed += 1
             elif outcome.status not in (WriteStatus.TOO_LARGE, WriteStatus.REFUSED):
                 pending.conflicts += 1
                 if self.store.remainder_of(self.collection) is None and pending.new_match is None:
@@ -419,7 +428,7 @@ def without_system(document: Document) -> Document:
 def merge(old: Document, change: Document, *, deep: bool) -> Document:
     """Merge one object into another; with `deep`, recursively."""
     merged = old | change
-    for name, value in change.items() if deep else ():
+    for name, value in change.items() if deep and dict in map(type, change.values()) else ():
         if value.__class__ is dict and old.get(name).__class__ is dict:
             merged[name] = merge(old[name], value, deep=True)
     return merged
@@ -428,13 +437,12 @@ def merge(old: Document, change: Document, *, deep: bool) -> Document:
 def preserve_raw_values(document: Document, old: Document, text: bytes | msgspec.Raw) -> Document:
     """Replace unchanged values with their original JSON, so that they stay byte for byte the same."""
     raw_values = _decode_shallow(text)
-    written: Document = dict(zip(document, map(raw_values.get, document), strict=True))
     differs = map(is_not, document.values(), map(old.get, document, repeat(_MISSING)))
-    for name, value in compress(document.items(), differs):
+    changed = dict(compress(document.items(), differs))
+    for name, value in changed.items() if dict in map(type, changed.values()) else ():
         if value.__class__ is dict and old.get(name).__class__ is dict:
-            value = preserve_raw_values(value, old[name], raw_values[name])
-        written[name] = value
-    return written
+            changed[name] = preserve_raw_values(value, old[name], raw_values[name])
+    return dict(zip(document, map(raw_values.get, document), strict=True)) | changed
 
 
 def without_nulls(document: Document, change: Document) -> Document:

@@ -179,6 +179,14 @@ class UuidMap:
         value = self._first.get(uuid, ABSENT)
         return value if value != ABSENT or self._rest is None else self._rest.get(uuid)
 
+    def setdefault(self, uuid: bytes, value: int) -> int:
+        """Give a uuid a value unless it has one, and return its value."""
+        if len(self._first) < _DICTIONARY_MAX:
+            return self._first.setdefault(uuid, value)
+        if self.get(uuid) == ABSENT:
+            self.put(uuid, value)
+        return self.get(uuid)
+
     def put(self, uuid: bytes, value: int) -> None:
         """Set the value of a uuid."""
         if len(self._first) < _DICTIONARY_MAX or uuid in self._first:

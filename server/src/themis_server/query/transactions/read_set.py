@@ -177,9 +177,9 @@ class ReadSet:
         log = self.logs.get(collection.id) or self.log_of(collection)
         known = log.documents
         if missing := list(filterfalse(known.__contains__, uuids)):
-            pairs = list(zip(missing, fetch(collection, missing), strict=True))
+            pairs = list(zip(missing, found := fetch(collection, missing), strict=True))
             self._charge(log, log.add_documents(pairs))
-            return list(map(dict(pairs).get, uuids, map(known.get, uuids)))
+            return found if missing == uuids else list(map(dict(pairs).get, uuids, map(known.get, uuids)))
         return list(map(known.__getitem__, uuids))
 
     def add_documents(self, collection: Collection, pairs: Sequence[tuple[bytes, bytes | None]]) -> None:

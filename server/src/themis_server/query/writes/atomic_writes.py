@@ -75,10 +75,9 @@ class AtomicWrites(BufferedWrites):
             if self._is_open:
                 raise needs_revisions()
             self._stored_revisions |= {self.first_placeholder + at: at for at in self._held_revisions(target, record)}
-        if (number := target.latest.get(record.uuid)) == ABSENT:
-            if (number := len(self.writes)) == self.rows_max:
+        if (number := target.latest.setdefault(record.uuid, count := len(self.writes))) == count:
+            if number == self.rows_max:
                 raise too_many_writes(self.rows_max)
-            target.latest.put(record.uuid, number)
             self.writes.append(record)
             if pending.search is not None:
                 self._searches[number] = pending.search

@@ -225,7 +225,7 @@ class BufferedWrites(WriteSet):
                 record = replace(record, document=completed)
             if is_indexed:
                 overlay.reindex(uuid, _image(record, self.first_placeholder))
-            overlay.growth += bool(record.document) - bool(pending.version)
+            overlay.growth += (not pending.version) - (not record.document)
             version = self.first_placeholder + self._add(target, pending, record)
             outcomes.append(WriteOutcome(WriteStatus.WRITTEN, version, completed))
         return outcomes
