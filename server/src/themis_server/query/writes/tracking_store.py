@@ -134,7 +134,8 @@ class TrackingStore:
         overlays = []
         if self.earlier is not None and (overlay := self.earlier.overlay(collection, uuids)) is not None:
             overlays.append(overlay)
-        if self.writes and (own := self.writes.overlay(collection.name)) and collection.namespace == self.namespace:
+        own = None if self.writes is None else self.writes.overlay(collection.name)
+        if own is not None and collection.namespace == self.namespace:
             overlays.append(own)
         return overlays
 
