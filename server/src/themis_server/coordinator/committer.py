@@ -1,4 +1,4 @@
-"""Commits the writes of one query through the gateway, as transactions or streamed, and holds its document locks."""
+"""Commits the writes of one query through the gateway, as transactions or streamed, and holds its reservation."""
 
 from __future__ import annotations
 
@@ -23,14 +23,12 @@ from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.growth import size_of_write
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
-from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS
+from themis_server.gateway.transactions.contender import Contender
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.report import Report
-from themis_server.gateway.transactions.reservations import LeaseTerms
 from themis_server.gateway.transactions.service import Options, is_conflict
-from themis_server.gateway.transactions.tokens import ReservationToken
-from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction
+from themis_server.gateway.transactions.transaction import WRITES_MAX, Item
 from themis_server.gateway.write import Applied, WriteOptions
 from themis_server.metadata import catalog
 from themis_server.query.commit import Commit
@@ -49,7 +47,6 @@ from themis_server.query.store import (
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
-from themis_server.storage.placement import entity_placement
 from themis_server.worker.write_messages import DocumentLock, LastWriteRequest, MutationRequest, ValidationRequest
 
 _STATUSES: Final = {
@@ -71,8 +68,6 @@ _RETRIED: Final = {
     ErrorCode.TRANSACTION_TOO_LARGE: CommitStatus.TOO_LARGE,
 }
 """Errors after which nothing is written, and the worker decides how to go on."""
-_LEASE_MS_PER_S: Final = 4000
-"""Locks last four times as long as the previous evaluation took."""
 _collection_of: Final = attrgetter("collection")
 _STORED: Final = (Status.CREATED, Status.REPLACED)
 
@@ -106,8 +101,7 @@ class Committer:
         self._context = context
         self.record: QueryRecord | None = None
         """That of the query's idempotency key."""
-        self._locked: Transaction | None = None
-        self._reservation: ReservationToken | None = None
+        self.contender = Contender(gateway.reservations)
         self._schemas: dict[int, int] = {}
         """The revision of the schema whose defaults the query has seen, by collection id."""
         self._is_closed = False
@@ -130,17 +124,9 @@ class Committer:
         )
 
     def close(self) -> None:
-        """Release the locks, and start no further commit."""
+        """Release the reservation, and start no further commit."""
         self._is_closed = True
-        self._unlock()
-
-    def _unlock(self) -> None:
-        locked, self._locked = self._locked, None
-        if locked is not None:
-            self._service.driver.start_release(locked.coordinator)
-        reservation, self._reservation = self._reservation, None
-        if reservation is not None:
-            self._gateway.reservations.release(reservation)
+        self.contender.release()
 
     def _bounded_context(self) -> RequestContext:
         """Return the context with the query's deadline."""
@@ -175,22 +161,21 @@ class Committer:
         return Write(WriteOp.PUT, collection.id, put.uuid, put.document)
 
     async def lock(self, request: DocumentLock) -> None:
-        """Replace the locks. They only avoid conflicts, so the query goes on without them if they cannot be had."""
-        self._unlock()
-        prefixes = [max(collection.id, 0).to_bytes(4) for collection in request.collections]
-        keys = [prefixes[number] + uuid for number, uuid in request.keys if request.collections[number].id > 0]
-        context, lease_ms = self._bounded_context(), LEASE_MS + int(request.evaluation_s * _LEASE_MS_PER_S)
-        if request.reads is not None:
-            reads = await self._read_set(request.reads)
-            self._reservation = await self._gateway.reservations.reserve(
-                context, reads, keys, request.conflicts, LeaseTerms(min(lease_ms, LEASE_MAX_MS))
-            )
-        elif keys:
-            record = self.record
-            anchor = min(map(entity_placement, keys)) if record is None else record.identity(b"").anchor
-            self._locked = await self._service.begin_locked(context, anchor, keys, lease_ms)
+        """Replace the reservation of a worker's query."""
+        ids = [collection.id for collection in request.collections]
+        keys = [ids[number].to_bytes(4) + uuid for number, uuid in request.keys if ids[number] > 0]
+        await self.reserve(keys, request.reads, request.conflicts, request.evaluation_s)
+
+    async def reserve(
+        self, entity_keys: Sequence[bytes], reads: StatementReads | None, conflicts: int, evaluation_s: float
+    ) -> None:
+        """Replace the reservation by one of some documents and reads, if there are any. The next commit releases it."""
+        self.contender.release()
+        if entity_keys or reads:
+            read_set = await self._read_set(reads) if reads else ReadSet(self._gateway.resolver, self._context)
+            await self.contender.reserve(self._bounded_context(), read_set, entity_keys, conflicts, evaluation_s)
         if self._is_closed:
-            self._unlock()
+            self.contender.release()
 
     async def last_write(self, request: LastWriteRequest) -> int:
         """Return the digest of a collection's last writes."""
@@ -207,7 +192,7 @@ class Committer:
         return read_set
 
     async def commit(self, request: Commit, provenance: Provenance) -> CommitResult:
-        """Commit a transaction, and release the locks.
+        """Commit a transaction, and release the reservation.
 
         Raises:
             ThemisServerError: nothing was written, unless it is outcome_unknown.
@@ -226,7 +211,7 @@ class Committer:
                 raise
             return CommitResult(_RETRIED[error.code])
         finally:
-            self._unlock()
+            self.contender.release()
 
     async def _commit(self, request: Commit, provenance: Provenance) -> CommitResult:
         items = await self._items(request)
@@ -307,7 +292,7 @@ class Committer:
             is_dry_run=request.is_dry_run,
             cascades_max=request.cascades_max,
             reads=reads,
-            reservation=b"" if self._reservation is None else self._reservation.id,
+            reservation=self.contender.reservation,
         )
         if self.record is not None:
             self.record.require_current(writes=bool(items) and not request.is_dry_run)
@@ -318,17 +303,16 @@ class Committer:
                 identity=identity, value=self.record.stamped(receipt.value), pool=self.record.pool
             )
         context, when = self._bounded_context(), None if time_limit is None else time_limit.when()
-        locked, self._locked = self._locked, None
         if request.is_dry_run or not (items or receipt):
-            return await self._service.run(context, items, options, provenance, locked)
+            return await self._service.run(context, items, options, provenance)
         if request.is_part:
             options = options._replace(idempotency_key=self._part_key())
-            report = await self._service.run(context, items, options, provenance, locked)
+            report = await self._service.run(context, items, options, provenance)
             return msgspec.structs.replace(report, replayed=False)  # only this very call can have used the key
         self._set_time_limit(None)
         self.is_in_doubt = True
         try:
-            report = await self._service.run(context, items, options, provenance, locked)
+            report = await self._service.run(context, items, options, provenance)
         except ThemisServerError as error:
             self.is_in_doubt = error.code == ErrorCode.OUTCOME_UNKNOWN
             raise
@@ -371,7 +355,7 @@ class Committer:
         updates = frozenset([handle.collection.id.to_bytes(4) + one.uuid for one in changes if one.is_update])
         options = WriteOptions(key or self._part_key(), atomic=request.atomic, updates=updates)
         if request.reads is None:
-            self._unlock()
+            self.contender.release()
             results = await self._gateway.writes.write(handle, writes, options, provenance)
         else:
             results = await self._write_validated(
@@ -410,14 +394,14 @@ class Committer:
             request.key or self._part_key(),
             updates=updates,
             reads=await self._read_set(request.reads),
-            reservation=b"" if self._reservation is None else self._reservation.id,
+            reservation=self.contender.reservation,
         )
         try:
             results = (await self._service.run(self._bounded_context(), items, options, provenance)).results
         except ThemisServerError as error:
             results = [error] * len(items)
         finally:
-            self._unlock()
+            self.contender.release()
         if any([isinstance(one, ThemisServerError) and one.code in retried for one in results]):
             return [Applied(Outcome(Status.ABORTED, 0), item.write, item.handle.collection, False) for item in items]
         return results

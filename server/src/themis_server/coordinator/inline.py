@@ -12,6 +12,7 @@ from __future__ import annotations
 import asyncio
 import traceback
 from collections.abc import Awaitable, Callable
+from contextlib import closing
 from functools import partial
 from math import inf
 from random import Random, SystemRandom
@@ -158,8 +159,16 @@ class InlineExecutor:
         """Return how earlier attempts have ended; None if the query must not be attempted."""
         return self._statements.history(request) if self._is_enabled and _may_run(request) else None
 
-    async def execute(self, request: QueryRequest, reads: ReadSession, history: InlineHistory) -> Rows | None:
+    async def execute(
+        self,
+        request: QueryRequest,
+        reads: ReadSession,
+        history: InlineHistory,
+        committer: InlineCommitter | None = None,
+    ) -> Rows | None:
         """Return the complete result; None if nothing was written and the query needs a worker.
+
+        After a conflict it starts again with the same `committer`.
 
         Raises:
             ThemisServerError: documents cannot be read, or the commit failed.
@@ -167,7 +176,7 @@ class InlineExecutor:
         if history.skip() and not request.prefer_inline:
             return None
         deadline_s = self._clock.monotonic_s() + request.runtime_s
-        committer = InlineCommitter(self._sources.gateway, self._sources.check_document, request, reads)
+        committer = committer or InlineCommitter(self._sources.gateway, self._sources.check_document, request, reads)
         execution = _Execution(request, reads, history, committer)
         if history.needs_barrier:
             await reads.sync_local_replicas(request.fragment_shards)
@@ -213,6 +222,10 @@ class InlineExecutor:
             if isinstance(committed, bytes):
                 history.needs_barrier &= not isinstance(attempt.evaluation.commit, DirectWrite)
                 return _rows(attempt, committed)
+            if committed is Uncommitted.CONFLICTED:
+                with closing(committer.transaction):
+                    again = msgspec.structs.replace(request, runtime_s=deadline_s - self._clock.monotonic_s())
+                    return await self.execute(again, reads, history, committer) if again.runtime_s > 0 else None
             execution.prefetched.clear()
             execution.looked_up.clear()
             if committed is Uncommitted.NEEDS_WORKER or self._clock.monotonic_s() >= deadline_s:

@@ -8,6 +8,7 @@ key may have caused.
 from __future__ import annotations
 
 import secrets
+from collections.abc import Sequence
 from enum import Enum, auto
 from functools import cached_property
 from typing import Final
@@ -39,19 +40,23 @@ from themis_server.query.planner.steps import Modify
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, CommitResult, CommitStatus, Receipt
+from themis_server.query.writes.atomic import StagedCommit
 from themis_server.query.writes.placeholders import with_revisions
 from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.storage import exact_json
 from themis_server.storage.writes import Write, WriteOp
 
-_CONFLICTS_MAX: Final = 2
-"""After this many a worker takes over, which can lock the documents."""
+_RESERVE_AFTER: Final = 2
+_CONFLICTS_MAX: Final = 8
+"""After this many a worker takes over. No sooner, because newer queries would win while it waits for one."""
 
 
 class Uncommitted(Enum):
     """How a query goes on whose commit has written nothing."""
 
     EVALUATE_AGAIN = auto()
+    CONFLICTED = auto()
+    """Evaluate again, and in the end close the `transaction`, which may hold a reservation."""
     NEEDS_WORKER = auto()
 
 
@@ -115,10 +120,22 @@ class InlineCommitter:
             result = await self._commit(staged.commit)
         if result.status is CommitStatus.COMMITTED:
             return with_revisions(evaluation.json, prefix, result.versions) if prefix else evaluation.json
-        self._reads.refresh()
         self._conflicts += 1
         may_repeat = result.status is CommitStatus.CONFLICT and self._conflicts < _CONFLICTS_MAX
-        return Uncommitted.EVALUATE_AGAIN if may_repeat else Uncommitted.NEEDS_WORKER
+        if may_repeat and self._conflicts >= _RESERVE_AFTER and isinstance(staged, StagedCommit):
+            await self._reserve(staged.commit, result.changed)
+        self._reads.refresh()
+        return Uncommitted.CONFLICTED if may_repeat else Uncommitted.NEEDS_WORKER
+
+    async def _reserve(self, commit: Commit, changed: Sequence[int]) -> None:
+        """Reserve what a commit wrote, the reads that have changed, and after further conflicts all of them."""
+        keys = [
+            write.entity_key
+            for at, write in enumerate(commit.writes)
+            if write.collection > 0 and (write.op != WriteOp.CHECK or at in changed or self._conflicts > _RESERVE_AFTER)
+        ]
+        await self.transaction.reserve(keys, commit.reads, self._conflicts, 0)
+        self.allows_direct = False
 
     async def _write_directly(self, collection: Collection, write: Write) -> CommitResult | None:
         if len(write.document) > self._gateway.writes.commands.limits.document_bytes_max:
@@ -164,6 +181,8 @@ class InlineCommitter:
 
     def _is_plain(self, commit: Commit) -> bool:
         """Whether a commit is no more than one conditional write."""
+        if self._conflicts >= _RESERVE_AFTER:
+            return False  # it would wait for its own reservation
         if len(commit.writes) != 1 or commit.reads or (only := commit.writes[0]).op == WriteOp.CHECK:
             return False
         return self._resolve(commit.collections[only.collection]) and self._handle.collection.schema is None

@@ -104,7 +104,9 @@ class Gateway:
         service.constraints += [CascadeGuard(catalog_sync, cascades), foreign_keys]
         self.references = ReferenceValidator(catalog_sync.catalog, router, shards, service, clock)
         self.transactions = Transactions(resolver, service, foreign_keys, shards.routing.me)
-        self.reservations = Reservations(resolver, shards.routing, service.driver, self.access, clock)
+        self.reservations = Reservations(
+            resolver, catalog_sync.catalog, retrier, shards.routing, service.driver, self.access, clock
+        )
         self.transaction_recovery = TransactionRecovery(
             shards, service.driver, clock, REQUEST_TIMEOUT_SHARE * request_timeout_s
         )

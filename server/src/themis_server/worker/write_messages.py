@@ -66,14 +66,14 @@ class ValidationRequest(msgspec.Struct, array_like=True, frozen=True, tag=55):
 
 
 class DocumentLock(msgspec.Struct, array_like=True, frozen=True, tag=56):
-    """Replace the query's locks of documents: no value."""
+    """Replace the query's reservation of documents: no value."""
 
     number: int
     collections: tuple[Collection, ...]
     keys: tuple[tuple[int, bytes], ...]
     evaluation_s: float
     reads: StatementReads | None = None
-    """If set, the locks are a reservation that covers these too."""
+    """The reservation covers these too."""
     conflicts: int = 0
 
 

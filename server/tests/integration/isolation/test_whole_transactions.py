@@ -8,16 +8,13 @@ from random import Random
 
 import pytest
 import pytest_asyncio
-from msgspec.structs import replace
 
 from server.tests.unit.inprocess import uuid
 from themis import AsyncThemisClient
-from themis_server.config import Config
 from themis_server.coordinator.inline import InlineExecutor
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.recovery import TransactionRecovery
-from themis_server.node.lifecycle import Node
 from themis_server.shard import replica, snapshot_views
 from themis_server.statemachine.command import Resolve
 
@@ -58,18 +55,8 @@ class Bank:
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def bank(tmp_path_factory):
-    defaults = Config()
-    node = Node(
-        replace(
-            defaults,
-            node=replace(defaults.node, data_dir=str(tmp_path_factory.mktemp("node"))),
-            http=replace(defaults.http, port=0),
-            query=replace(defaults.query, inline_max_s=60),
-        )
-    )
-    await node.start()
-    async with AsyncThemisClient(node.endpoint, "bank", model="document") as db:
+async def bank(inline_endpoint):
+    async with AsyncThemisClient(inline_endpoint, "bank", model="document") as db:
         await (bank := Bank(db)).advance()
         await db.create_collection("owns", "graph")
         await db.query(
@@ -81,7 +68,6 @@ async def bank(tmp_path_factory):
         await db.create_index("accounts", ["bank"])
         await db.create_index("accounts", ["number"], unique=True)
         yield bank
-    await node.stop()
 
 
 @pytest.fixture(params=["worker", "inline"])

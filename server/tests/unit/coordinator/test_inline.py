@@ -379,8 +379,8 @@ async def test_a_write_with_too_many_rows_is_left_to_a_worker_unwritten(node: _N
 
 async def test_conflicting_writes_take_effect_exactly_if_they_return_rows(node: _Node) -> None:
     results = await asyncio.gather(*[node.run(BIRTHDAY, {"keys": KEYS[2:3]}) for _ in range(4)])
-    assert [rows and rows[0][0] for rows in results] == [2.5, 3.5, None, None]
-    assert await _ages(node) == [1.5, 1.5, 3.5, 1.5]
+    assert [rows and rows[0][0] for rows in results] == [2.5, 3.5, 4.5, 5.5]
+    assert await _ages(node) == [1.5, 1.5, 5.5, 1.5]
 
 
 async def test_a_commit_with_an_unknown_outcome_is_not_repeated(node: _Node, monkeypatch: pytest.MonkeyPatch) -> None:

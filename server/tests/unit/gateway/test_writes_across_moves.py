@@ -21,6 +21,8 @@ from themis_server.gateway.idempotency_keys import IdempotencyKey
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import identity_of
 from themis_server.gateway.resolve import Action
+from themis_server.gateway.transactions.contender import Contender
+from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.service import Options
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.write import Applied, WriteOptions
@@ -189,9 +191,11 @@ async def _points(node, _number):
 async def _locks(node, number):
     handle = await node.gateway.resolve(prefix().text, Action.CREATE_OR_WRITE)
     item, service = Item.bound(handle, put(number, 7)), node.gateway.transaction_service
-    locked = await service.begin_locked(BACKGROUND, item.write.uuid, [item.entity_key], 1000)
-    assert locked is not None
-    await service.run(BACKGROUND, [item], Options(), Provenance("test"), locked)
+    contender = Contender(node.gateway.reservations)
+    await contender.reserve(BACKGROUND, ReadSet(node.gateway.resolver, BACKGROUND), [item.entity_key], 1, 0)
+    assert contender.reservation
+    await service.run(BACKGROUND, [item], Options(reservation=contender.reservation), Provenance("test"))
+    contender.release()
     assert document(await get(node, number)) == b'{"n":7}'
 
 

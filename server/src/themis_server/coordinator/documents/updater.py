@@ -26,11 +26,11 @@ from themis_server.gateway.edge_endpoints import with_normalized_ends
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
-from themis_server.gateway.transactions.attempts import LEASE_MS
-from themis_server.gateway.transactions.read_set import MISSING
+from themis_server.gateway.transactions.contender import Contender
+from themis_server.gateway.transactions.read_set import MISSING, ReadSet
 from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Identity, Options
-from themis_server.gateway.transactions.transaction import Item, Transaction
+from themis_server.gateway.transactions.transaction import Item
 from themis_server.metadata.catalog import Collection
 from themis_server.query.update_operators import FieldChange, UpdateOperatorError, apply_changes
 from themis_server.shard.wire import Failure
@@ -147,12 +147,13 @@ class DocumentUpdater:
     ) -> UpdatedDocument | None:
         """Return None after a conflict."""
         context, service = check.handle.context, self._service
-        locked = await service.begin_locked(context, check.placement, [check.entity_key], LEASE_MS) if locks else None
+        contender = Contender(self._gateway.reservations)
+        if locks:
+            await contender.reserve(context, ReadSet(self._gateway.resolver, context), [check.entity_key], 1, 0)
         try:
-            result = await self._write(check, update, options, provenance, locked)
+            result = await self._write(check, update, options._replace(reservation=contender.reservation), provenance)
         finally:
-            if locked is not None:
-                await service.driver.release(locked.coordinator)
+            contender.release()
         if not isinstance(result, ThemisServerError):
             return result
         if options.identity is not None and not result.retryable(with_key=True):
@@ -164,7 +165,7 @@ class DocumentUpdater:
         raise result
 
     async def _write(
-        self, check: Item, update: DocumentUpdate, options: Options, provenance: Provenance, locked: Transaction | None
+        self, check: Item, update: DocumentUpdate, options: Options, provenance: Provenance
     ) -> UpdatedDocument | ThemisServerError | None:
         """Return the result, the failure to record, or None after a conflict."""
         handle, collection, key = check.handle, check.handle.collection, update.key
@@ -183,7 +184,7 @@ class DocumentUpdater:
         if options.identity is not None:
             options = options._replace(value=_encode(_RecordedDocument(name or key.uuid, zlib.compress(document, 1))))
         put = Item.of(handle, WriteOp.PUT, check.write.uuid, document, (version,), name)
-        report = await self._service.run(handle.context, [put], options, provenance, locked)
+        report = await self._service.run(handle.context, [put], options, provenance)
         if report.replayed:
             return _replay(report)
         (result,) = report.results

@@ -63,23 +63,14 @@ class Attempts:
         self,
         attempt: Callable[[Transaction], Awaitable[T]],
         recover: Callable[[Problem], Awaitable[None]],
-        *,
-        keeps_locks: bool = False,
     ) -> T:
-        """Repeat an attempt until it returns, or `recover` raises the final error.
-
-        Every attempt is released, except with `keeps_locks` the one that returns.
-        """
+        """Repeat an attempt until it returns, or `recover` raises the final error. Every attempt is released."""
         while True:
-            is_kept = False
             try:
                 try:
-                    result = await attempt(self.current)
-                    is_kept = keeps_locks
-                    return result
+                    return await attempt(self.current)
                 finally:
-                    if not is_kept:
-                        await self._driver.release(self.current.coordinator)
+                    await self._driver.release(self.current.coordinator)
             except (Retry, ItemsFailedError, ThemisServerError) as problem:
                 if is_reservation_timeout(problem):
                     self._deadline_s = min(self.current.context.deadline_s, self._now_s() + self._retry_s)

@@ -7,7 +7,7 @@ A client renews the lease while its function runs, so the reservation of a clien
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Final, NamedTuple
 
 from themis_server._generated.urn import uuid_to_bytes
@@ -15,12 +15,15 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, is_reservation_timeout
 from themis_server.gateway.access import AccessControl
 from themis_server.gateway.context import RequestContext
+from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.resolve import Action, Resolver
+from themis_server.gateway.retry import Retrier
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.transactions.coordinator import Reply
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.read_set import EMPTY_COLLECTION, ReadSet, ReadValidation
 from themis_server.gateway.transactions.tokens import ReservationToken
+from themis_server.metadata.catalog import Catalog
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.statemachine.command import (
     Prepare,
@@ -48,6 +51,7 @@ _MARGIN_MIN_MS: Final = 250
 _DOUBLINGS_MAX: Final = 10
 _TOTAL_MAX_MS: Final = 3_600_000
 _SLOW_MS: Final = 3000
+_TIME_BYTES: Final = 8
 _WAIT_S: Final = 30.0
 _WRITERS_TURN_S: Final = 0.25
 
@@ -81,10 +85,19 @@ class Reservations:
     """Makes, renews and releases reservations. Event loop only."""
 
     def __init__(
-        self, resolver: Resolver, routing: Routing, driver: Driver, access: AccessControl, clock: Clock
+        self,
+        resolver: Resolver,
+        catalog: Catalog,
+        retrier: Retrier,
+        routing: Routing,
+        driver: Driver,
+        access: AccessControl,
+        clock: Clock,
     ) -> None:
         self._topology = routing.topology
         self._resolver = resolver
+        self._catalog = catalog
+        self._retrier = retrier
         self._driver = driver
         self._access = access
         self._now_s = clock.monotonic_s
@@ -108,10 +121,21 @@ class Reservations:
         return await self.reserve(context, reads, written, conflicts, terms)
 
     async def reserve(
-        self, context: RequestContext, reads: ReadSet, written: Iterable[bytes], conflicts: int, terms: LeaseTerms
+        self,
+        context: RequestContext,
+        reads: ReadSet,
+        written: Collection[bytes],
+        conflicts: int,
+        terms: LeaseTerms,
+        earlier: ReservationToken | None = None,
     ) -> ReservationToken | None:
-        """Reserve reads and entities that the caller may write; None if that fails."""
+        """Reserve reads and entities that the caller may write, as old as an `earlier` one; None if that fails."""
+        if not is_enabled(Feature.TRANSACTION_QUERIES, self._topology.current):
+            return None
         seed, deadline_s = self._driver.new_id(), min(context.deadline_s, self._now_s() + _WAIT_S)
+        if earlier is not None:
+            seed = earlier.seed[:_TIME_BYTES] + seed[_TIME_BYTES:]
+        table_epoch = self._topology.table_epoch
         own = ReservationToken(seed).id
         write_sets = self._write_sets(context, reads, written, own, is_whole=conflicts >= WHOLE_COLLECTIONS_AFTER)
         if not write_sets:
@@ -136,25 +160,30 @@ class Reservations:
                 if not failures:  # the writers that have waited for one slow transaction must not wait for the next
                     follows_another = False
                     await asyncio.sleep(_WRITERS_TURN_S)
+            moved = [
+                one for one in failures if isinstance(one, ThemisServerError) and one.code == ErrorCode.STALE_EPOCH
+            ]
+            if moved and await self._retrier.recover(moved[0], table_epoch, ()) is not None:
+                return await self.reserve(context, reads, written, conflicts, terms, token)
             follows_another |= any(map(is_reservation_timeout, failures))
             if not all([isinstance(one, ThemisServerError) and one.code == ErrorCode.LOCK_TIMEOUT for one in failures]):
                 break
         return None
 
     def _write_sets(
-        self, context: RequestContext, reads: ReadSet, written: Iterable[bytes], own: bytes, *, is_whole: bool
+        self, context: RequestContext, reads: ReadSet, written: Collection[bytes], own: bytes, *, is_whole: bool
     ) -> dict[int, WriteSet]:
         shard_map = self._topology.shard_map
+        known = map(self._catalog.by_id.get, {int.from_bytes(key[:4]) for key in written})
+        used = {one.id: one for one in known if one is not None} | reads.collections
         writable = {
-            number
-            for number, collection in reads.collections.items()
-            if self._access.allows(context.principal, "writer", collection.namespace)
+            number for number, one in used.items() if self._access.allows(context.principal, "writer", one.namespace)
         }
         ranges = [(one, EMPTY_COLLECTION) for one in writable] if is_whole else [*reads.ranges, *reads.extents]
         versions = {key: 0 for key in reads.versions if int.from_bytes(key[:4]) in writable}
         checks = ReadValidation(versions, [one for one in ranges if one[0] in writable], shard_map).checks
         locks: dict[int, list[Write]] = {group: [] for group in checks}
-        for key in sorted(set(written)):
+        for key in sorted({key for key in written if int.from_bytes(key[:4]) in writable}):
             group = shard_map.groups[shard_map.owner(entity_placement(key))]
             locks.setdefault(group, []).append(Write(WriteOp.CHECK, int.from_bytes(key[:4]), key[4:], b""))
         return {

@@ -208,19 +208,6 @@ class TransactionService:
         self._router.require(Feature.TRANSACTIONS)
         return Transaction(self._environment, context, anchor, b"", lease_ms)
 
-    async def begin_locked(
-        self, context: RequestContext, anchor: PlacementKey, entity_keys: Sequence[bytes], lease_ms: int
-    ) -> Transaction | None:
-        """Begin an attempt and lock entities, as its first step; None if they cannot be locked in time."""
-        first = self.begin(context, anchor, min(lease_ms, LEASE_MAX_MS))
-        attempts = Attempts(first, self.driver, self._now_s, _RETRY_S)
-        recover = partial(self._recover_from_race, attempts)
-        try:
-            await attempts.run(lambda transaction: transaction.lock(entity_keys), recover, keeps_locks=True)
-        except ThemisServerError:
-            return None
-        return attempts.current
-
     async def _recover_from_race(self, attempts: Attempts, problem: Problem) -> None:
         """Allow another attempt only if this one lost against other writes or a move."""
         if isinstance(problem, ThemisServerError) and (
