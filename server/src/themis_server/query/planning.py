@@ -171,18 +171,14 @@ def default_plan(statement: Statement, run: Run) -> tuple[Plan, PlanVariants]:
     return plan, _variants.get(_cache_key(statement, run.store, ())) or ONE_VARIANT
 
 
-def cheapest_plan(default: Plan, statement: Statement, run: Run, last: LastChoices) -> Plan:
-    """Choose among the alternatives of a plan. The `last` choices are repeated if they are for it, or else replaced."""
-    return _cheapest(default, statement, run, last, _cached_plan)
-
-
-def _cheapest(
+def cheapest_plan(
     default: Plan,
     statement: Statement,
     run: Run,
     last: LastChoices,
-    make: Callable[[Statement, Run, Choices, Plan], Plan],
+    make: Callable[[Statement, Run, Choices, Plan], Plan] | None = None,
 ) -> Plan:
+    """Choose among the alternatives of a plan. The `last` choices are repeated if they are for it, or else replaced."""
     if default.alternatives is None or run.statistics is None or (statement.is_inline and not default.can_inline):
         return default
     if last.space is not default.alternatives.identity:
@@ -194,7 +190,7 @@ def _cheapest(
     if not last.choices:
         return default
     quiet = Run(run.store, now_ms=run.now_ms, random=run.random)  # the default plan has given the same warnings
-    return make(statement, quiet, last.choices, default)
+    return (make or _cached_plan)(statement, quiet, last.choices, default)
 
 
 def _cache_key(statement: Statement, store: Store, choices: Choices) -> tuple[Any, ...]:
@@ -244,7 +240,7 @@ def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default:
 
 def build_plan(statement: Statement, run: Run) -> Plan:
     """Like `plan_query`, without the cache."""
-    return _cheapest(
+    return cheapest_plan(
         _build_plan(statement, run, (), None)[0], statement, run, LastChoices(), lambda *inputs: _build_plan(*inputs)[0]
     )
 

@@ -76,7 +76,7 @@ class QueryHandlers:
         # No SDK generates a key for a query, so it is the caller's whatever it looks like.
         request = msgspec.structs.replace(request, principal=call.principal, idempotency_key=key and str(key))
         call.use_for_query(request.namespace)
-        return await self.respond(call, raw, request)
+        return query_response(await self._forwarder.run(request, partial(await_worker, call, raw)))
 
     async def respond(self, call: Call, raw: bytes, request: QueryRequest) -> Response:
         """Run a query that was parsed from the body `raw`."""

@@ -6,6 +6,7 @@ import math
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from itertools import chain, compress
+from operator import itemgetter
 from typing import Any, Final
 
 import msgspec
@@ -32,6 +33,7 @@ _CACHE_BYTES_MAX: Final = 64 << 20
 """The inner collection of a nested loop is cached up to this size; a larger one is rescanned for each row."""
 _CACHE_SHARE: Final = 4
 """Under a lower memory limit, the cache gets at most one of this many parts of it."""
+_stored: Final = itemgetter(1)
 _LOOKUPS_MIN: Final = 64
 _LOOKUP_COST: Final = 20
 """The cost of one key lookup, in documents scanned."""
@@ -230,7 +232,7 @@ class KeyLookup(msgspec.Struct, eq=False):
             found = self._fetch_as_scanned(uuids)
             if run.on_key_reads is not None:
                 run.on_key_reads(collection, uuids, found)
-        return [(uuid, stored) for uuid, stored in zip(uuids, found, strict=True) if stored is not None]
+        return list(filter(_stored, zip(uuids, found, strict=True)))  # type: ignore[arg-type]
 
     def _fetch_as_scanned(self, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         if self._all is None and self._lookups > self._lookups_max:
