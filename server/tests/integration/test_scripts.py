@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from concurrent.futures import ThreadPoolExecutor, wait
 from random import Random
 from string import Template
 
@@ -63,7 +64,7 @@ def add_parts(db, on_delete):
     db.query("FOR n IN 0..5 INSERT {_key: CONCAT('p', n), item: CONCAT('k', n % 4), color: 'red'} INTO parts")
     if on_delete:
         key = ForeignKeyDefinition(fields=["item"], references="items", on_delete=on_delete)
-        db.set_schema("parts", {}, foreign_keys=[key])
+        db.set_schema("parts", {"properties": {"item": {"default": "k0"}}}, foreign_keys=[key])
 
 
 def random_statement(random: Random) -> str:
@@ -71,7 +72,7 @@ def random_statement(random: Random) -> str:
     return template.substitute(A=random.randrange(7), B=random.randrange(7))
 
 
-@pytest.mark.parametrize("on_delete", [None])
+@pytest.mark.parametrize("on_delete", [None, "cascade", "set_null"])
 def test_a_script_reads_and_writes_what_an_interactive_transaction_does(db, on_delete):
     oracle = db.with_options(namespace=name())
     add_items(oracle)
@@ -81,7 +82,7 @@ def test_a_script_reads_and_writes_what_an_interactive_transaction_does(db, on_d
         client.query("INSERT {_key: 'e', _from: 'items/k0', _to: 'items/k1'} INTO links")
         client.create_index("items", ["n"], wait=True)
         client.set_schema("items", {"properties": {"color": {"default": "red"}}})
-    for seed in seeds(6):
+    for seed in seeds(4):
         random = Random(f"{seed} {on_delete}")
         statements = [random_statement(random) for _ in range(10)]
         script = "".join([f"LET r{at} = ({one});\n" for at, one in enumerate(statements)])
@@ -91,6 +92,61 @@ def test_a_script_reads_and_writes_what_an_interactive_transaction_does(db, on_d
                 expected = list(map(tx.query, statements))
             assert db.run_script(script) == [expected], script
             assert list(map(db.query, STATE)) == list(map(oracle.query, STATE)), script
+
+
+@pytest.mark.parametrize("on_delete", ["cascade", "set_null"])
+def test_a_removal_cascades_at_its_statement(db, on_delete):
+    add_parts(db, on_delete)
+    db.query("FOR n IN 0..5 INSERT {_key: CONCAT('s', n), part: CONCAT('p', n)} INTO screws")
+    key = ForeignKeyDefinition(fields=["part"], references="parts", on_delete="cascade")
+    db.set_schema("screws", {}, foreign_keys=[key])
+    state = "RETURN [MERGE(FOR p IN parts RETURN {[p._key]: p.item}), (FOR s IN screws SORT s._key RETURN s._key)]"
+    script = """
+        INSERT {_key: 'new'} INTO items; INSERT {_key: 'early', item: 'new'} INTO parts;
+        UPDATE 'p5' WITH {item: 'k2'} IN parts;
+        FOR key IN ['k1', 'new'] REMOVE key IN items;
+        INSERT {_key: 'late', item: 'k1'} INTO parts;
+        REMOVE 'k3' IN items;
+        INSERT {_key: 'k1'} INTO items;"""
+    parts, screws = {"p0": "k0", "p2": "k2", "p4": "k0", "p5": "k2", "late": "k1"}, "0245"
+    if on_delete == "set_null":
+        parts, screws = parts | dict.fromkeys(["early", "p1", "p3"]), "012345"
+    rows = db.run_script(script + state)
+    assert rows == db.query(state) == [[parts, [f"s{n}" for n in screws]]]
+    assert rows.stats.writes_executed == 8
+
+
+@pytest.mark.parametrize("on_delete", ["cascade", "set_null", "restrict"])
+def test_a_child_of_a_removed_parent_is_refused(db, on_delete):
+    add_parts(db, on_delete)
+    with pytest.raises(ApiError) as failed:
+        db.run_script("REMOVE 'k5' IN items; INSERT {_key: 'late', item: 'k5'} INTO parts; LET a = 1")
+    assert (failed.value.code, failed.value.problem["child"]) == ("foreign_key_violation", "parts/late")
+    assert db.run_script("REMOVE 'k3' IN items; FOR p IN parts FILTER p.item == 'k3' REMOVE p IN parts") == []
+    assert db.query("RETURN LENGTH(items)") == [5]
+
+
+def test_a_child_that_is_added_during_a_cascade_repeats_the_script(db):
+    add_parts(db, "cascade")
+    script = "REMOVE 'k5' IN items; LET pause = SLEEP(0.3); INSERT {_key: 'k5'} INTO items RETURN NEW._rev"
+    add = "INSERT {item: 'k5', saw: DOCUMENT(items, 'k5')._rev} INTO parts"
+    with ThreadPoolExecutor(1) as pool:
+        running = pool.submit(db.run_script, script)
+        while not wait([running], 0.1).done:
+            db.query(add)
+    db.query(add)
+    assert db.query("FOR p IN parts FILTER p.item == 'k5' RETURN DISTINCT p.saw") == running.result()
+
+
+def test_later_statements_use_a_collection_that_the_script_creates(db):
+    db.create_index("items", ["n"], wait=True)
+    script = """
+        FOR n IN 1..3 INSERT {_key: CONCAT('a', n), n} INTO ones; INSERT {n: 4} INTO others;
+        UPDATE 'a1' WITH {n: 4} IN ones; REMOVE 'a2' IN ones;
+        FOR i IN items FOR a IN ones FOR b IN others FILTER a.n == i.n && b.n == a.n
+        RETURN [i._key, a._key, LENGTH(ones), DOCUMENT(ones, 'a3').n]"""
+    assert db.with_options(profile=True).run_script(script) == [["k4", "a1", 2, 3]]
+    assert db.query("FOR a IN ones SORT a.n RETURN a.n") == [3, 4]
 
 
 def test_later_statements_use_definitions_and_share_parameters(db):

@@ -44,6 +44,7 @@ from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting
 from themis_server.query.scatter.probes import Matches
 from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
+from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.storage.writes import WriteOp
 from themis_server.timeseries.json_output import as_json
@@ -92,6 +93,7 @@ from themis_server.worker.write_messages import (
     ProgressReport,
     RecordSwap,
     RefreshRequest,
+    ReplayRequest,
     RequirementsRequest,
     TimeLimitExtension,
     ValidationRequest,
@@ -241,6 +243,7 @@ class QueryDataService:
             ConstraintsRequest: self._find_constraints,
             RequirementsRequest: self._find_requirements,
             ChildrenRequest: self._find_children,
+            ReplayRequest: self._replay,
             ProgressReport: self._record_progress,
             Gather: self._gather,
             ReserveSpill: self._reserve_spill,
@@ -493,6 +496,9 @@ class QueryDataService:
     async def _find_requirements(self, request: RequirementsRequest) -> list[Requirements]:
         handle = await self.transaction.resolve(request.collection)
         return await self._services.gateway.constraint_inspector.requirements(handle, request.changes)
+
+    async def _replay(self, request: ReplayRequest) -> OpenTransaction:
+        return await self._services.gateway.write_sets.replay(self.reads.context, request.collections, request.steps)
 
     async def _find_children(self, request: ChildrenRequest) -> list[Child] | None:
         if request.parents or self._children is None:

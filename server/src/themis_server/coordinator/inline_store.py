@@ -24,6 +24,7 @@ from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.secondary.entries import EntrySpan, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.ordered import in_batches
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
+from themis_server.query.constraints import Constraints
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.indexing.claims import follow_claim
 from themis_server.query.store import (
@@ -199,6 +200,10 @@ class InlineStore(msgspec.Struct, eq=False):
         if is_own:
             self.resolved[name] = found
         return found
+
+    def constraints(self, collections: Sequence[Collection]) -> Sequence[Constraints]:
+        """Return the constraints of collections in the local catalog."""
+        return self._sources.gateway.constraint_inspector.cached_constraints([one.id for one in collections])
 
     def graph(self, name: str) -> Graph | None:
         """Find a graph in the local catalog."""
@@ -447,4 +452,4 @@ class InlineStore(msgspec.Struct, eq=False):
 
     gather = collections = points = _needs_worker
     commit = write = back_off = swap_record = lock = unlock = lock_documents = _needs_worker
-    extend_time_limit = constraints = requirements = children = last_write = _needs_worker
+    extend_time_limit = requirements = children = replay = last_write = _needs_worker

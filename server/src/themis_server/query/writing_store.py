@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import Protocol
+from typing import TYPE_CHECKING, Protocol
 
 from themis_server.query.commit import Commit
 from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.store import Collection, CommitResult, Mutation, Store, TransactionLimits, WriteOutcome
 from themis_server.query.transactions.reads import StatementReads
+from themis_server.storage.writes import Write
+
+if TYPE_CHECKING:  # it has index entries, whose expressions need a `Run`
+    from themis_server.query.transactions.pending import OpenTransaction
 
 
 class WritingStore(Store, Protocol):
@@ -47,6 +51,10 @@ class WritingStore(Store, Protocol):
         Of children that restrict and that neither a cascade nor a write to the `written` collections could remove,
         some may be left out.
         """
+        ...
+
+    def replay(self, collections: dict[int, Collection], steps: Sequence[Write]) -> OpenTransaction:
+        """Return what puts and deletes leave if each delete cascades at once. Nothing is written."""
         ...
 
     def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:

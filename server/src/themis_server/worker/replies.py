@@ -15,6 +15,7 @@ from themis_server.query.store import (
     SeriesPoints,
     WriteOutcome,
 )
+from themis_server.query.transactions.pending import OpenTransaction
 
 COLLECTION = msgspec.msgpack.Decoder(Collection | None)
 COLLECTIONS = msgspec.msgpack.Decoder(list[Collection])
@@ -30,6 +31,7 @@ JSON = msgspec.msgpack.Decoder(bytes)
 DOCUMENTS = msgspec.msgpack.Decoder(list[bytes])
 COMMIT_RESULT = msgspec.msgpack.Decoder(CommitResult)
 CONSTRAINTS = msgspec.msgpack.Decoder(list[Constraints])
+REPLAYED = msgspec.msgpack.Decoder(OpenTransaction)
 REQUIREMENTS = msgspec.msgpack.Decoder(list[Requirements])
 CHILDREN = msgspec.msgpack.Decoder(list[Child] | None)
 OUTCOMES = msgspec.msgpack.Decoder(list[WriteOutcome])

@@ -38,8 +38,10 @@ from themis_server.query.store import (
     WriteOutcome,
     WriteStatus,
 )
+from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.values.relevance import RelevanceFormula
+from themis_server.storage.writes import Write
 from themis_server.worker import replies
 from themis_server.worker.backoff import Backoff
 from themis_server.worker.channel import Channel
@@ -78,6 +80,7 @@ from themis_server.worker.write_messages import (
     MutationRequest,
     RecordSwap,
     RefreshRequest,
+    ReplayRequest,
     RequirementsRequest,
     TimeLimitExtension,
     ValidationRequest,
@@ -502,6 +505,12 @@ class NodeStore:
         """Return what constraints require of changes."""
         return replies.REQUIREMENTS.decode(
             self._call(RequirementsRequest(self._channel.next_number(), collection, tuple(changes)))
+        )
+
+    def replay(self, collections: dict[int, Collection], steps: Sequence[Write]) -> OpenTransaction:
+        """Return what writes leave with their cascades."""
+        return replies.REPLAYED.decode(
+            self._call(ReplayRequest(self._channel.next_number(), collections, tuple(steps)))
         )
 
     def children(self, parents: Sequence[bytes], written: Sequence[int]) -> Iterator[Child]:

@@ -7,6 +7,7 @@ import msgspec
 from themis_server.query.commit import Commit
 from themis_server.query.store import Collection, Mutation
 from themis_server.query.transactions.reads import StatementReads
+from themis_server.storage.writes import Write
 
 
 class MutationRequest(msgspec.Struct, array_like=True, frozen=True, tag=16):
@@ -122,12 +123,21 @@ class ChildrenRequest(msgspec.Struct, array_like=True, frozen=True, tag=83):
     written: tuple[int, ...] = ()
 
 
+class ReplayRequest(msgspec.Struct, array_like=True, frozen=True, tag=87):
+    """Replay writes with their cascades, without effect: `query.transactions.pending.OpenTransaction`."""
+
+    number: int
+    collections: dict[int, Collection]
+    steps: tuple[Write, ...]
+
+
 WriteRequest = (
     TimeLimitExtension
     | ProgressReport
     | ConstraintsRequest
     | RequirementsRequest
     | ChildrenRequest
+    | ReplayRequest
     | MutationRequest
     | RefreshRequest
     | RecordSwap

@@ -385,7 +385,7 @@ class MemoryStore:
         """Unsupported: `constraints` reports none."""
         raise AssertionError("no constraint is predicted")
 
-    children = requirements
+    children = replay = requirements
 
     def _violations(self, writes: Sequence[tuple[str, bytes, bytes | None]]) -> dict[int, Refusal]:
         """Return, by position, the writes (collection, uuid, JSON) of a unique value that another document has."""

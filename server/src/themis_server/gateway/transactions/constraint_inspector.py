@@ -56,6 +56,10 @@ class ConstraintInspector:
     async def constraints(self, collections: Sequence[int]) -> list[Constraints]:
         """Return the constraints of collections, by id; none for one that does not exist."""
         await self._catalog_sync.confirm_if_available()
+        return self.cached_constraints(collections)
+
+    def cached_constraints(self, collections: Sequence[int]) -> list[Constraints]:
+        """Like `constraints`, for a caller that knows the node's catalog to be current."""
         keys, found = self._catalog.foreign_keys, []
         has_large = is_enabled(Feature.LARGE_CASCADES, self._shards.routing.topology.current)
         has_large &= self._service.limits.allows_large_cascades

@@ -7,17 +7,20 @@ key: a client that presents it has received that statement's reads, and a repeat
 from __future__ import annotations
 
 import secrets
-from collections.abc import Awaitable, Callable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple, TypeVar
 
+from themis_server._generated.urn import UrnPrefix, uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.pending_writes import PendingWrites, ReplayContext
 from themis_server.lru import LruCache
+from themis_server.query.store import Collection
 from themis_server.query.transactions.pending import OpenTransaction, parse_write_set_name
 from themis_server.query.writes.placeholders import PREFIXES
+from themis_server.storage.writes import Write, WriteOp
 
 T = TypeVar("T")
 
@@ -83,6 +86,20 @@ class WriteSetCache:
             raise
         self._keep(next_key, writes, 0)
         return result
+
+    async def replay(
+        self, context: RequestContext, collections: Mapping[int, Collection], steps: Sequence[Write]
+    ) -> OpenTransaction:
+        """Return what the steps of a script leave; one without a document deletes. They are not cached."""
+        prefixes = {number: UrnPrefix(one.model, one.namespace, one.name).text for number, one in collections.items()}
+        operations = []
+        for step in steps:
+            op = WriteOp.PUT if step.document else WriteOp.DELETE
+            urn = prefixes[step.collection] + uuid_from_bytes(step.uuid)
+            operations.append(TransactionItem(op, urn, step.document, name=step.name, is_update=True))
+        writes = PendingWrites(self._node, next(self._prefixes), is_cached=False)
+        await writes.extend(context, operations)
+        return writes.for_statement(0, "")
 
     def _keep(self, key: str, writes: PendingWrites, applied: int) -> None:
         now_s = self._now_s()

@@ -56,6 +56,7 @@ from themis_server.query.scatter import read_ahead
 from themis_server.query.scatter.pushdown import plan_pushdowns
 from themis_server.query.store import Collection
 from themis_server.query.values import arrays, casts, order, timestamps
+from themis_server.query.writes.script_cascades import ScriptCascades
 
 Program = Callable[[Run, Mapping[str, Any]], Iterator[Any]]
 """A compiled plan: takes the run and the bind parameters, and returns the rows."""
@@ -116,6 +117,7 @@ _BUILTINS: Final[dict[str, Any]] = {
     "ALL_KEYS": scan.ALL_KEYS,
     "UNKNOWN_KEY": speculation.UNKNOWN_KEY,
     "LazyCheck": LazyCheck,
+    "ScriptCascades": ScriptCascades,
     "AGGREGATES": AGGREGATES,
     "partial": partial,
     "PLAIN": arrays.PLAIN,

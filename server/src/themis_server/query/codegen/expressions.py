@@ -106,6 +106,8 @@ class ExpressionWriter:
         """Whether loops batch their probes."""
         self.is_speculative = False
         """Whether the current code is the copy of a step that does so."""
+        self.cascades = ""
+        """The name of a script's `ScriptCascades`, from its first REMOVE on."""
         self._block = block
         self._checks = checks
         self._names = 0

@@ -17,12 +17,16 @@ def emit_statement(write: ExpressionWriter, statement: ScriptStatement) -> str:
     outer = write.program, write.function
     function = write.program = write.function = FunctionBuilder(write.name("e"))
     function.repeats = False
-    for change in modifications(statement):
+    changes = list(modifications(statement))
+    for change in changes:
         if change.options.ignore_errors:
             function.line(f"refuse_ignored_constraints(run, {write.constant(change.collection)}, {change.at})")
-        if change.kind == "remove":
-            function.line(f"refuse_cascades(run, {write.constant(change.collection)}, {change.at})")
     function.line(f"return {write.value(statement.value)}")
     write.program, write.function = outer
     write.function.functions.append(function)
-    return f"run_statement(run, {function.name}, {statement.number}, {statement.at})"
+    evaluate = function.name
+    if removed := tuple([change.collection for change in changes if change.kind == "remove"]):
+        write.cascades = write.cascades or write.once("ScriptCascades(run)")
+        evaluate = f"partial({write.cascades}.after_removals, {evaluate}, {write.constant(removed)})"
+    value = f"run_statement(run, {evaluate}, {statement.number}, {statement.at})"
+    return f"({value}, {write.cascades}.check_references())[0]" if statement.is_last and write.cascades else value

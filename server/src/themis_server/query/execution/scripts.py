@@ -33,11 +33,3 @@ def refuse_ignored_constraints(run: Run, collection: Collection, at: int) -> Non
             f"{collection.name}, which a transaction checks at its commit; filter the rows instead",
             at,
         )
-
-
-def refuse_cascades(run: Run, collection: Collection, at: int) -> None:
-    """Raise an error if a removal may cascade, which later statements would not see."""
-    assert run.recorder is not None
-    if collection.id > 0 and run.recorder.store.constraints([collection])[0].is_parent:
-        detail = f"a script cannot remove from {collection.name}, to which a foreign key refers; use a transaction"
-        raise UnsupportedError(detail, at)

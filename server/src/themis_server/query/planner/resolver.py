@@ -6,6 +6,8 @@ from collections.abc import Callable
 from difflib import get_close_matches
 from typing import Final
 
+from msgspec.structs import replace
+
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.registry import FUNCTIONS, Function
 from themis_server.query.planner.parameters import Parameters
@@ -28,6 +30,7 @@ from themis_server.query.walk import map_children
 
 _COUNTERS: Final = ("LENGTH", "COUNT")
 _COLLECTION_COUNT: Final = "COLLECTION_COUNT"
+_UNCOMMITTED: Final = -1
 _MODEL: Final = "document"
 """The model of a collection that a write creates implicitly."""
 
@@ -44,6 +47,8 @@ class CollectionResolver:
         """The same for graphs."""
         self.read: dict[str, Collection] = {}
         self.written: dict[str, Collection] = {}
+        self._created: dict[str, Collection] = {}
+        """Those that exist only in the writes of a script's earlier statements."""
 
     def find(self, name: str) -> Collection | None:
         """Return a collection by its name."""
@@ -63,7 +68,7 @@ class CollectionResolver:
     def require(self, node: Name | BindCollection) -> Collection:
         """Return the collection that a node names; raises an error if it does not exist."""
         name = self._name(node)
-        found = self.find(name)
+        found = self.find(name) or self._created.get(name)
         if found is None:
             known = [collection.name for collection in self._store.collections()]
             close = get_close_matches(name, known, 1, 0.7)
@@ -84,13 +89,14 @@ class CollectionResolver:
 
     def for_write(self, node: Name | BindCollection, *, creates: bool = False) -> Collection:
         """Resolve a collection for writing. With `creates`, it need not exist yet (see `store.Collection`)."""
-        found = self._find_or_placeholder(node) if creates else self.require(node)
+        found = self._find_or_placeholder(node) if creates or self._name(node) in self._created else self.require(node)
         self._check_not_written(found, node)
         self.written[found.name] = found
         return found
 
     def end_statement(self) -> None:
         """Let the next statement of a script use the collections that were written so far."""
+        self._created |= {name: replace(one, id=_UNCOMMITTED) for name, one in self.written.items() if not one.id}
         self.written.clear()
 
     def _find_or_placeholder(self, node: Name | BindCollection) -> Collection:

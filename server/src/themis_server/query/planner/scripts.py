@@ -35,14 +35,15 @@ class ScriptBuilder:
     def block(self, script: Script) -> Block:
         """Return a block that evaluates the statements in order, and has the rows of the last one."""
         self._scopes.open()
-        lets = [self._compute(number, let) for number, let in _as_lets(script)]
+        parts = list(_as_lets(script))
+        lets = [self._compute(*part, is_last=part is parts[-1]) for part in parts]
         self._scopes.close()
         rows = lets.pop().value if isinstance(script.statements[-1], Query) else Array(())
         row = self._scopes.new("#row")
         steps: tuple[Step, ...] = (*lets, Unnest(row, rows), Result(row))
         return Block(steps)
 
-    def _compute(self, number: int, let: Let) -> Compute:
+    def _compute(self, number: int, let: Let, *, is_last: bool) -> Compute:
         value = self._resolve(let.value)
         self._collections.end_statement()
         for change in modifications(value):
@@ -52,7 +53,7 @@ class ScriptBuilder:
         variable = self._scopes.declare(let.variable, let.at)
         if not any(isinstance(node, Block) for node in nodes(value)):
             self._constant.definitions.append(Compute(variable, value))
-        return Compute(variable, ScriptStatement(value, number, at=let.at), at=let.at)
+        return Compute(variable, ScriptStatement(value, number, is_last, at=let.at), at=let.at)
 
 
 def _as_lets(script: Script) -> Iterator[tuple[int, Let]]:

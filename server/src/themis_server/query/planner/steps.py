@@ -84,6 +84,7 @@ class ScriptStatement(Node, frozen=True):
 
     value: Node
     number: int
+    is_last: bool
 
 
 class AdaptiveMembership(Node, frozen=True):

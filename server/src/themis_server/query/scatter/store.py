@@ -144,6 +144,7 @@ class ScatterStore:
         self.vector_search, self.fulltext_search = searcher.vector_search, searcher.fulltext_search
         self.term_statistics, self.apply_schema = searcher.term_statistics, base.apply_schema
         self.constraints, self.requirements, self.children = base.constraints, base.requirements, base.children
+        self.replay = base.replay
         self.extend_time_limit, self.swap_record, self.unlock = base.extend_time_limit, base.swap_record, base.unlock
         anew = self.cache.invalidating
         self.write, self.commit, self.last_write = anew(base.write), anew(base.commit), anew(base.last_write)

@@ -6,6 +6,7 @@ streamed         the policy that commits each batch at once, with its `write_log
 retries          why an evaluation is abandoned, and the loop that repeats it
 context          what the evaluations share
 write_set        one record for each written document
+script_cascades  adds the cascades of a script's statement to it
 pending_write    a row on its way into the write set
 missed_searches  makes concurrent UPSERTs insert once
 records          a list that spills

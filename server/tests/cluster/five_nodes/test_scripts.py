@@ -1,0 +1,54 @@
+"""Concurrent transfers by script, through all of five nodes."""
+
+from __future__ import annotations
+
+from concurrent.futures import ThreadPoolExecutor
+from random import Random
+
+import pytest
+
+from server.tests.cluster.harness import Cluster
+from themis import ThemisClient
+
+_ACCOUNTS = "abcd"
+_TRANSFER = """
+LET rest = FIRST(FOR a IN accounts FILTER a._key == @payer UPDATE a WITH {n: a.n - @amount} IN accounts RETURN NEW.n);
+ASSERT(rest >= 0, "insufficient funds");
+UPDATE @payee WITH {n: DOCUMENT(accounts, @payee).n + @amount} IN accounts;
+LET number = LENGTH(ledger);
+INSERT {number, payer: @payer, payee: @payee, amount: @amount, rest} INTO ledger RETURN number"""
+_TOTAL = "LET a = DOCUMENT(accounts, 'a').n; RETURN a + SUM(FOR x IN accounts FILTER x._key != 'a' RETURN x.n)"
+
+
+@pytest.mark.parametrize("placement", [pytest.param("hashed", marks=pytest.mark.core), "colocated"])
+def test_concurrent_transfers_have_a_serial_order(cluster: Cluster, placement: str) -> None:
+    def transfer_through(node) -> list[int]:
+        def run(script, key, **params):
+            body = {"namespace": "bank", "query": script, "params": params}
+            return cluster.ask(node, "POST", "/transactions/script", json=body, headers={"Idempotency-Key": key}).json()
+
+        random, numbers = Random(node.id), []
+        for at in range(6):
+            payer, payee = random.sample(_ACCOUNTS, 2)
+            params = {"payer": payer, "payee": payee, "amount": random.randint(1, 9)}
+            first, again = [run(_TRANSFER, f"{placement}-{node.id}-{at}", **params) for _ in range(2)]
+            assert "results" in first or first.get("error_num") == 1593, first
+            assert again.get("results") == first.get("results")
+            numbers += first.get("results", [])
+            assert run(_TOTAL, "total")["results"] == [40]
+        return numbers
+
+    with ThemisClient([cluster.nodes[0].endpoint], namespace="bank", timeout=120) as db:
+        db.create_namespace("bank", placement=placement)
+        db.create_collection("ledger", "document")
+        db.query("FOR key IN @keys INSERT {_key: key, n: 10} INTO accounts", keys=list(_ACCOUNTS))
+        with ThreadPoolExecutor(len(cluster.nodes)) as pool:
+            acknowledged = sorted([number for some in pool.map(transfer_through, cluster.nodes) for number in some])
+
+        ledger, balances = db.query("FOR l IN ledger SORT l.number RETURN l"), dict.fromkeys(_ACCOUNTS, 10)
+        assert [entry["number"] for entry in ledger] == acknowledged == list(range(len(ledger))) != []
+        for entry in ledger:
+            balances[entry["payer"]] -= entry["amount"]
+            balances[entry["payee"]] += entry["amount"]
+            assert balances[entry["payer"]] == entry["rest"] >= 0
+        assert dict(db.query("FOR a IN accounts RETURN [a._key, a.n]")) == balances
