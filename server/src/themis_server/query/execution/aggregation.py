@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
+from functools import cache
 from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES
@@ -42,7 +43,7 @@ class BatchAggregator:
         self._buffer_at = buffer_at
         self._factories = [AGGREGATES[name] for name in names]
         self._quick = [FAST_PATHS.get(name) for name in names]
-        self._takes_many = [isinstance(make(), BatchAggregate) for make in self._factories]
+        self._takes_many = list(map(_takes_batches, names))
         self._groups = 0
         self.buffer_max = _BUFFER_MIN
         """A group with more buffered rows must be flushed."""
@@ -102,3 +103,9 @@ class BatchAggregator:
         if len(self._factories) == 1:
             return [rows]
         return list(zip(*rows, strict=True)) or [() for _ in self._factories]
+
+
+@cache
+def _takes_batches(name: str) -> bool:
+    """Checking a protocol costs more than aggregating a few rows."""
+    return isinstance(AGGREGATES[name](), BatchAggregate)

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial
+from itertools import starmap
 from typing import Any
 
-from themis_server._generated.urn import uuid_from_bytes
+from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.query.errors import Number
 from themis_server.query.execution.documents import DocumentReader
 from themis_server.query.execution.references import resolve_reference
-from themis_server.query.execution.scan import KeyLookup, as_stored, uuid_of
+from themis_server.query.execution.scan import KeyLookup, as_stored
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
@@ -28,26 +29,32 @@ def document(run: Run, id_or_collection: Any, key: Any = None) -> Any:
     """
     wanted = id_or_collection if key is None else key
     items = wanted if wanted.__class__ is list else [wanted]
-    locations = [
-        resolve_reference(run, item) if key is None else _locate_in(run, id_or_collection, item) for item in items
-    ]
-    found = _load(run, locations)
+    if key is None:
+        found = _load(run, [resolve_reference(run, item) for item in items])
+    else:
+        found = _load_in(run, id_or_collection, items) if id_or_collection.__class__ is str else []
     if wanted.__class__ is list:
         return found
     return found[0] if found else None
 
 
-def _locate_in(run: Run, name: Any, key: Any) -> _Location | None:
+def _load_in(run: Run, name: str, keys: list[Any]) -> list[Any]:
+    """Read documents of one collection; missing ones are omitted."""
+    uuids = [uuid for key in keys if (uuid := _uuid_in(run, name, key)) is not None]
+    if not uuids or (collection := run.store.collection(name)) is None:
+        return []
+    return list(starmap(DocumentReader(collection).whole, shared_lookup(run, collection).pairs(uuids)))
+
+
+def _uuid_in(run: Run, name: str, key: Any) -> bytes | None:
     """Resolve a key, `_id`, URN or document within one collection."""
-    if name.__class__ is not str:
-        return None
-    location = resolve_reference(run, key)
-    if location is not None and (location[0].namespace, location[0].name) == (run.store.namespace, name):
-        return location
+    if key.__class__ is not str or "/" in key or ":" in key:
+        location = resolve_reference(run, key)
+        if location is not None and (location[0].namespace, location[0].name) == (run.store.namespace, name):
+            return location[1]
     # The URN or `_id` of another collection may be a name or a primary key in this one.
-    uuid = uuid_of(canonical_key(key))
-    collection = None if uuid is None else run.store.collection(name)
-    return None if collection is None or uuid is None else (collection, uuid)
+    uuid = canonical_key(key)
+    return uuid_to_bytes(uuid) if uuid.__class__ is str else None
 
 
 def _load(run: Run, locations: list[_Location | None]) -> list[Any]:

@@ -27,7 +27,18 @@ from themis_server.query.planner.steps import (
     Variable,
     Window,
 )
-from themis_server.query.tree import Attribute, Binary, Call, Current, Element, Expansion, Match, Node, Quantified
+from themis_server.query.tree import (
+    Attribute,
+    Binary,
+    Call,
+    Current,
+    Element,
+    Expansion,
+    Index,
+    Match,
+    Node,
+    Quantified,
+)
 from themis_server.query.walk import children, nodes
 
 _VALUE_SIZE_MAX: Final = 256 << 10
@@ -47,6 +58,12 @@ QUADRATIC: Final = frozenset(
 )
 """Those in which it may take more than linear time."""
 _COMPARISONS: Final = frozenset({"==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN", "LIKE", "NOT LIKE"})
+_SCALAR: Final = _COMPARISONS | {"-", "*", "/", "%", "LENGTH", "FLOOR", "CEIL", "ROUND", "ABS"}
+"""The operations whose result is a number or a boolean."""
+_SELECTING: Final = frozenset({"MERGE", "KEEP", "UNSET", "FIRST", "LAST", "NTH", "NOT_NULL"})
+"""The functions that return no more than their arguments hold."""
+_TEXT_COPIES_MAX: Final = 4
+"""For CONCAT. Checking its string takes constant time, and may spare the check of an object around it."""
 
 
 def can_inline(block: Block) -> bool:
@@ -75,7 +92,11 @@ class SizeChecks:
     def _count(self, node: Node) -> int:
         """Return how many copies a value may hold after its check, if it needs one."""
         copies = self._count_unchecked(node)
-        return copies if copies <= _COPIES_MAX else self._check(node)
+        return (
+            copies
+            if copies <= (_TEXT_COPIES_MAX if _operation(node) == "CONCAT" else _COPIES_MAX)
+            else self._check(node)
+        )
 
     def _check(self, node: Node, size_max: int = _VALUE_SIZE_MAX) -> int:
         self.values[id(node)] = min(size_max, self.values.get(id(node), size_max))
@@ -92,8 +113,12 @@ class SizeChecks:
             case Block(steps):
                 counts = [self._count_step(step) for step in steps]
                 return counts[-1] if isinstance(steps[-1], Result) else 0
+            case Index(of, key):
+                self._count(key)
+                return self._count(of)
             case Subplan(block):
-                self._check(node)
+                if isinstance(block.steps[-1], Result):
+                    self._check(node)
                 return self._count(block)  # a FOR takes its rows one by one, unchecked
             case Expansion(of) | Match(of):
                 for child in children(node):
@@ -113,8 +138,11 @@ class SizeChecks:
         if isinstance(node, Call):
             if _operation(node) in QUADRATIC or copies > _COPIES_MAX:
                 self.arguments[id(node)] = _SMALL_SIZE_MAX if _operation(node) in QUADRATIC else _VALUE_SIZE_MAX
-            return 2 * max(copies, 1)  # encodings lengthen their arguments
-        return 0 if _operation(node) in _COMPARISONS else copies
+            if _operation(node) == "DOCUMENT":
+                return 1  # the read budget limits its result
+            if _operation(node) not in _SELECTING:
+                copies = 2 * max(copies, 1)  # encodings lengthen their arguments
+        return 0 if _operation(node) in _SCALAR else copies
 
     def _count_step(self, step: Node) -> int:
         if isinstance(step, GraphSearch):
