@@ -445,6 +445,8 @@ class NodeStore:
 
     def estimate_count(self, collection: Collection) -> int:
         """Count for EXPLAIN."""
+        if collection.id < 0:  # only its transaction has written to it
+            return 0
         return replies.NUMBER.decode(
             self._call(CountEntities(self._channel.next_number(), collection, is_estimate=True))
         )

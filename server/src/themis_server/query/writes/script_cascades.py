@@ -24,7 +24,7 @@ from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.storage import exact_json, values
 from themis_server.storage.writes import Write
 
-_OPTIONS: Final = ModifyOptions(merge_objects=False)
+_OPTIONS: Final = ModifyOptions(keep_null=False)
 
 
 class ScriptCascades:
@@ -93,25 +93,38 @@ class ScriptCascades:
     def _apply(self, pending: PendingCollection) -> None:
         collection = self._collection(pending.name, pending.id)
         removals, updates = RowBuffer(self._run), RowBuffer(self._run)
-        for key, document in self._differences(collection, pending):
-            if document is None:
+        for key, patch in self._differences(collection, pending):
+            if patch is None:
                 removals.append((key,))
             else:
-                updates.append((key, document))
+                updates.append((key, patch))
         writer = Writer(self._run, collection, _OPTIONS, returns_rows=False)
         writer.remove(removals, are_distinct=True)
         writer.update(updates, are_distinct=True, replaces=False)
 
     def _differences(self, collection: Collection, pending: PendingCollection) -> Iterator[tuple[str, Any]]:
-        """Yield the key and the replayed state of each document that the script still sees in another."""
+        """Yield the key of each document that a cascade has yet to reach, with its patch; None removes it."""
         current = self._run.store.fetch(collection, list(pending.images))
         for (uuid, image), stored in zip(pending.images.items(), current, strict=True):
-            if stored is not None and (document := _document(image)) != _document(stored):
-                yield uuid_from_bytes(uuid), document
+            if stored is None:
+                continue
+            if image is None:
+                yield uuid_from_bytes(uuid), None
+            elif patch := _merge_patch(_document(stored), _document(image)):
+                yield uuid_from_bytes(uuid), patch
 
 
-def _document(stored: bytes | None) -> Any:
-    return None if stored is None else exact_json.decode_object(values.document_of(stored))
+def _merge_patch(old: dict[str, Any], new: dict[str, Any]) -> dict[str, Any]:
+    """Return the JSON Merge Patch between two objects."""
+    patch: dict[str, Any] = dict.fromkeys(old.keys() - new.keys())
+    for name, value in new.items():
+        if value != (before := old.get(name)):
+            patch[name] = _merge_patch(before, value) if isinstance(before, dict) and isinstance(value, dict) else value
+    return patch
+
+
+def _document(stored: bytes) -> Any:
+    return exact_json.decode_object(values.document_of(stored))
 
 
 def _orphan(child: str, members: dict[str, Any]) -> RefusedWriteError:
