@@ -240,6 +240,25 @@ def test_a_query_still_has_one_statement_after_its_text_ran_as_a_script(db):
         db.with_options(atomic=True).query(text)
 
 
+def test_a_read_only_script_sees_one_state_of_several_namespaces(db):
+    tenant = db.with_options(namespace=name())
+    tenant.create_namespace(tenant.namespace, placement="colocated")
+    add_items(tenant)
+    (other,) = db.query("RETURN URN('items/k0')")
+
+    def increment_both(tx):
+        n = tx.get("document", "items", "k0")["n"]
+        for client in (db, tenant):
+            tx.put("document", "items", "k0", {"n": n + 1}, namespace=client.namespace)
+
+    script = "LET own = DOCUMENT(items, 'k0').n; RETURN own == DOCUMENT(@other).n"
+    with ThreadPoolExecutor(1) as pool:
+        for _ in range(15):
+            writing = pool.submit(db.run_transaction, increment_both)
+            assert tenant.run_script(script, other=other) == [True]
+            writing.result()
+
+
 def test_a_script_can_be_profiled(db):
     rows = db.with_options(profile=True).run_script("REMOVE 'k0' IN items; FOR i IN items FILTER i.n < 2 RETURN i.n")
     assert rows == [1]

@@ -18,10 +18,12 @@ _WRITES: Final = frozenset({"INSERT", "UPDATE", "REPLACE", "REMOVE", "UPSERT"})
 _known: Final = LruCache[str, bool](512)
 
 
-def serializable(request: QueryRequest) -> QueryRequest:
+def serializable(request: QueryRequest, gateway: Gateway) -> QueryRequest:
     """Return the request to run for an atomic one. A read that asks for weaker consistency keeps it."""
     if _writes(request.text):
         return replace(request, validates_reads=True)
+    if request.is_script and _sees_one_state(request, gateway):
+        return replace(request, idempotency_key=None)  # it gets a snapshot only if it needs a worker
     return replace(request, consistency=Consistency(Level.SNAPSHOT)) if is_strong(request.consistency) else request
 
 
@@ -31,10 +33,14 @@ def with_snapshot_default(request: QueryRequest, gateway: Gateway) -> QueryReque
         return request
     if not gateway.access.allows(request.principal, "reader", request.namespace):
         return request  # it must fail as if the namespace did not exist
-    # In these a strong query sees one state too, and costs less.
-    if request.namespace in gateway.placement.slots or len(gateway.routing.topology.current.nodes) == 1:
+    if _sees_one_state(request, gateway):
         return request
     return request if _writes(request.text) else replace(request, consistency=Consistency(Level.SNAPSHOT))
+
+
+def _sees_one_state(request: QueryRequest, gateway: Gateway) -> bool:
+    """Whether a strong query does so without a snapshot, at less cost."""
+    return request.namespace in gateway.placement.slots or len(gateway.routing.topology.current.nodes) == 1
 
 
 def _writes(text: str) -> bool:

@@ -192,7 +192,7 @@ class QueryManager:
             raise shutting_down()
         is_atomic = request.atomic and not (request.explain or request.fragment_shards)
         if is_atomic and self._data.gateway.router.has(Feature.TRANSACTION_QUERIES):
-            request = serializable(request)
+            request = serializable(request, self._data.gateway)
         if request.namespace in self._snapshot_namespaces:
             request = with_snapshot_default(request, self._data.gateway)
         reads, history, cached = self._reads(request), self._inline.history(request), None
@@ -221,7 +221,7 @@ class QueryManager:
         """Return a detached query, which the caller must start or stop; raises `ThemisServerError`."""
         if self.is_closing:
             raise shutting_down()
-        request = serializable(request) if request.atomic else request
+        request = serializable(request, self._data.gateway) if request.atomic else request
         if request.namespace in self._snapshot_namespaces:
             request = with_snapshot_default(request, self._data.gateway)
         token = secrets.token_hex(_TOKEN_BYTES)
@@ -255,7 +255,7 @@ class QueryManager:
         if self.is_closing:
             raise shutting_down()
         token = secrets.token_hex(_TOKEN_BYTES)
-        if request.is_snapshot and request.consistency.snapshot is None:
+        if request.is_read_only_script or (request.is_snapshot and request.consistency.snapshot is None):
             return await self._run_in_snapshot(request, token, reads.trace.completed)
         if request.idempotency_key is not None:  # a cached result would skip the check of its earlier use
             query, batch = await self._first_batch(request, token, reads, spent_s)
@@ -294,9 +294,9 @@ class QueryManager:
     async def _run_in_snapshot(self, request: QueryRequest, token: str, rounds: int) -> FirstResponse:
         query = await self._start_in_snapshot(request, token)
         query.data.reads.trace.complete(rounds)
-        return FirstResponse(
-            (await self._await_first(query)).body, await self._session_of(query), namespaces=query.data.namespaces
-        )
+        batch = await self._await_first(query)
+        self._inline.register(request, query.complete_result)
+        return FirstResponse(batch.body, await self._session_of(query), namespaces=query.data.namespaces)
 
     async def _start_in_snapshot(self, request: QueryRequest, token: str) -> RunningQuery:
         """Register a query on a new snapshot. It cannot write, so an idempotency key has nothing to protect."""

@@ -81,6 +81,11 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
         return not (self.validates_reads or self.fragment_shards or self.consistency.snapshot)
 
     @property
+    def is_read_only_script(self) -> bool:
+        """Whether it is a script that no commit validates. It needs one inline view, or else a snapshot."""
+        return self.is_script and not self.validates_reads
+
+    @property
     def is_snapshot(self) -> bool:
         """Whether it reads from a snapshot of all shards."""
         return self.consistency.level == Level.SNAPSHOT

@@ -257,7 +257,7 @@ class BlockWriter:
     def may_end_early(self) -> bool:
         """Whether a LIMIT, here or in an enclosing block, may stop the current loop before its last row."""
         for step in self.later_steps():
-            if isinstance(step, Limit | Sort | Collect):
+            if isinstance(step, Limit | Sort | Collect | Modify):
                 return isinstance(step, Limit) or bool(self.demands or self.sort_buffer or self._incremental_sort)
         return self.repeats or not self._is_output
 

@@ -316,7 +316,10 @@ class ExpressionWriter:
             known = self.bindings[of.id].attribute(name)
             if known is not None:
                 return known
-        return f"attribute({self.value(of)}, {name!r})"
+        value = self.value(of)
+        if isinstance(of, Variable | Current) and value.isidentifier():
+            return f"({value}.get({name!r}) if {value}.__class__ is dict else None)"
+        return f"attribute({value}, {name!r})"
 
     def _array(self, items: tuple[Node, ...], value: Callable[[Node], str]) -> str:
         if any(isinstance(item, Spread) for item in items):
