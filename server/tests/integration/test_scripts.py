@@ -218,6 +218,15 @@ def test_a_new_revision_can_be_returned_but_not_computed_with(db):
         db.run_script(script + "MD5(found[0]._rev)")
 
 
+def test_a_new_revision_can_be_stored_in_another_collection(db):
+    script = """
+        LET after = FIRST(UPDATE 'k1' WITH {n: @n} IN items RETURN NEW);
+        INSERT {_key: TO_STRING(@n), after} INTO audit"""
+    for n in range(4):  # the later ones run inline
+        db.run_script(script, n=n)
+        assert db.query("RETURN DOCUMENT(audit, @key).after", key=str(n)) == db.query("RETURN DOCUMENT(items, 'k1')")
+
+
 def test_a_write_may_not_depend_on_a_misordered_string_of_an_earlier_statement(db):
     db.query("UPDATE 'k1' WITH {n: '1.00'} IN items")
     with pytest.raises(QueryError) as failed:

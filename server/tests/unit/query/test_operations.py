@@ -221,3 +221,11 @@ def test_edge_endpoints_compare_equal_in_any_spelling() -> None:
     assert rows(joined, store) == [["Alice", 3]]
     assert rows("FOR k IN knows FILTER k._from == null RETURN 1", store) == []
     assert rows("FOR k IN knows FILTER k._key == '2' RETURN DOCUMENT(k._from).name", store) == ["Alice"]
+
+
+def test_a_compiled_concatenation_casts_its_arguments_like_the_function() -> None:
+    values = [None, True, -7, 1 << 63, 2.0, 0.5, 1e21, "%s", [1, "a"], {"a": None}]
+    parts = "'100%', v, '%s', FIRST([CONCAT('', v)][* RETURN CONCAT(CURRENT, '')]), 1"
+    compiled = rows(f"FOR v IN @values RETURN CONCAT({parts})", values=values)
+    assert compiled == rows(f"FOR v IN @values RETURN CONCAT([{parts}])", values=values)
+    assert compiled[:3] == ["100%%s1", "100%true%strue1", "100%-7%s-71"]

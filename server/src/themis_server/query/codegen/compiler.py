@@ -56,6 +56,7 @@ from themis_server.query.scatter import read_ahead
 from themis_server.query.scatter.pushdown import plan_pushdowns
 from themis_server.query.store import Collection
 from themis_server.query.values import arrays, casts, order, timestamps
+from themis_server.query.values.strings import checked_concatenation
 from themis_server.query.writes.script_cascades import ScriptCascades
 
 Program = Callable[[Run, Mapping[str, Any]], Iterator[Any]]
@@ -123,6 +124,8 @@ _BUILTINS: Final[dict[str, Any]] = {
     "PLAIN": arrays.PLAIN,
     "TIMESTAMP_LENGTHS": timestamps.TIMESTAMP_LENGTHS,
     "MIXED_LENGTHS": timestamps.MIXED_LENGTHS,
+    "checked_concatenation": checked_concatenation,
+    "FORMATTED": frozenset({int, str}),
     "ORDERED": frozenset({int, float, str}),
     "NUMBERS": frozenset({int, float}),
     "BELOW_NUMBERS": frozenset({NoneType, bool}),

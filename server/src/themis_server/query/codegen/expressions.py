@@ -63,6 +63,8 @@ if TYPE_CHECKING:
     from themis_server.query.scatter.pushdown import Pushdown
 
 _BOOLS: Final = frozenset({"==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN", "LIKE", "NOT LIKE", "=~", "!~"})
+_FORMATTED_MAX: Final = 8
+"""With more arguments, CONCAT may have to check their lengths first."""
 _DEPTH_MAX: Final = 30
 """Deeper expressions are moved into functions, because Python limits the nesting of parentheses."""
 
@@ -234,6 +236,8 @@ class ExpressionWriter:
                 return self.computed[id(node)]
             case Call("CANONICAL", (operand, FormLiteral())) | Call("REFERENCE", (operand,)) if _is_given(operand):
                 return self._call_once(node)
+            case Call("CONCAT", parts) if 1 < len(parts) <= _FORMATTED_MAX and not self._checks_arguments(node):
+                return self._concatenation(parts)
             case Call():
                 return self._call(node)
             case Spellings(given, is_list, reference):
@@ -297,6 +301,20 @@ class ExpressionWriter:
                     return f"{self.constant(uuid_from_bytes)}({document.uuid})"
         self.constants[f"f_{node.name}"] = FUNCTIONS[node.name].call
         return f"f_{node.name}(run, {self._arguments(node, [self.value(argument) for argument in node.arguments])})"
+
+    def _checks_arguments(self, call: Call) -> bool:
+        return self._checks is not None and id(call) in self._checks.arguments
+
+    def _concatenation(self, parts: tuple[Node, ...]) -> str:
+        """Generate one format operation. Python writes strings and integers as AQL does."""
+        template = values = ""
+        for part in parts:
+            if isinstance(part, Literal) and isinstance(part.value, str):
+                template += part.value.replace("%", "%%")
+            else:
+                name, template = self.name("t"), template + "%s"
+                values += f"{name} if ({name} := {self.value(part)}).__class__ in FORMATTED else to_string({name}), "
+        return f"checked_concatenation({template!r} % ({values}))"
 
     def _call_once(self, node: Call) -> str:
         depth, self._depth = self._depth, 0  # an operand that is moved into a function would not be in scope

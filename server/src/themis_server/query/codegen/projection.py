@@ -21,7 +21,17 @@ from typing import Final, NamedTuple
 
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
 from themis_server.query.planner.analysis import defined_variables, hop_conditions
-from themis_server.query.planner.steps import Block, GraphSearch, PathSearch, Result, Step, Subplan, Traversal, Variable
+from themis_server.query.planner.steps import (
+    Block,
+    GraphSearch,
+    PathSearch,
+    Result,
+    ScriptStatement,
+    Step,
+    Subplan,
+    Traversal,
+    Variable,
+)
 from themis_server.query.tree import Array, Attribute, Call, Member, Node, Object
 from themis_server.query.walk import children
 
@@ -89,6 +99,8 @@ def variable_uses(node: Node, *, is_output: bool = False) -> Iterator[Use]:
             yield from variable_uses(value, is_output=True)
         case Call():
             yield from _call_uses(node, is_output=is_output)
+        case ScriptStatement(Subplan(block), is_last=True):
+            yield from variable_uses(block, is_output=True)
         case Subplan(block):
             yield from variable_uses(block, is_output=is_output)
         case Block(steps):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from themis_server.query.codegen.function import FunctionBuilder
-from themis_server.query.planner.steps import ScriptStatement
+from themis_server.query.planner.steps import ScriptStatement, Subplan
 from themis_server.query.planner.write_analysis import modifications
 
 if TYPE_CHECKING:
@@ -21,7 +21,10 @@ def emit_statement(write: ExpressionWriter, statement: ScriptStatement) -> str:
     for change in changes:
         if change.options.ignore_errors:
             function.line(f"refuse_ignored_constraints(run, {write.constant(change.collection)}, {change.at})")
-    function.line(f"return {write.value(statement.value)}")
+    if statement.is_last and isinstance(statement.value, Subplan):
+        function.line(f"return [*{write.rows(statement.value, is_output=True)}]")
+    else:
+        function.line(f"return {write.value(statement.value)}")
     write.program, write.function = outer
     write.function.functions.append(function)
     evaluate = function.name

@@ -36,6 +36,13 @@ def join_checked(function: str, separator: str, texts: Sequence[str]) -> str:
     return result
 
 
+def checked_concatenation(text: str) -> str:
+    """Return the result of a CONCAT of a few strings; raises `QueryError` if it is too long."""
+    if len(text) > CHARACTERS_MAX:
+        check_length("CONCAT", len(text))
+    return text
+
+
 def replace_checked(function: str, text: str, search: str, replacement: str, limit: int | None = None) -> str:
     """Replace at most `limit` occurrences of a string; raises `QueryError` if the result is too long."""
     occurrences = len(text) // len(search)

@@ -88,6 +88,8 @@ class AtomicWrites(BufferedWrites):
             self.writes[number] = _net(self.writes[number], record)
             if not pending.is_update:
                 self._updates.discard(number)
+            elif self.is_observed:  # it has had its defaults, so a reference that is now missing was cleared
+                self._updates.add(number)
         self._submitted[number] = pending.record.document
         self._room_bytes -= len(record.document)
         if self._room_bytes < 0:
