@@ -158,7 +158,7 @@ def test_a_full_namespace_takes_no_write(tenants: Tenants, root: Caller, operati
     larger = {"text": "x" * 200}
     with ExitStack() as cleanup:
         request = Stage(tenants, root, cleanup).request(operation_id)
-        if operation_id == "queryAql":
+        if operation_id in ("queryAql", "runScript"):
             request = Request({"namespace": "shop", "query": "FOR i IN 1..50 INSERT {} INTO docs"})
         elif operation_id in ("putEntity", "putByKey"):  # they replace a document
             request = replace(request, body=larger)
