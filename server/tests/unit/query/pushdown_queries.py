@@ -234,6 +234,7 @@ def page(random: Random) -> str:
     """Return the first rows of an order that places nulls, or of a window."""
     pick = random.choice
     where = pick(["", "", "FILTER t.team == 1", "FILTER t.team IN [1, 2]", "FILTER t.at < 3", "FILTER t.open"])
+    where += pick(["", " FOR u IN users FILTER u._key == t.owner"])
     order = f"t.at {pick(['', 'DESC'])} {pick(['', ', t.owner'])}"
     limit = f"LIMIT {pick([0, 0, 12, 130])}, {pick([1, 9])}"
     if random.random() < 0.6:

@@ -6,14 +6,12 @@ derives the same plan from the query text, so only the statement is sent to it.
 
 from __future__ import annotations
 
-from itertools import takewhile
 from typing import Literal as OneOf
 
 import msgspec
 
 from themis_server.query.codegen.projection import Projection, projections_of, variable_uses
-from themis_server.query.optimizer.index_ranges import candidate_ranges, route_of, union_route_of
-from themis_server.query.planner.analysis import conjuncts, defined_variables, is_pure
+from themis_server.query.planner.analysis import defined_variables, is_pure
 from themis_server.query.planner.steps import (
     AggregateCall,
     Block,
@@ -32,7 +30,6 @@ from themis_server.query.planner.steps import (
     Step,
     Subplan,
     Variable,
-    Window,
 )
 from themis_server.query.planner.variables import VariableAllocator
 from themis_server.query.tree import Array, Attribute, Node
@@ -117,20 +114,6 @@ def has_same_exchange(block: Block, other: Block, *, is_fragment: bool) -> bool:
         return False
     mine, theirs = fragment_of(block).steps, (other if is_fragment else fragment_of(other)).steps
     return mine[1:] == theirs[1:] and defined_variables(mine[0]) == defined_variables(theirs[0])
-
-
-def may_limit_fragment(steps: tuple[Step, ...]) -> bool:
-    """Whether a plan is split in the same place if its first scan stops early for its first SORT or WINDOW.
-
-    A rule that release 0.5 lacks must not move that place, because nodes of both releases run the same fragment.
-    """
-    if not isinstance(scan := steps[0], Scan):
-        return True
-    local = list(takewhile(lambda step: isinstance(step, Filter | Compute) and _is_local(step), steps[1:]))
-    conditions = [one for step in local if isinstance(step, Filter) for one in conjuncts(step.condition)]
-    if any(union_route_of(scan, one) and not route_of(scan, one) for one in candidate_ranges(scan, conditions)):
-        return False
-    return isinstance(consumer := steps[1 + len(local)], Sort | Window) and _is_local(consumer)
 
 
 def _is_local(step: Step) -> bool:

@@ -7,14 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
-from itertools import dropwhile
 from operator import eq
 from typing import Final
 
 from msgspec.structs import replace
 
 from themis_server.query.optimizer.aggregate_splitting import counting, split_aggregates, split_full_count
-from themis_server.query.optimizer.fragmentation import may_limit_fragment
 from themis_server.query.optimizer.index_fields import field_of
 from themis_server.query.optimizer.predicates import NULL, binary, call
 from themis_server.query.optimizer.scans import Steps
@@ -85,9 +83,9 @@ class _Rewriter:
         self._naturals = naturals
         self._variables = variables
 
-    def block(self, block: Block, *, is_nested: bool = False) -> Block:
+    def block(self, block: Block) -> Block:
         """Rewrite from the outside in, so that a limit passes through several levels."""
-        steps = _with_limited_windows(block.steps, is_nested=is_nested)
+        steps = _with_limited_windows(block.steps)
         found = [(at, subquery) for at, step in enumerate(steps) for subquery in _subqueries(step)]
         for at, subquery in reversed(found[:_SUBQUERIES_MAX]):
             steps = (*steps[:at], *self._narrow(subquery, steps[at:]))
@@ -98,7 +96,7 @@ class _Rewriter:
         match node:
             case AggregateCall(_, "COUNT" | "LENGTH", Node() as value) if is_infallible(value):
                 return replace(node, value=None)  # it counts rows, whatever its argument
-        return self.block(node, is_nested=True) if isinstance(node, Block) else map_children(node, self._nested)
+        return self.block(node) if isinstance(node, Block) else map_children(node, self._nested)
 
     def _narrow(self, subquery: Subplan, steps: Steps) -> Steps:
         """Rewrite a subquery of the first step, given all steps that may use it."""
@@ -181,7 +179,7 @@ class _Rewriter:
         return (*body, result)
 
 
-def _with_limited_windows(steps: Steps, *, is_nested: bool) -> Steps:
+def _with_limited_windows(steps: Steps) -> Steps:
     """The first rows of a WINDOW over row counts need only as many of its input, and those that their frames reach."""
     for at in reversed(range(1, len(steps))):
         window = steps[at]
@@ -192,16 +190,9 @@ def _with_limited_windows(steps: Steps, *, is_nested: bool) -> Steps:
             case Limit(offset, int(count), False) if all(map(only_reads, steps[:end])):
                 # With a limit, a sort by a function may become an approximate search.
                 keys = [key.value for step in steps[:at] if isinstance(step, Sort) for key in step.keys]
-                if all(map(is_infallible, keys)) and (is_nested or _may_limit_outermost(steps, at)):
+                if all(map(is_infallible, keys)):
                     steps = (*steps[:at], Limit(offset=0, count=offset + count + window.following), *steps[at:])
     return steps
-
-
-def _may_limit_outermost(steps: Steps, at: int) -> bool:
-    """Only a limit that directly follows the first sort of a scan stays within its fragment."""
-    between = list(dropwhile(lambda step: isinstance(step, Filter | Compute), steps[1:at]))
-    is_direct = all(isinstance(step, Window | Compute) for step in between[1:])
-    return not isinstance(steps[0], Scan) or (is_direct and may_limit_fragment(steps))
 
 
 def _subqueries(node: Node) -> Iterator[Subplan]:

@@ -12,7 +12,6 @@ from themis_server.indexes.secondary.entries import Ties
 from themis_server.indexes.secondary.routes import route_rank
 from themis_server.query.execution.offset_seek import OFFSET_MIN
 from themis_server.query.optimizer.constraints import scan_conditions
-from themis_server.query.optimizer.fragmentation import may_limit_fragment
 from themis_server.query.optimizer.index_orderings import (
     fields_of,
     null_placement,
@@ -84,8 +83,6 @@ def select_ordered_index(steps: Steps, is_nested: bool) -> Steps:
         if required is None:
             continue
         places_nulls = null_placement(step, required) is not None
-        if places_nulls and not (at or is_nested or (tried is steps and may_limit_fragment(steps))):
-            continue
         if (found := ordered_range(step, scan_conditions(steps, at), required)) is not None:
             if found.ordering is not None and not places_nulls and (offset := _skippable(tried, at, step, found)):
                 found = replace(found, ordering=replace(found.ordering, offset=offset), alternatives=())

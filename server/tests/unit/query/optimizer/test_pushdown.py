@@ -132,6 +132,7 @@ def _explain(text, store):
         (f"FOR x IN UNION({TIMES}, {TEAMS}) FILTER x.n == 7 RETURN x", 6, 6),
         (f"LET a = {TIMES} LET b = {TEAMS} FOR x IN UNION_DISTINCT(a, b) FILTER x.n == @two RETURN x", 1, 6),
         ("FOR t IN tasks SORT t.due == null, t.due LIMIT 10 RETURN t", 10, 10),
+        ("FOR t IN tasks FOR u IN users FILTER u._key == t.owner SORT t.due == null, t.due LIMIT 10 RETURN u", 10, 40),
         ("FOR t IN tasks SORT t.due != null, t.due DESC LIMIT 10 RETURN t", 10, 10),
         ("FOR t IN tasks SORT t.at WINDOW {following: 2} AGGREGATE s = SUM(t.at) LIMIT 10 RETURN s", 10, 12),
     ],
