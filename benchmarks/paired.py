@@ -1,6 +1,6 @@
 """`python -m benchmarks.paired`: the server's CPU time per request, relative to the previous release.
 
-Both clusters run side by side, and get the same requests in alternating rounds.
+Both clusters run side by side, and get the same requests in alternating rounds. Their idle CPU time is subtracted.
 """
 
 from __future__ import annotations
@@ -11,9 +11,12 @@ import re
 import statistics
 import sys
 import tempfile
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import replace
+import time
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
+from random import Random
 from typing import Final, NamedTuple
 
 from benchmarks import clusters, process, report, rounds, servers
@@ -21,16 +24,17 @@ from benchmarks.application import data
 from benchmarks.application.clients import ThemisConnection
 from benchmarks.application.requests import REQUESTS, Request
 from benchmarks.application.shapes import ALL_REQUESTS
-from benchmarks.bench import Bench
 from benchmarks.clusters import Cluster
 from benchmarks.figures import number, paired_ratio
-from benchmarks.scenarios import application, tpcc
+from benchmarks.rounds import Effort
+from benchmarks.scenarios import tpcc
 from benchmarks.tpcc.data import Scale, generate
 from benchmarks.tpcc.themisdb import ThemisSystem
 from benchmarks.tpcc.transactions import Form
 from tools import previous, tree
 
 _TPCC: Final = "TPC-C"
+_IDLE_S: Final = 1.0
 _MS: Final = 1000
 
 
@@ -41,15 +45,40 @@ class Load(NamedTuple):
     requests: Sequence[Request]
     orders: int
     clients: int
+    repeats: int
+    """Of a request by each client in one round; a third as many on several nodes, where they cost more."""
     scale: Scale
     transactions: int
     """In one round. Each hundred has the exact mix."""
 
+    @property
+    def effort(self) -> Effort:
+        """The rounds, which end by count and not by time."""
+        return Effort(self.rounds, round_s=0, warm_up_s=0)
 
-_SHORT: Final = Load(3, REQUESTS, 4000, 5, tpcc.QUICK_SCALE, 100)
-_LONG: Final = Load(7, ALL_REQUESTS, 20_000, 16, tpcc.SCALE, 500)
+
+_SHORT: Final = Load(3, REQUESTS, 4000, 10, 18, tpcc.QUICK_SCALE, 200)
+_LONG: Final = Load(7, ALL_REQUESTS, 20_000, 16, 36, tpcc.SCALE, 500)
 
 Row = tuple[str, ...]
+
+
+class Meter:
+    """Measures a cluster that is idle now."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        self._pids = cluster.pids
+        self._idle_cores = process.idle_cores(self._pids, _IDLE_S)
+
+    def contender(self, send: Callable[[int], object], count: int) -> Callable[[float, int], float]:
+        """Return what measures the CPU-ms per request of `send`, which takes a seed and sends `count` requests."""
+
+        def measure(_duration_s: float, seed: int) -> float:
+            clock, began_s = process.CpuClock(self._pids), time.monotonic()
+            send(seed)
+            return _MS * (clock.elapsed_s() - self._idle_cores * (time.monotonic() - began_s)) / count
+
+        return measure
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -69,52 +98,72 @@ def main(arguments: Sequence[str]) -> int:
     release = previous.prepare()
     for count in options.nodes:
         with tempfile.TemporaryDirectory(prefix="paired-", dir=tree.CACHE) as folder, contextlib.ExitStack() as stack:
-            bench = Bench(replace(rounds.QUICK, rounds=load.rounds), Path(folder), Path(folder), load.orders, 0)
             # Among so few documents, the result cache would answer the costly requests.
-            both = {
-                name: stack.enter_context(
-                    clusters.running(bench.scratch / name, count, program=program, query__remembered_bytes_max="0")
+            both = [
+                stack.enter_context(
+                    clusters.running(Path(folder, name), count, program=program, query__remembered_bytes_max="0")
                 )
                 for name, program in (("now", ""), (release.version, str(release.program)))
-            }
-            head = (f"CPU-ms, nodes: {count}", *both, "ratio", "range")
+            ]
+            head = (f"CPU-ms, nodes: {count}", "now", release.version, "ratio", "range")
             if requests:
-                print(report.table(head, list(_application(bench, load, both))), end="\n\n", flush=True)
+                print(report.table(head, list(_application(Path(folder), load, both))), end="\n\n", flush=True)
             if has_tpcc:
-                print(report.table(head, list(_transactions(bench, load, both))), end="\n\n", flush=True)
+                print(report.table(head, list(_transactions(load, both))), end="\n\n", flush=True)
     return 0
 
 
-def _application(bench: Bench, load: Load, both: Mapping[str, Cluster]) -> Iterator[Row]:
-    sizes, systems = data.Sizes(load.orders), []
-    tables = data.write_files(bench.scratch, sizes)
-    with contextlib.ExitStack() as stack:
-        for name, cluster in both.items():
-            data.load_themis(cluster.port, tables)
-            ports = [cluster.nodes[at % len(cluster.nodes)].client_port for at in range(load.clients)]
-            connections = [stack.enter_context(contextlib.closing(ThemisConnection(port))) for port in ports]
-            systems.append(application.System(name, connections, cluster.pids))
-        reads_first = sorted(load.requests, key=lambda request: not request.written_before)
-        costs = application.compare(bench, sizes, reads_first, *systems, is_concurrent=True)
-    yield from (_row(name, cost.our_ms, cost.their_ms) for name, cost in costs.items())
-    yield "geometric mean", "", "", number(statistics.geometric_mean(cost.ratio for cost in costs.values())), ""
+def _application(folder: Path, load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
+    sizes, count = data.Sizes(load.orders), len(both[0].nodes)
+    repeats = load.repeats if count == 1 else load.repeats // 3
+    tables = data.write_files(folder, sizes)
+    for cluster in both:
+        data.load_themis(cluster.port, tables)
+    meters, ratios = list(map(Meter, both)), []
+    with contextlib.ExitStack() as stack, ThreadPoolExecutor(load.clients) as threads:
+
+        def connect(cluster: Cluster) -> list[ThemisConnection]:
+            ports = [cluster.nodes[at % count].client_port for at in range(load.clients)]
+            return [stack.enter_context(contextlib.closing(ThemisConnection(port))) for port in ports]
+
+        def send(request: Request, connections: Sequence[ThemisConnection], answers: list[object], seed: int) -> None:
+            def client(at: int) -> list[object]:
+                chance = Random(f"{request.name} {seed} {at}")
+                drawn = [request.draw(sizes, chance) for _ in range(repeats)]
+                return [request.comparable(connections[at].run(request, params)) for params in drawn]
+
+            answers.extend(threads.map(client, range(load.clients)))
+
+        pools = list(map(connect, both))
+        # Reads come first: concurrent writes leave different data in each cluster.
+        for request in sorted(load.requests, key=lambda request: not request.written_before):
+            answers: list[list[object]] = [[], []]
+            contenders = [
+                meter.contender(partial(send, request, pool, received), load.clients * repeats)
+                for meter, pool, received in zip(meters, pools, answers, strict=True)
+            ]
+            our_ms, their_ms = rounds.alternate(load.effort, contenders)
+            if request.written_before and answers[0] != answers[1]:
+                raise servers.ServerError(f"{request.name}: the releases answer differently")
+            ratios.append(paired_ratio(our_ms, their_ms))
+            yield _row(request.name, our_ms, their_ms)
+    yield "geometric mean", "", "", number(statistics.geometric_mean(ratios)), ""
 
 
-def _transactions(bench: Bench, load: Load, both: Mapping[str, Cluster]) -> Iterator[Row]:
+def _transactions(load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
     """Compare both forms with the release's interactive transactions."""
-    ours, theirs = systems = [
-        ThemisSystem(one.nodes[0].endpoint, one.pids, "colocated", load.scale, tpcc.CLIENTS) for one in both.values()
+    ours, theirs = [
+        ThemisSystem(one.nodes[0].endpoint, one.pids, "colocated", load.scale, tpcc.CLIENTS) for one in both
     ]
-    bench.say(_TPCC)
-    for system in systems:
-        system.load(generate(load.scale))
-    process.wait_until_quiet(*[pid for cluster in both.values() for pid in cluster.pids])
-
-    def contender(system: ThemisSystem, form: Form) -> Callable[[float, int], float]:
-        return lambda _duration_s, seed: _MS * system.cpu_s_each(form, load.transactions, seed)
-
-    contenders = [contender(theirs, Form.INTERACTIVE), *(contender(ours, form) for form in Form)]
-    their_ms, *taken = rounds.alternate(bench.effort, contenders)
+    tables, count = generate(load.scale), load.transactions
+    ours.load(tables)
+    theirs.load(tables)
+    our_meter, their_meter = map(Meter, both)
+    contenders = [
+        their_meter.contender(partial(theirs.run, Form.INTERACTIVE, count), count),
+        *(our_meter.contender(partial(ours.run, form, count), count) for form in Form),
+    ]
+    their_ms, *taken = rounds.alternate(load.effort, contenders)
     if violations := ours.violations():
         raise servers.ServerError(f"the data is inconsistent: {'; '.join(violations)}")
     for form, our_ms in zip(Form, taken, strict=True):

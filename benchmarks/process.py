@@ -109,6 +109,17 @@ def wait_until_quiet(*roots: int, timeout_s: float = 5.0) -> None:
         before_s = now_s
 
 
+def idle_cores(roots: Sequence[int], sample_s: float) -> float:
+    """Return how many cores some process trees use without a load."""
+    wait_until_quiet(*roots, timeout_s=60)
+    samples = []
+    for _ in range(3):
+        clock, began_s = CpuClock(roots), time.monotonic()
+        time.sleep(sample_s)
+        samples.append(clock.elapsed_s() / (time.monotonic() - began_s))
+    return min(samples)  # late compactions and worker starts are not idle cost
+
+
 def _stats(proc: Path) -> list[Stat]:
     texts = (_read(entry / "stat") for entry in proc.iterdir() if entry.name.isdecimal())
     return [parse_stat(text) for text in texts if text]

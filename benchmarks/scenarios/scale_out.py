@@ -128,7 +128,7 @@ def measure_cluster(bench: Bench, count: int, chosen: Sequence[Workload]) -> dic
             bench.say(f"{_nodes(count)}: loading the data ({layout.name})")
             layouts.load(clients[0], cluster.port, layout, bench.scratch)
         cluster.wait_balanced()
-        idle_cores = _idle_cores(cluster.pids)
+        idle_cores = process.idle_cores(cluster.pids, _IDLE_S)
         results = {}
         for workload in chosen:
             seeds = range(_WARM_UP_ROUNDS + _ROUNDS)
@@ -138,16 +138,6 @@ def measure_cluster(bench: Bench, count: int, chosen: Sequence[Workload]) -> dic
             bench.say(f"{series.name}: {number(series.median)} CPU-ms")
             results[workload.name] = Measurement(series, answers[-1])
         return results
-
-
-def _idle_cores(pids: Sequence[int]) -> float:
-    process.wait_until_quiet(*pids, timeout_s=60)
-    samples = []
-    for _ in range(3):
-        clock = process.CpuClock(pids)
-        time.sleep(_IDLE_S)
-        samples.append(clock.elapsed_s() / _IDLE_S)
-    return min(samples)  # late compactions and worker starts are not idle cost
 
 
 def _round(

@@ -69,11 +69,9 @@ class ThemisSystem:
         retries = self.attempts.total() - attempts - count
         return Tally(count, retries, max(busy_s), sum(busy_s) / count * 1000, clock.elapsed_s())
 
-    def cpu_s_each(self, form: Form, count: int, seed: int) -> float:
-        """Run a number of transactions, and return the mean CPU time of the servers."""
-        clock = process.CpuClock(self._pids)
+    def run(self, form: Form, count: int, seed: int) -> None:
+        """Run a number of transactions."""
         asyncio.run(self._run_clients(form, itertools.islice(self._deck, count), seed))
-        return clock.elapsed_s() / count
 
     def violations(self) -> list[str]:
         """Return the consistency conditions that do not hold, and any difference from the acknowledged commits."""
