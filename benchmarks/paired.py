@@ -46,19 +46,25 @@ class Load(NamedTuple):
     orders: int
     clients: int
     repeats: int
-    """Of a request by each client in one round; a third as many on several nodes, where they cost more."""
+    """Of a request by each client in one round."""
     scale: Scale
     transactions: int
-    """In one round. Each hundred has the exact mix."""
+    """In one round, or half as many on several nodes. Each hundred has the exact mix."""
 
     @property
     def effort(self) -> Effort:
         """The rounds, which end by count and not by time."""
         return Effort(self.rounds, round_s=0, warm_up_s=0)
 
+    def repeats_of(self, request: Request, nodes: int) -> int:
+        """Return fewer repeats on several nodes, where requests cost more: a search takes a worker on each."""
+        if nodes == 1:
+            return self.repeats
+        return 1 if " SEARCH " in request.aql else self.repeats // 4
+
 
 _SHORT: Final = Load(3, REQUESTS, 4000, 10, 18, tpcc.QUICK_SCALE, 200)
-_LONG: Final = Load(7, ALL_REQUESTS, 20_000, 16, 36, tpcc.SCALE, 500)
+_LONG: Final = Load(7, ALL_REQUESTS, 20_000, 16, 36, tpcc.SCALE, 600)
 
 Row = tuple[str, ...]
 
@@ -115,7 +121,6 @@ def main(arguments: Sequence[str]) -> int:
 
 def _application(folder: Path, load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
     sizes, count = data.Sizes(load.orders), len(both[0].nodes)
-    repeats = load.repeats if count == 1 else load.repeats // 3
     tables = data.write_files(folder, sizes)
     for cluster in both:
         data.load_themis(cluster.port, tables)
@@ -129,7 +134,7 @@ def _application(folder: Path, load: Load, both: Sequence[Cluster]) -> Iterator[
         def send(request: Request, connections: Sequence[ThemisConnection], answers: list[object], seed: int) -> None:
             def client(at: int) -> list[object]:
                 chance = Random(f"{request.name} {seed} {at}")
-                drawn = [request.draw(sizes, chance) for _ in range(repeats)]
+                drawn = [request.draw(sizes, chance) for _ in range(load.repeats_of(request, count))]
                 return [request.comparable(connections[at].run(request, params)) for params in drawn]
 
             answers.extend(threads.map(client, range(load.clients)))
@@ -139,7 +144,7 @@ def _application(folder: Path, load: Load, both: Sequence[Cluster]) -> Iterator[
         for request in sorted(load.requests, key=lambda request: not request.written_before):
             answers: list[list[object]] = [[], []]
             contenders = [
-                meter.contender(partial(send, request, pool, received), load.clients * repeats)
+                meter.contender(partial(send, request, pool, received), load.clients * load.repeats_of(request, count))
                 for meter, pool, received in zip(meters, pools, answers, strict=True)
             ]
             our_ms, their_ms = rounds.alternate(load.effort, contenders)
@@ -155,7 +160,7 @@ def _transactions(load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
     ours, theirs = [
         ThemisSystem(one.nodes[0].endpoint, one.pids, "colocated", load.scale, tpcc.CLIENTS) for one in both
     ]
-    tables, count = generate(load.scale), load.transactions
+    tables, count = generate(load.scale), load.transactions // (1 if len(both[0].nodes) == 1 else 2)
     ours.load(tables)
     theirs.load(tables)
     our_meter, their_meter = map(Meter, both)
