@@ -39,7 +39,14 @@ TEXT_MAX: Final = 2048
 """After parameterization."""
 
 _options: Final = attrgetter(
-    "namespace", "rules", "full_count", "fail_on_warning", "fragment_shards", "consistency.level", "is_script"
+    "namespace",
+    "rules",
+    "full_count",
+    "fail_on_warning",
+    "fragment_shards",
+    "consistency.level",
+    "is_script",
+    "validates_reads",
 )
 """What planning reads of a request, apart from its transaction."""
 
@@ -98,8 +105,9 @@ class PreparedStatements:
     def _prepare(self, key: tuple[Any, ...], statement: Statement, reads: ReadSession, run: Run) -> Plan:
         plan, variants = default_plan(statement, run)
         ids = {(one.namespace, one.name): one.id for one in plan.collections.values() if one is not None}
-        # Only planning checks the right to a graph without collections, and notes a collection outside the slot.
-        if (plan.graphs and not ids) or not all(map(reads.covers, ids.values())):
+        # Only planning checks the right to a graph without collections, adds a graph to the read set, and notes a
+        # collection outside the slot.
+        if (plan.graphs and (run.recorder or not ids)) or not all(map(reads.covers, ids.values())):
             return plan
         current = self._gateway.catalog_sync.catalog
         resolution = Resolution(run.store.namespace, ids, current.generation, reads.context.min_version)

@@ -30,12 +30,15 @@ from themis_server.gateway.access import AccessEvent
 from themis_server.gateway.catalog_lease import CatalogLease
 from themis_server.gateway.collection_usage import CollectionUsage, tracking
 from themis_server.gateway.resolve import Resolver
+from themis_server.gateway.transactions.tokens import decode_reads
 from themis_server.metadata import access, collection_changes, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, collection_key, namespace_key
 from themis_server.metadata.catalog_records import ConversionHistory, IndexRecord, Quota
 from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
 from themis_server.metadata.store import Delete, Put
 from themis_server.observability.instruments import Instruments
+from themis_server.query.transactions.pending import OpenTransaction
+from themis_server.query.writes.placeholders import PREFIXES
 from themis_server.security.rights import SYSTEM, Grant, Principal
 from themis_server.shard.node_guard import NodeGuard
 from themis_server.statemachine.command import SetOwnership, encode_command
@@ -333,3 +336,11 @@ async def test_each_variant_is_prepared_once(world: World, monkeypatch) -> None:
         assert rows == expected
 
     assert planner.call_count == 3
+
+
+async def test_every_execution_in_a_transaction_reads_the_definition_of_its_graph(world: World) -> None:
+    text, transaction = "FOR v IN 1 OUTBOUND 'users/a' GRAPH 'social' RETURN v.n", OpenTransaction(PREFIXES[0])
+    request = _request(text, {}, prefer_inline=True, principal=ANN, validates_reads=True, transaction=transaction)
+    for _ in range(2):
+        body = msgspec.json.decode((await world.warm.run(request, _no_worker)).body)
+        assert [name for _, name, *_ in decode_reads(body["transaction"]["reads"], "").graphs] == ["social"]
