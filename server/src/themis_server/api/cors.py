@@ -46,7 +46,7 @@ class Cors:
         if "Origin" not in headers and "Sec-Fetch-Site" not in headers:  # not from a browser
             return
         origin, site = headers.get("Origin"), headers.get("Sec-Fetch-Site")  # no page can set either itself
-        if (origin is None and site is None) or site == "same-origin" or origin in self._origins:
+        if site == "same-origin" or origin in self._origins:
             return
         is_foreign = origin is not None and origin.partition("://")[2].lower() != headers.get("Host", "").lower()
         if site in ("cross-site", "same-site") or (is_foreign and (takes_any_type or _needs_no_preflight(request))):

@@ -316,6 +316,7 @@ class InlineExecutor:
                     rows_max=request.rows_max,
                     bytes_max=self._bytes_max,
                     admits_direct=execution.committer.admits,
+                    expects_taken_keys=execution.committer.has_met_taken_key,
                     transaction=request.transaction,
                 )
         finally:

@@ -65,6 +65,8 @@ class InlineCommitter:
 
     allows_direct = True
     """Cleared once the query has to read what it writes (see `query.execution.direct_write`)."""
+    has_met_taken_key = False
+    """Whether an insert has failed on its key. It would do so again, unless the next evaluation reads that."""
     _conflicts = 0
     _receipt: Receipt | None = None
     _handle: CollectionHandle
@@ -118,6 +120,8 @@ class InlineCommitter:
             result = await self._commit(Commit({}, ()))
         else:
             result = await self._commit(staged.commit)
+            for at in result.changed:
+                self.has_met_taken_key |= staged.commit.writes[at].expect == (0,)
         if result.status is CommitStatus.COMMITTED:
             return with_revisions(evaluation.json, prefix, result.versions) if prefix else evaluation.json
         self._conflicts += 1
@@ -209,4 +213,5 @@ class InlineCommitter:
             return CommitResult(CommitStatus.COMMITTED, [result.version if write.document else 0])
         if not (isinstance(result, NotWritten) or is_rejection(result) or result.code == ErrorCode.QUOTA_EXCEEDED):
             raise result
-        return CommitResult(CommitStatus.CONFLICT) if result.code is ErrorCode.PRECONDITION_FAILED else None
+        is_conflict = result.code is ErrorCode.PRECONDITION_FAILED
+        return CommitResult(CommitStatus.CONFLICT, changed=[0]) if is_conflict else None

@@ -37,6 +37,7 @@ def evaluate(
     rows_max: int,
     bytes_max: int,
     admits_direct: Callable[[Modify], bool] = lambda _: False,
+    expects_taken_keys: bool = False,
     transaction: OpenTransaction | None = None,
 ) -> Evaluation:
     """Compute all rows; raises `NeedsWorker` if there are too many, or whatever the query raises.
@@ -44,7 +45,7 @@ def evaluate(
     A write that is planned as direct takes that path if `admits_direct` agrees; it may raise `NotDirectError`.
     """
     if transaction is not None or plan.writes.collections:
-        return _stage(plan, run, params, rows_max, bytes_max, admits_direct, transaction)
+        return _stage(plan, run, params, rows_max, bytes_max, admits_direct, expects_taken_keys, transaction)
     if plan.vector_searches:
         rows = checked_rows(partial(plan.program, run, params), run, plan.vector_searches, params)
     else:
@@ -60,6 +61,7 @@ def _stage(
     rows_max: int,
     bytes_max: int,
     admits_direct: Callable[[Modify], bool],
+    expects_taken_keys: bool,
     transaction: OpenTransaction | None,
 ) -> Evaluation:
     encoded: list[bytes] = []
@@ -81,7 +83,9 @@ def _stage(
             return Evaluation(b",".join(encoded), len(encoded), *staged_writes(run))
     if plan.writes.exclusive:
         raise NeedsWorker
-    policy = AtomicPolicy(WriteContext(run, plan.writes), evaluate_rows)
+    context = WriteContext(run, plan.writes)
+    context.findings.has_conflicted = expects_taken_keys
+    policy = AtomicPolicy(context, evaluate_rows)
     check_searches(run, plan.vector_searches, params)
     staged = policy.stage()
     return Evaluation(staged.rows[1:-1], len(encoded), staged if staged.commit.writes or staged.commit.reads else None)

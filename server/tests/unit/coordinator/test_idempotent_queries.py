@@ -4,6 +4,7 @@ import asyncio
 import signal
 from itertools import count
 from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import pytest
 import pytest_asyncio
@@ -192,3 +193,15 @@ async def test_keys_outlast_conversions_and_moves(server):
 
     assert {key: await app.run(INSERT, key) for key in results} == results
     assert len(await app.jobs()) == 12
+
+
+@pytest.mark.parametrize("key", [None, "k"])
+@pytest.mark.parametrize("keys", ["LET k = 'j1'", "FOR k IN ['j1']", "FOR k IN ['j1', 'j2']"])
+async def test_an_insert_of_a_taken_key_is_not_mistaken_for_contention(app, monkeypatch, keys, key):
+    monkeypatch.setattr(app.node.gateway.reservations, "reserve", reserve := AsyncMock(return_value=None))
+    text, on_workers = f"{keys} INSERT {{_key: k}} INTO jobs", app.server.count("ended")
+
+    assert await app.run(f"{text} OPTIONS {{overwriteMode: 'ignore'}}", key) == ([], 0, [])
+    assert (reserve.call_count, app.server.count("ended")) == (0, on_workers)
+    await refused(app.run(text, key and "other"), ErrorCode.QUERY_CONFLICT)
+    assert not reserve.called
