@@ -173,7 +173,7 @@ FAILURES = {
     "LET unused = (FOR x IN 5 RETURN x)": (1563, 15, "array"),
     "INSERT {_key: 'k2'} INTO items": (1210, 1, "already exists"),
     "UPDATE 'none' WITH {} IN items": (1202, 1, "no document"),
-    "LET a = NEW": (1203, 9, "unknown variable"),
+    "LET a = NEW": (1203, 9, "unknown variable .* in the same statement"),
     "LET a = 1; LET a = 2": (1511, 12, "already declared"),
     "LET a = @none": (1551, 9, "no value"),
     "LET a = (1; LET b = 2)": (1501, 11, "expected"),
@@ -245,7 +245,7 @@ def test_a_query_still_has_one_statement_after_its_text_ran_as_a_script(db):
     text = "LET a = 1; INSERT {a} INTO items"
     for _ in range(3):
         db.run_script(text)
-    with pytest.raises(QueryError, match="one query at a time"):
+    with pytest.raises(QueryError, match=r"one query at a time.* script"):
         db.with_options(atomic=True).query(text)
 
 

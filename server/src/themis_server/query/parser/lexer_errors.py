@@ -17,7 +17,7 @@ _CHARACTERS: Final = {
     "´": "unterminated quoted name: the closing ´ is missing",
     "/": "unterminated comment: */ is missing",
     "@": "@ must be followed by a bind parameter name of letters, digits and _",
-    ";": "send one query at a time: a semicolon is allowed only at the end",
+    ";": "send one query at a time: a semicolon is allowed only at the end, or between the statements of a script",
     "#": "comments start with //",
     "&": "use && or AND; for bits, use BIT_AND(a, b)",
     "|": "use || or OR; for bits, use BIT_OR(a, b)",

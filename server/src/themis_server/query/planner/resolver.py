@@ -167,6 +167,8 @@ class Resolver:
                 node.at,
             )
         hint = self._scopes.suggest(node.name, [])
+        if not hint and node.name in ("OLD", "NEW"):
+            hint = "; it exists only after a write that provides it, in the same statement or subquery"
         raise QueryError(Number.COLLECTION_NOT_FOUND, f"unknown variable or collection {node.name}{hint}", node.at)
 
     def _call(self, node: Call) -> Node:
