@@ -69,7 +69,9 @@ class Recorder:
             outcomes = {phase.outcome for phase in phases}
             outcome: Outcome = "failed" if "failed" in outcomes else "skipped" if "skipped" in outcomes else "passed"
             took_s, digest = round(sum(phase.duration for phase in phases), 3), self._digests[_file(item.nodeid)]
-            self._record.append(Entry(self._record.revision, self._part, outcome, took_s, item.nodeid, digest))
+            traceback = "\n".join(phase.longreprtext for phase in phases if phase.failed)
+            entry = Entry(self._record.revision, self._part, outcome, took_s, item.nodeid, digest, traceback=traceback)
+            self._record.append(entry)
         return report
 
     def pytest_sessionfinish(self, session: pytest.Session) -> None:

@@ -37,6 +37,8 @@ class Entry:
     failures: Sequence[str] = ()
     """The names of a part's failed tests, in any language."""
     ended_at: float = field(default_factory=time.time)
+    traceback: str = ""
+    """Of a failed test. pytest prints it only at the end of a run, which may be an hour later, or never."""
 
     @property
     def file(self) -> str:

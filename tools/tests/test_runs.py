@@ -126,6 +126,9 @@ def test_a_full_run_resumes_after_a_kill_and_lists_its_repeats(root, monkeypatch
     monkeypatch.setenv("KILL", "1")
     assert suite.run_suite(["browser"], [], full=True) == 1
     assert full_run.check(Record.of_tree()).status == "FAILED"
+    (failure,) = [entry for entry in Record.of_tree().entries() if entry.traceback]
+    assert failure.test == "test_it.py::TestLogs::test_b"
+    assert "AssertionError" in failure.traceback
     with (root / record.FILE).open("a") as file:
         file.write('\n{"revision": "cut sh')
 
