@@ -27,6 +27,7 @@ from tools.sdk_suites import Check
 
 _TIMEOUT_S = 2700
 """Ends a check that hangs. A busy machine takes several times as long as an idle one."""
+_TEARDOWN_S = 30
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,9 +109,20 @@ def _run(check: Check, environment: Mapping[str, str]) -> int:
         try:
             return process.wait(_TIMEOUT_S)
         except BaseException:
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(process.pid, signal.SIGKILL)
+            _stop_group(process)
             raise
+
+
+def _stop_group(leader: subprocess.Popen[bytes]) -> None:
+    """Interrupt a process group before killing it: nodes have their own sessions, so only its teardown stops them."""
+    deadline_s = time.monotonic() + _TEARDOWN_S
+    with contextlib.suppress(ProcessLookupError):  # the group has ended
+        os.killpg(leader.pid, signal.SIGINT)
+        while time.monotonic() < deadline_s:
+            time.sleep(0.1)
+            leader.poll()
+            os.killpg(leader.pid, 0)
+        os.killpg(leader.pid, signal.SIGKILL)
 
 
 def _is_whole(report: Path) -> bool:

@@ -135,8 +135,11 @@ def is_running(pid: str) -> bool:
 def test_a_check_that_does_not_end_fails_with_all_it_started(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Also when a report was begun: what is cut off is counted as failed, not read."""
     monkeypatch.setattr(sdk_tests, "_TIMEOUT_S", 5)
+    monkeypatch.setattr(sdk_tests, "_TEARDOWN_S", 2)
     code = (
+        "import signal; signal.signal(signal.SIGINT, signal.SIG_IGN)\n"
         "import subprocess; child = subprocess.Popen(['sleep', '60'])\n"
+        "signal.signal(signal.SIGINT, lambda *_: open('interrupted', 'w').close())\n"
         "open('pid', 'w').write(str(child.pid)); open('TEST-1.xml', 'w').write('<testsuite><testcase'); child.wait()"
     )
     stuck = check(tmp_path, "stuck", code, reports="TEST-*.xml")
@@ -144,6 +147,7 @@ def test_a_check_that_does_not_end_fails_with_all_it_started(tmp_path: Path, mon
 
     assert "timed out" in outcome.failure
     assert outcome.reports == ()
+    assert (tmp_path / "interrupted").exists()
     child = (tmp_path / "pid").read_text()
     deadline_s = time.monotonic() + 10
     while is_running(child):  # killed like the check, it takes a moment to end
