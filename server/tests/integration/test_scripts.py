@@ -149,6 +149,11 @@ def test_later_statements_use_a_collection_that_the_script_creates(db):
     assert db.query("FOR a IN ones SORT a.n RETURN a.n") == [3, 4]
 
 
+def test_a_new_collection_without_inserts_counts_as_empty(db):
+    script = "FOR d IN @new INSERT d INTO ones; FOR a IN ones COLLECT WITH COUNT INTO n RETURN [n, LENGTH(ones)]"
+    assert [db.run_script(script, new=[{}] * n) for n in (0, 0, 2, 1)] == [[[n, n]] for n in (0, 0, 2, 3)]
+
+
 def test_later_statements_use_definitions_and_share_parameters(db):
     script = """
         LET {n} = DOCUMENT(items, @key), size = @size - 1;; // a comment; with a semicolon

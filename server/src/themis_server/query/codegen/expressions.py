@@ -224,6 +224,9 @@ class ExpressionWriter:
                 return self.bindings[variable].value()
             case CollectionName(collection):
                 return repr(collection.name)
+            case Call("COLLECTION_COUNT", (CollectionName(collection),)) if collection.id < 0:
+                # An uncommitted collection is not found by its name until it has a document.
+                return f"run.store.count({self.constant(collection)})"
             case Attribute(of, name):
                 return self._attribute(of, name)
             case Index(of, key):
