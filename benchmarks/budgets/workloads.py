@@ -80,6 +80,14 @@ class Driver:
         params = {"email": f"user{next(self._users)}@example.com"}
         return self.query(0, request._replace(draw=lambda _sizes, _chance: params))
 
+    def inserting_upsert(self, number: int, request: Request) -> Send:
+        """Prepare an UPSERT that finds nothing. It is given the new key, since a random one would vary the shard."""
+        params = {"token": f"absent{number}", "key": data.key_of("absent", number)}
+        aql = request.aql.replace("INSERT {", "INSERT {_key: @key, ")
+        send = self.query(0, request._replace(aql=aql, draw=lambda _sizes, _chance: params))
+        self._delete(data.urns("sessions") + params["key"])
+        return send
+
     def colocated_get(self, number: int) -> Send:
         """Prepare a GET as the Python SDK sends it in a colocated namespace."""
         db = self._tpcc("colocated")
@@ -113,12 +121,14 @@ class Driver:
 
     def _undo_query(self, request: Request, params: Params) -> None:
         if "INSERT MERGE" in request.aql:
-            urn = data.urns(request.aql.partition(" INTO ")[2].split()[0]) + params["key"]
-            self._cluster.send(requests.send("PUT", f"/entity/{urn}", b"{}"))  # at first there is nothing to delete
-            self._cluster.send(requests.send("DELETE", f"/entity/{urn}", b""))
+            self._delete(data.urns(request.aql.partition(" INTO ")[2].split()[0]) + params["key"])
         elif "REMOVE" in request.aql:
             urn = data.urns("sessions") + data.key_of("sessions", int(params["token"].removeprefix("token")))
             self._cluster.send(requests.send("PUT", f"/entity/{urn}", msgspec.json.encode(params)))
+
+    def _delete(self, urn: str) -> None:
+        self._cluster.send(requests.send("PUT", f"/entity/{urn}", b"{}"))  # at first there is nothing to delete
+        self._cluster.send(requests.send("DELETE", f"/entity/{urn}", b""))
 
     @cached_property
     def _application(self) -> data.Sizes:
@@ -172,6 +182,8 @@ def workloads() -> Iterator[Workload]:
         yield Workload(request.name, query)
         if request.name == "user by email":
             yield Workload(f"{request.name}, not cached", partial(Driver.uncached_lookup, request=request))
+        if request.aql.startswith("UPSERT"):
+            yield Workload(f"{request.name}, inserting", partial(Driver.inserting_upsert, request=request))
         if request.name == "update a product":
             yield Workload(f"{request.name}, atomic", partial(query, atomic=True))
             yield Workload(f"{request.name}, with an idempotency key", partial(query, has_key=True))
