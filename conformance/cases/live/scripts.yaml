@@ -1,7 +1,6 @@
 suite: scripts
 about: A script runs several statements as one transaction in one request, and a retry never applies it twice.
 defaults:
-  client: {retry: {backoff_base_ms: 1, backoff_max_ms: 5}}
   documents: {accounts: {a: {n: 10}, b: {n: 0}}}
 cases:
 - name: later-statements-see-earlier-results-and-writes
@@ -29,6 +28,7 @@ cases:
 
 - name: a-script-whose-answer-is-lost-applies-once
   about: It is sent again with the same generated idempotency key, and gets the first result.
+  client: {retry: {backoff_base_ms: 1, backoff_max_ms: 5}}
   each:
   - {id: lost-on-the-way-there, with: {do: {close: before}}}
   - {id: lost-on-the-way-back, with: {do: {close: after_commit}}}
