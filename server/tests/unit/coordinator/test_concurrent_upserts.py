@@ -1,7 +1,7 @@
 """UPSERTs whose search an index serves insert once, on five nodes and under every commit policy."""
 
 import asyncio
-from itertools import product
+from itertools import count, product
 
 import pytest
 import pytest_asyncio
@@ -15,6 +15,7 @@ from themis_server.coordinator import committer
 from themis_server.coordinator.committer import Committer
 from themis_server.errors import ErrorCode, outcome_unknown
 from themis_server.gateway.features import Feature
+from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.routing.router import Router
 from themis_server.query.writes.missed_searches import DOCUMENTS_MAX, DOCUMENTS_PER_INSERT
 
@@ -186,3 +187,18 @@ async def test_a_range_beyond_the_limit_gives_a_warning(app):
     assert "duplicate" not in str(at_limit)
     assert "could insert a duplicate" in str(beyond["warnings"])
     assert await counters(app, c) == [2, 1]
+
+
+@pytest.mark.parametrize("rounds", [1, 2, 3])
+async def test_a_match_that_appears_between_the_reads_of_a_filter_is_updated(app, monkeypatch, rounds):
+    c, scatter, numbers = await app.bookings(), ReadSession.scatter, count(1)
+
+    async def overtaken(reads, *arguments):
+        found = await scatter(reads, *arguments)
+        if next(numbers) == rounds:
+            await app.batch({f"{c['@c']}/r": {"day": 2, "hour": 1, "room": 1, "n": 10}})
+        return found
+
+    monkeypatch.setattr(ReadSession, "scatter", overtaken)
+    await app.nodes[2].run(upsert("filter", 6), c)
+    assert await counters(app, c) == [11, 1, 1, 1, 1, 1]

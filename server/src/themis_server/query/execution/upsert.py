@@ -235,6 +235,8 @@ class Upserter(Writer):
             spans = disjoint([(index, *span) for index, some in ranges for span in some]) if found is None else ()
             if spans and (validator := self._validator()) is not None:
                 missed = MissedSearch(spans, rejected=validator.digests_in(spans))
+                if missed.rejected and self.run.scatter is not None:
+                    self.run.scatter.read_anew()  # the first search may be older than those documents
                 found = next(iter(row.search()), None) if missed.rejected else None
         if found is None:
             self._create(row, missed)

@@ -155,6 +155,12 @@ class ScatterStore:
         """What the query may write atomically."""
         return self._base.transaction_limits
 
+    def read_anew(self) -> None:
+        """Serve no later read from the cache; raises `SpeculationLimitError` in a pass, which has nothing else."""
+        if self.is_speculative:
+            raise SpeculationLimitError
+        self.cache.invalidate()
+
     # Speculation
 
     def speculate(self, code: Callable[[], object], ignored: Container[Source] = ()) -> set[Source]:
