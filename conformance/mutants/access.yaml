@@ -880,7 +880,7 @@
 - name: reader-reserves-ranges
   about: "A reader makes writers wait for a range."
   file: themis_server/gateway/transactions/reservations.py
-  find: 'self._access.allows(context.principal, "writer", collection.namespace)'
+  find: 'self._access.allows(context.principal, "writer", one.namespace)'
   replace: 'True'
   cases:
   - unit/coordinator/test_transaction_queries.py::test_reads_and_writes_from_a_client_are_authorized[hashed]

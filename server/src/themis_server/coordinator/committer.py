@@ -386,7 +386,7 @@ class Committer:
         """Commit a streamed batch with its reads. If they are stale or it is too large, its writes are all aborted."""
         assert request.reads is not None
         retried = {ErrorCode.TRANSACTION_CONFLICT}
-        if len(items) > 1:  # the query then sends fewer
+        if len(items) > 1 or not request.reads:  # the query then sends fewer, or without a transaction
             retried.add(ErrorCode.TRANSACTION_TOO_LARGE)
         if request.key is None:  # no shard records a timeout, so a request that resumes the query could still commit
             retried.add(ErrorCode.LOCK_TIMEOUT)

@@ -32,6 +32,8 @@ _ATOMIC_TRIES: Final = 32
 """After this many conflicts a batch is no longer written atomically, or one hot document would block the rest forever.
 The remainder of several batches is non-atomic at once, since its grouping is arbitrary anyway.
 """
+_RESERVE_EVERY: Final = 3
+"""After each so many conflicts a batch is reserved and sent as a transaction, for which it may be too large."""
 _POSTPONED_MAX: Final = 10 * BATCH_MAX
 """Likewise after this many postponed documents, which are held in memory: one conflict postpones a shard's batch."""
 
@@ -116,9 +118,14 @@ class StreamedWrites(WriteSet):
             is_large = remainder.rows > BATCH_MAX or remainder.postponed > _POSTPONED_MAX
             tries = _ATOMIC_TRIES if is_large else remainder.conflicts
         atomic = not options.ignore_errors and tries < _ATOMIC_TRIES
+        conflicts = batch[0].conflicts if remainder is None else remainder.conflicts
+        if reads is None and self._is_reserved_after(conflicts):
+            reads = StatementReads([])
         outcomes = self._log.write(
             collection, changes, [pending.stored for pending in batch], atomic=atomic, reads=reads
         )
+        if self._is_reserved_after(conflicts + 1):
+            self._reserve_unwritten(collection, batch, outcomes)
         self.before_images_room = self._log.room
         self._overlays.pop(collection.name, None)
         # An operation with a remainder writes no document twice.
@@ -128,6 +135,17 @@ class StreamedWrites(WriteSet):
                     version = 0 if change.document is None else outcome.version
                     seen.record_write(change.uuid, version, is_new=change.versions == (0,))
         return outcomes
+
+    def _is_reserved_after(self, conflicts: int) -> bool:
+        limits = self._query.limits
+        return conflicts > 0 and not conflicts % _RESERVE_EVERY and limits is not None and limits.validates_upserts
+
+    def _reserve_unwritten(
+        self, collection: Collection, batch: Sequence[PendingWrite], outcomes: Sequence[WriteOutcome]
+    ) -> None:
+        lost = (WriteStatus.CONFLICT, WriteStatus.UNDONE)
+        if keys := [(0, one.uuid) for one, outcome in zip(batch, outcomes, strict=True) if outcome.status in lost]:
+            self.store.lock_documents([collection], keys, 0)
 
 
 class StreamedPolicy:
