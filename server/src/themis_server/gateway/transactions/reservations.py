@@ -183,7 +183,7 @@ class Reservations:
         versions = {key: 0 for key in reads.versions if int.from_bytes(key[:4]) in writable}
         checks = ReadValidation(versions, [one for one in ranges if one[0] in writable], shard_map).checks
         locks: dict[int, list[Write]] = {group: [] for group in checks}
-        for key in sorted({key for key in written if int.from_bytes(key[:4]) in writable}):
+        for key in sorted(set(written)):
             group = shard_map.groups[shard_map.owner(entity_placement(key))]
             locks.setdefault(group, []).append(Write(WriteOp.CHECK, int.from_bytes(key[:4]), key[4:], b""))
         return {
