@@ -23,7 +23,12 @@ async def create_missing(gateway: Gateway, plan: Plan, now_ms: int) -> None:
     for name, record in plan.definitions.namespaces.items():
         if name not in catalog.namespaces:
             slot = gateway.placement.new_slot("hashed" if record.slot is None else "colocated")
-            restored = replace(record, created_ms=record.created_ms or now_ms, slot=slot)
+            if not record.created_ms:
+                restored = replace(record, created_ms=now_ms, slot=slot, former_slots=())
+            elif slot is None:
+                restored = record
+            else:
+                restored = record.moved_to(slot, now_ms, gateway.transaction_service.limits.idempotency_retention_ms)
             await catalog.add_namespace(name, restored, NO_EXTRAS)
 
 

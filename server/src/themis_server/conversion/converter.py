@@ -211,11 +211,9 @@ class Converter:
         return await fence(namespace)
 
     def _moved(self, record: NamespaceRecord, slot: int | None) -> NamespaceRecord:
-        now_ms = self._clock.unix_ms()
-        former = [(earlier, until_ms) for earlier, until_ms in record.former_slots if now_ms < until_ms]
-        former.append((record.slot, now_ms + self._gateway.transaction_service.limits.idempotency_retention_ms))
-        colocates_keys = record.colocates_keys or self._catalog.colocates_keys()
-        return replace(record, slot=slot, former_slots=tuple(former), colocates_keys=colocates_keys)
+        retention_ms = self._gateway.transaction_service.limits.idempotency_retention_ms
+        moved = record.moved_to(slot, self._clock.unix_ms(), retention_ms)
+        return replace(moved, colocates_keys=record.colocates_keys or self._catalog.colocates_keys())
 
     def _converted(self, original: Collection, conversion: Conversion) -> ConversionHistory:
         now_ms, earlier = self._clock.unix_ms(), original.record.converted or ConversionHistory(original.id, 0, ())

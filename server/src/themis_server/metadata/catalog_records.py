@@ -89,7 +89,12 @@ class NamespaceRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     colocates_keys: bool = False
     """Whether `slot` has the idempotency records of its queries. Release 0.5 places them by the hash of the key."""
     former_slots: tuple[tuple[int | None, int], ...] = ()
-    """Its slots before recent conversions, each with the time (Unix ms) until which it may have such records."""
+    """Its slots before conversions and restores, each with the time (Unix ms) until which it may have such records."""
+
+    def moved_to(self, slot: int | None, now_ms: int, retention_ms: int) -> NamespaceRecord:
+        """Return it with another slot. The present one keeps its idempotency records for their retention."""
+        former = [(earlier, until_ms) for earlier, until_ms in self.former_slots if now_ms < until_ms]
+        return msgspec.structs.replace(self, slot=slot, former_slots=(*former, (self.slot, now_ms + retention_ms)))
 
 
 class NamespaceId(NamedTuple):

@@ -310,9 +310,9 @@ _COVERED = {
     "Scope": "namespaces read_only",
     "CollectionDefinition": "namespace name record indexes schema",
     "NamedRecord": "namespace name record",
-    "NamespaceRecord": "options created_ms quota slot conversion",
+    "NamespaceRecord": "options created_ms quota slot conversion colocates_keys former_slots",
     "Quota": "stored_bytes collections requests_per_s concurrent_queries",
-    "NamespaceOptions": "auto_create_collections",
+    "NamespaceOptions": "auto_create_collections query_consistency",
     "CollectionRecord": (
         "id model options created_ms points_expired_ms staged_for replaces converted change_log cascades"
         " is_truncated pending_fence"

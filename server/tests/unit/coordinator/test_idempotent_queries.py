@@ -9,12 +9,16 @@ from unittest.mock import AsyncMock
 import pytest
 import pytest_asyncio
 
+from server.tests.unit.backup.transfer import back_up, restore
 from server.tests.unit.conversion.converting import Tenant
 from server.tests.unit.coordinator.query_cluster import QueryNode
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn
 from server.tests.unit.moving import moving
+from themis_server.backup.repository import open_repository
+from themis_server.backup.selection import Selection
 from themis_server.errors import ErrorCode, outcome_unknown
 from themis_server.gateway.records import identity_of
+from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys
 from themis_server.worker.pool import WorkerPool
@@ -193,6 +197,16 @@ async def test_keys_outlast_conversions_and_moves(server):
 
     assert {key: await app.run(INSERT, key) for key in results} == results
     assert len(await app.jobs()) == 12
+
+
+async def test_keys_outlast_the_restore_of_a_dropped_namespace(app, tmp_path):
+    first, repository = await app.run(INSERT, "k"), open_repository(str(tmp_path))
+    manifest = await back_up(app.node, repository)
+    await app.node.changes.drop_namespace(app.namespace, force=True, extras=NO_EXTRAS)
+    await restore(app.node, repository, manifest, Selection(namespace=app.namespace))
+
+    assert await app.run(INSERT, "k") == first
+    assert len(await app.jobs()) == 9
 
 
 @pytest.mark.parametrize("key", [None, "k"])
