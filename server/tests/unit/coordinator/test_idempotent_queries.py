@@ -219,3 +219,10 @@ async def test_an_insert_of_a_taken_key_is_not_mistaken_for_contention(app, monk
     assert (reserve.call_count, app.server.count("ended")) == (0, on_workers)
     await refused(app.run(text, key and "other"), ErrorCode.QUERY_CONFLICT)
     assert not reserve.called
+
+
+@pytest.mark.parametrize(("name", "code"), [("j1", ErrorCode.QUERY_CONFLICT), ("free", ErrorCode.QUERY_FAILED)])
+async def test_a_script_records_the_error_of_its_first_failing_statement(app, name, code):
+    text = "INSERT {_key: @name} INTO jobs; ASSERT(LENGTH(jobs) <= 8, 'full')"
+    for _ in range(2):
+        await refused(app.run(text, "k", {"name": name}, atomic=True, is_script=True), code)

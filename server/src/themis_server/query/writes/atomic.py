@@ -154,7 +154,7 @@ class AtomicPolicy:
             self._context.findings.forget_violations()
 
     def _evaluate(self) -> StagedCommit | None:
-        """Like `stage`; None if a collection was escalated, and the plan stays valid."""
+        """Like `stage`; None if the same plan must be evaluated again."""
         is_serializable = self._reads.is_serializable
         try:
             staged = self.stage()
@@ -163,6 +163,9 @@ class AtomicPolicy:
                 raise
             return None
         except QueryError:
+            if is_serializable and self._writes.may_hide_taken_key:  # that would be the first error
+                self._context.findings.has_conflicted = True
+                return None
             reads = self._reads.reads() if is_serializable else None
             if reads and self._send(Commit({}, (), reads=reads)).status is CommitStatus.CONFLICT:
                 raise Conflict from None  # the error may be an effect of inconsistent reads

@@ -59,6 +59,11 @@ class AtomicWrites(BufferedWrites):
         skips = options.ignore_errors or options.overwrite == "ignore"
         return (self._is_open or (skips and self.is_observed)) and not insert.has_fresh_key
 
+    @property
+    def may_hide_taken_key(self) -> bool:
+        """Whether the evaluation has gone on after an insert whose key it may not have read."""
+        return self.is_observed and not self.findings.has_conflicted and any(one.expect == (0,) for one in self.writes)
+
     def _apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> dict[bytes, bytes]:
         if sum([len(put.document or b"") for put in puts]) > self.limits.bytes_max:
             raise self._too_many_bytes()
