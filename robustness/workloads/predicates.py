@@ -89,6 +89,7 @@ class PredicateWorkload:
         self.methods: Mapping[str, Method] = {
             "rows by transaction": self._transaction,
             "rows by atomic statement": self._statement,
+            "rows by script": self._script,
             READ_ONLY: self._report,
             "rows by plain write": self._plain_write,
         }
@@ -134,6 +135,15 @@ class PredicateWorkload:
             document = self._write(change, client.chance, steps)
             (values,) = await client.db.with_options(atomic=True).query(text, read.params, row=document)
             steps.insert(0, read.step(values))
+
+    async def _script(self, client: TransactionClient, steps: list[Step]) -> None:
+        read = self._draw_read(client.chance)
+        with self._changes(client.chance, 1) as (change,):
+            write = f"{change.operation} @row IN `{self.collection}`"
+            text = f"LET before = ({read.text}); {write}; RETURN [before, ({read.text})]"
+            document = self._write(change, client.chance, steps)
+            ((before, after),) = await client.db.run_script(text, read.params, row=document)
+            steps[:] = [read.step(before), *steps, read.step(after)]
 
     async def _report(self, client: TransactionClient, steps: list[Step]) -> None:
         async def attempt(tx: AsyncTransaction) -> None:
