@@ -121,6 +121,10 @@ class _View:
             self.rows, self.indexes, self.is_overlaid = rows, IndexReader(rows, self.groups), True
 
 
+def _needs_worker(*args: object, **kwargs: object) -> NoReturn:
+    raise NeedsWorker
+
+
 class InlineStore(msgspec.Struct, eq=False):
     """A `WritingStore` for one attempt, apart from the commit.
 
@@ -202,10 +206,6 @@ class InlineStore(msgspec.Struct, eq=False):
         elif self._request.is_read_only_script:  # the view may lack the shards of another namespace
             raise NeedsWorker
         return found
-
-    def constraints(self, collections: Sequence[Collection]) -> Sequence[Constraints]:
-        """Return the constraints of collections in the local catalog."""
-        return self._sources.gateway.constraint_inspector.cached_constraints([one.id for one in collections])
 
     def graph(self, name: str) -> Graph | None:
         """Find a graph in the local catalog."""
@@ -437,6 +437,31 @@ class InlineStore(msgspec.Struct, eq=False):
         """What the query may write atomically."""
         return self.committer.transaction.limits(self._sources.limits.row_bytes_max)
 
+    @property
+    def inspector(self) -> _InlineInspector:
+        """What schemas and constraints make of writes."""
+        return _InlineInspector(self._sources, self._reads, self._budget, self.committer)
+
+    @property
+    def commits(self) -> NoReturn:
+        """An attempt has no effect: its `committer` commits afterwards."""
+        raise NeedsWorker
+
+    gather = collections = points = _needs_worker
+
+
+class _InlineInspector(msgspec.Struct, eq=False):
+    """A `WriteInspector` for what the local catalog can tell."""
+
+    _sources: InlineSources
+    _reads: ReadSession
+    _budget: ReadBudget
+    _committer: InlineCommitter
+
+    def constraints(self, collections: Sequence[Collection]) -> Sequence[Constraints]:
+        """Return the constraints of collections in the local catalog."""
+        return self._sources.gateway.constraint_inspector.cached_constraints([one.id for one in collections])
+
     def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
         """Validate documents, and return them with their defaults."""
         name = QualifiedName(collection.namespace, collection.name)
@@ -446,12 +471,7 @@ class InlineStore(msgspec.Struct, eq=False):
         documents = []
         for put in puts:
             self._budget.values([put.document])
-            documents.append(self.committer.transaction.with_defaults(handle.collection, put))
+            documents.append(self._committer.transaction.with_defaults(handle.collection, put))
         return documents
 
-    def _needs_worker(self, *args: object, **kwargs: object) -> NoReturn:
-        raise NeedsWorker
-
-    gather = collections = points = _needs_worker
-    commit = write = back_off = swap_record = lock = unlock = lock_documents = _needs_worker
-    extend_time_limit = requirements = children = replay = last_write = _needs_worker
+    requirements = children = replay = _needs_worker

@@ -23,17 +23,84 @@ class WritingStore(Store, Protocol):
         """None if the store has no transactions, as during an upgrade."""
         ...
 
+    @property
+    def commits(self) -> CommitService:
+        """Where its writes go. Using it means waiting, which only a worker can do."""
+        ...
+
+    @property
+    def inspector(self) -> WriteInspector:
+        """What schemas and constraints make of writes."""
+        ...
+
+
+class CommitService(Protocol):
+    """Commits, locks and idempotency records."""
+
     def commit(self, commit: Commit) -> CommitResult:
         """Apply all writes or none; then release the locks of documents."""
+        ...
+
+    def write(
+        self,
+        collection: Collection,
+        changes: Sequence[Mutation],
+        *,
+        atomic: bool,
+        key: str | None = None,
+        reads: StatementReads | None = None,
+    ) -> Sequence[WriteOutcome]:
+        """Apply mutations in order; with `atomic`, all or none within each shard.
+
+        With an idempotency `key` they are applied at most once, and a retry returns the same outcomes.
+        With `reads` they are one transaction, which validates those.
+        """
         ...
 
     def last_write(self, collection: Collection) -> int:
         """Return the digest of a collection's last writes; then read the latest data."""
         ...
 
+    def lock_documents(
+        self,
+        collections: Sequence[Collection],
+        keys: Sequence[tuple[int, bytes]],
+        evaluation_s: float,
+        reads: StatementReads | None = None,
+        conflicts: int = 0,
+    ) -> None:
+        """Try to lock just these documents and `reads` for an evaluation of that length; then read the latest data.
+
+        A key is a position in `collections` and a uuid.
+        """
+        ...
+
+    def back_off(self) -> bool:
+        """Wait after a conflict, then switch to the latest data. Returns False if the deadline is near."""
+        ...
+
+    def swap_record(self, key: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
+        """Compare-and-swap the record of an idempotency key; with `expected` None, only read it.
+
+        Returns the resulting value, empty if there is none. A record with a different fingerprint fails the query.
+        """
+        ...
+
+    def lock(self, collections: Sequence[str]) -> None:
+        """Acquire exclusive query locks on the collections, then switch to the latest data."""
+        ...
+
+    def unlock(self) -> None:
+        """Release the locks. They are also released when the query ends."""
+        ...
+
     def extend_time_limit(self, writes: int) -> None:
         """Give the query the time that it has earned by staging more writes."""
         ...
+
+
+class WriteInspector(Protocol):
+    """Applies schemas and constraints to uncommitted writes, without effect."""
 
     def constraints(self, collections: Sequence[Collection]) -> Sequence[Constraints]:
         """Return the constraints of each collection."""
@@ -59,53 +126,4 @@ class WritingStore(Store, Protocol):
 
     def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
         """Validate documents without writing them. Return each with its defaults; empty if it gets none."""
-        ...
-
-    def lock_documents(
-        self,
-        collections: Sequence[Collection],
-        keys: Sequence[tuple[int, bytes]],
-        evaluation_s: float,
-        reads: StatementReads | None = None,
-        conflicts: int = 0,
-    ) -> None:
-        """Try to lock just these documents and `reads` for an evaluation of that length; then read the latest data.
-
-        A key is a position in `collections` and a uuid.
-        """
-        ...
-
-    def write(
-        self,
-        collection: Collection,
-        changes: Sequence[Mutation],
-        *,
-        atomic: bool,
-        key: str | None = None,
-        reads: StatementReads | None = None,
-    ) -> Sequence[WriteOutcome]:
-        """Apply mutations in order; with `atomic`, all or none within each shard.
-
-        With an idempotency `key` they are applied at most once, and a retry returns the same outcomes.
-        With `reads` they are one transaction, which validates those.
-        """
-        ...
-
-    def back_off(self) -> bool:
-        """Wait after a conflict, then switch to the latest data. Returns False if the deadline is near."""
-        ...
-
-    def swap_record(self, key: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
-        """Compare-and-swap the record of an idempotency key; with `expected` None, only read it.
-
-        Returns the resulting value, empty if there is none. A record with a different fingerprint fails the query.
-        """
-        ...
-
-    def lock(self, collections: Sequence[str]) -> None:
-        """Acquire exclusive query locks on the collections, then switch to the latest data."""
-        ...
-
-    def unlock(self) -> None:
-        """Release the locks. They are also released when the query ends."""
         ...

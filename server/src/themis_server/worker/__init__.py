@@ -11,7 +11,8 @@ not know: HTTP, replication, authorization.
     fork_server           forks a worker in half a millisecond: single-threaded, with everything imported
     process               the worker's main loop, in blocking code
     messages, channel     the protocol (with `write_messages`), and the worker's end of the socket
-    store                 reads and writes of a query: from a snapshot, or through the node (`remote_scan`)
+    store                 the reads of a query: from a snapshot, or through the node (`remote_scan`)
+    write_clients         its commits, locks and questions about constraints, which the node serves
     snapshot              the node's shards, read directly from its RocksDB files
     secondary_indexes     index scans in a snapshot; `index_verification` checks an index against the documents
     columns               column files, merged with the writes since they were built; `open_files` keeps them mapped

@@ -69,6 +69,10 @@ class Channel:
         self.send(request)
         return request.number
 
+    def call(self, request: Request) -> Any:
+        """Send a request and return its reply, as `wait_reply` does."""
+        return self.wait_reply(self.request(request))
+
     def notify(self, request: Request) -> None:
         """Send a request and ignore its reply."""
         self.discard_reply(self.request(request))

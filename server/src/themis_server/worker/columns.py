@@ -108,9 +108,7 @@ class ColumnProvider:
         if collection not in snapshot.columns:
             return None
         channel, wanted = self._channel, tuple(names)
-        found = _file_info.decode(
-            channel.wait_reply(channel.request(FindColumns(channel.next_number(), collection, wanted, reads_all)))
-        )
+        found = _file_info.decode(channel.call(FindColumns(channel.next_number(), collection, wanted, reads_all)))
         if found is None:
             return None
         try:

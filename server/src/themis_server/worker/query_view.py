@@ -58,7 +58,7 @@ class QueryView:
 
     def _fall_back(self) -> None:
         channel = self._channel
-        reply = channel.wait_reply(channel.request(OpenFallbackSnapshot(channel.next_number())))
+        reply = channel.call(OpenFallbackSnapshot(channel.next_number()))
         if (shards := _fallback_shards.decode(reply)) is not None:
             self.snapshot, self._shards = None, {self._slot: shards}
 
@@ -70,5 +70,5 @@ class QueryView:
         """Return the numbers of the shards that can have entities of a collection."""
         if (slot := slot_of(collection.id)) not in self._shards:
             request = ShardsRequest(self._channel.next_number(), collection.id)
-            self._shards[slot] = replies.NUMBERS.decode(self._channel.wait_reply(self._channel.request(request)))
+            self._shards[slot] = replies.NUMBERS.decode(self._channel.call(request))
         return self._shards[slot]

@@ -74,7 +74,7 @@ def reporting_to(
 
     def count_documents() -> int:
         requests = [CountEntities(channel.next_number(), one, is_estimate=True) for one in collections if one]
-        return sum([replies.NUMBER.decode(channel.wait_reply(channel.request(one))) for one in requests])
+        return sum([replies.NUMBER.decode(channel.call(one)) for one in requests])
 
     def report(read: int, earning: int) -> None:
         backoff.extend(earning * per_document_s)

@@ -34,6 +34,6 @@ class RoutedLookups:
                 return local
         self.requests += 1
         request = RoutedLookupRequest(channel.next_number(), collection, lookup)
-        found: RoutedMatches | None = _matches.decode(channel.wait_reply(channel.request(request)))
+        found: RoutedMatches | None = _matches.decode(channel.call(request))
         self._claims[collection.id, route] = 0 if found is None else found.claims
         return found

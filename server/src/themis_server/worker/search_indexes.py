@@ -67,7 +67,7 @@ class SearchIndexProvider:
             cursors = [one.cursor for key, one in readers.items() if key.shards == snapshot.shards and one.cursor]
             wanted = FindSearchIndex(channel.next_number(), kind, collection, names, cursors)
             with self._limit.lifted():  # the reader outlives this query
-                state = _index_state.decode(channel.wait_reply(channel.request(wanted)))
+                state = _index_state.decode(channel.call(wanted))
                 if state is None:
                     return None
                 key = _ReaderKey(state.index_id, snapshot.shards)

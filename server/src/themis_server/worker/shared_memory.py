@@ -34,7 +34,7 @@ class NodeMemory:
         self._call(KeepCopies(self._channel.next_number(), list(paths)))
 
     def _call(self, request: MemoryRequest) -> str | None:
-        reply: str | MemoryRefusal | None = _reply.decode(self._channel.wait_reply(self._channel.request(request)))
+        reply: str | MemoryRefusal | None = _reply.decode(self._channel.call(request))
         if isinstance(reply, MemoryRefusal):
             raise OSError(reply.errno, reply.detail)
         return reply

@@ -155,7 +155,7 @@ class SnapshotSource:
     def snapshot(self, channel: Channel, limit: MemoryLimit) -> Snapshot | None:
         """Return a snapshot of the shards that may be read locally; None if there is none."""
         for _ in range(_ATTEMPTS_MAX):
-            info = _snapshot_info.decode(channel.wait_reply(channel.request(OpenSnapshot(channel.next_number()))))
+            info = _snapshot_info.decode(channel.call(OpenSnapshot(channel.next_number())))
             if not info.installs:
                 return None
             try:
@@ -184,9 +184,7 @@ class SnapshotSource:
     def _placement_at(self, epoch: int, channel: Channel) -> Placement | None:
         """Return the key placement as of an epoch; None if it has changed since."""
         if self._placement is None or self._placement.epoch != epoch:
-            self._placement = Placement(
-                _ring.decode(channel.wait_reply(channel.request(FindRing(channel.next_number()))))
-            )
+            self._placement = Placement(_ring.decode(channel.call(FindRing(channel.next_number()))))
         return self._placement if self._placement.epoch == epoch else None
 
     def _validate(self, state: ReadOnlyInstance, info: SnapshotInfo, channel: Channel) -> Snapshot | None:
@@ -196,9 +194,7 @@ class SnapshotSource:
         """
         shards = frozenset(info.installs)
         if state.sequence > info.sequence_number:
-            current = _snapshot_info.decode(
-                channel.wait_reply(channel.request(ValidateSnapshot(channel.next_number())))
-            )
+            current = _snapshot_info.decode(channel.call(ValidateSnapshot(channel.next_number())))
             shards = frozenset(
                 shard for shard, installs in current.installs.items() if installs == info.installs[shard]
             )

@@ -60,7 +60,7 @@ class WorkerStatistics:
         return self._summaries[collection.id]
 
     def _call(self, request: Request, kind: type[T]) -> T:
-        return msgspec.msgpack.decode(self._channel.wait_reply(self._channel.request(request)), type=kind)
+        return msgspec.msgpack.decode(self._channel.call(request), type=kind)
 
 
 @lru_cache(1)

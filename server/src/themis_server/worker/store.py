@@ -7,27 +7,20 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
 from typing import Any, Final, TypeVar
 
-import msgspec
-
 from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.vector_segment import vector_name
-from themis_server.query.commit import Commit
-from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting, Target
 from themis_server.query.scatter.probes import Matches, Probe
 from themis_server.query.store import (
     Collection,
     Columns,
-    CommitResult,
-    CommitStatus,
     FragmentRows,
     Graph,
-    Mutation,
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
@@ -35,13 +28,8 @@ from themis_server.query.store import (
     TextQuery,
     TransactionLimits,
     VectorQuery,
-    WriteOutcome,
-    WriteStatus,
 )
-from themis_server.query.transactions.pending import OpenTransaction
-from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.values.relevance import RelevanceFormula
-from themis_server.storage.writes import Write
 from themis_server.worker import replies
 from themis_server.worker.backoff import Backoff
 from themis_server.worker.channel import Channel
@@ -58,7 +46,6 @@ from themis_server.worker.messages import (
     ListCollections,
     ProbeRequest,
     ReadPoints,
-    Request,
     RoutingRequest,
 )
 from themis_server.worker.neighbor_search import NeighborSearch
@@ -69,22 +56,7 @@ from themis_server.worker.routed_lookups import RoutedLookups
 from themis_server.worker.search_indexes import SearchIndexProvider
 from themis_server.worker.snapshot import Snapshot
 from themis_server.worker.statistics import WorkerStatistics
-from themis_server.worker.write_messages import (
-    ChildrenRequest,
-    CommitRequest,
-    ConstraintsRequest,
-    DocumentLock,
-    LastWriteRequest,
-    Lock,
-    LockRelease,
-    MutationRequest,
-    RecordSwap,
-    RefreshRequest,
-    ReplayRequest,
-    RequirementsRequest,
-    TimeLimitExtension,
-    ValidationRequest,
-)
+from themis_server.worker.write_clients import CommitClient, InspectorClient
 
 T = TypeVar("T")
 
@@ -136,7 +108,6 @@ class NodeStore:
             transaction_limits: what the query may write atomically; None: it must write in parts.
         """
         self.transaction_limits = transaction_limits
-        self._backoff = Backoff(runtime_s)
         self._runtime_per_write_s = runtime_per_write_s
         self._fetches = 0
         self._keys_max = math.inf
@@ -154,7 +125,10 @@ class NodeStore:
         self._scanned_attributes: dict[int, Sequence[str]] = {}
         """Collection id -> the attributes that its scan reads."""
         self._collections: dict[tuple[str, str], Collection | None] = {}
-        self._progress = reporting_to(channel, self._collections.values(), self._backoff, runtime_per_write_s)
+        backoff = Backoff(runtime_s)
+        self._progress = reporting_to(channel, self._collections.values(), backoff, runtime_per_write_s)
+        self.commits = CommitClient(channel, namespace, self.view, self._collections, backoff, runtime_per_write_s)
+        self.inspector = InspectorClient(channel)
 
     def prepare_to_write(self, memory_bytes_max: int) -> None:
         """Let reads earn time, and scan where the keys of an index lookup would take too much of the memory."""
@@ -165,13 +139,15 @@ class NodeStore:
         """Yield the rows of the query's fragments as they arrive."""
         while True:
             request = Gather(self._channel.next_number(), None, source, self.now_ms, may_end_early)
-            if (found := replies.GATHERING.decode(self._call(request))) is None:
+            if (found := replies.GATHERING.decode(self._channel.call(request))) is None:
                 return
             yield found
 
     def gather_task(self, task: bytes) -> Iterator[FragmentRows]:
         """Run a search task on every data node, and yield its rows as they arrive."""
-        while (found := replies.GATHERING.decode(self._call(Gather(self._channel.next_number(), task)))) is not None:
+        while (
+            found := replies.GATHERING.decode(self._channel.call(Gather(self._channel.next_number(), task)))
+        ) is not None:
             yield found
             task = b""
 
@@ -185,17 +161,19 @@ class NodeStore:
         key = (namespace or self.namespace, name)
         if key not in self._collections:
             number = self._channel.next_number()
-            self._collections[key] = replies.COLLECTION.decode(self._call(FindCollection(number, *key)))
+            self._collections[key] = replies.COLLECTION.decode(self._channel.call(FindCollection(number, *key)))
         return self._collections[key]
 
     def collections(self) -> Sequence[Collection]:
         """All collections of the namespace, by name."""
-        return replies.COLLECTIONS.decode(self._call(ListCollections(self._channel.next_number(), self.namespace)))
+        return replies.COLLECTIONS.decode(
+            self._channel.call(ListCollections(self._channel.next_number(), self.namespace))
+        )
 
     def graph(self, name: str) -> Graph | None:
         """Find a graph by its name."""
         found: Graph | None = replies.GRAPH.decode(
-            self._call(FindGraph(self._channel.next_number(), self.namespace, name))
+            self._channel.call(FindGraph(self._channel.next_number(), self.namespace, name))
         )
         return found
 
@@ -257,7 +235,7 @@ class NodeStore:
                 else:
                     yield from map(remote, scan.pages(shard))
         if remote_shards or snapshot is None or snapshot.is_dropped(collection.id):
-            self._call(EndScan(self._channel.next_number(), collection))
+            self._channel.call(EndScan(self._channel.next_number(), collection))
 
     def columns(self, collection: Collection, names: Sequence[str], *, reads_all: bool = False) -> Columns | None:
         """Return columns for some attributes if a column file exists or is now worth building."""
@@ -402,7 +380,9 @@ class NodeStore:
         """Run probes in one round."""
         if self.view.reads_one_state:
             self.view.open()  # the node then serves them from one state
-        found = replies.MATCHES.decode(self._call(ProbeRequest(self._channel.next_number(), tuple(probes), bytes_max)))
+        found = replies.MATCHES.decode(
+            self._channel.call(ProbeRequest(self._channel.next_number(), tuple(probes), bytes_max))
+        )
         self._progress.add(sum([len(one.keys) + one.rejected for one in found]))
         return found
 
@@ -441,141 +421,23 @@ class NodeStore:
         """Count the entities of a collection."""
         if (snapshot := self._lookup_snapshot(collection)) is not None:
             return snapshot.indexes.document_count(collection.id)
-        return replies.NUMBER.decode(self._call(CountEntities(self._channel.next_number(), collection)))
+        return replies.NUMBER.decode(self._channel.call(CountEntities(self._channel.next_number(), collection)))
 
     def estimate_count(self, collection: Collection) -> int:
         """Count for EXPLAIN."""
         if collection.id < 0:  # only its transaction has written to it
             return 0
         return replies.NUMBER.decode(
-            self._call(CountEntities(self._channel.next_number(), collection, is_estimate=True))
+            self._channel.call(CountEntities(self._channel.next_number(), collection, is_estimate=True))
         )
 
     def predict_routing(self, pattern: AccessPattern, targets: Sequence[Target]) -> PredictedRouting:
         """Return the routing of a plan."""
-        return replies.ROUTING.decode(self._call(RoutingRequest(self._channel.next_number(), pattern, tuple(targets))))
+        return replies.ROUTING.decode(
+            self._channel.call(RoutingRequest(self._channel.next_number(), pattern, tuple(targets)))
+        )
 
     def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:
         """Read points of time series."""
-        reply = replies.JSON.decode(self._call(ReadPoints(self._channel.next_number(), collection, query)))
+        reply = replies.JSON.decode(self._channel.call(ReadPoints(self._channel.next_number(), collection, query)))
         return replies.POINTS.decode(reply).series
-
-    def write(
-        self,
-        collection: Collection,
-        changes: Sequence[Mutation],
-        *,
-        atomic: bool,
-        key: str | None = None,
-        reads: StatementReads | None = None,
-    ) -> Sequence[WriteOutcome]:
-        """Apply writes in order."""
-        self.view.is_open = self.view.reads_one_state = False  # later reads must include these writes
-        if not collection.id:
-            self._collections.clear()  # the write creates the collection
-        number = self._channel.next_number()
-        outcomes = replies.OUTCOMES.decode(
-            self._call(MutationRequest(number, collection, tuple(changes), atomic, key, reads))
-        )
-        if written := sum([outcome.status is WriteStatus.WRITTEN for outcome in outcomes]):
-            self._backoff.reset(written * self._runtime_per_write_s)
-        return outcomes
-
-    def commit(self, commit: Commit) -> CommitResult:
-        """Commit a transaction."""
-        result = replies.COMMIT_RESULT.decode(self._call(CommitRequest(self._channel.next_number(), commit)))
-        if commit.is_part and result.status is CommitStatus.COMMITTED and not commit.is_dry_run:
-            self.view.reads_one_state = False
-            self.view.is_open &= commit.reads is None  # the next part may read the same ranges
-            self._backoff.reset(len(commit.writes) * self._runtime_per_write_s)
-        return result
-
-    def extend_time_limit(self, writes: int) -> None:
-        """Earn time for staged writes."""
-        self._backoff.reset(writes * self._runtime_per_write_s)
-        self._call(TimeLimitExtension(self._channel.next_number(), writes))
-
-    def constraints(self, collections: Sequence[Collection]) -> Sequence[Constraints]:
-        """Return the constraints of each collection."""
-        return replies.CONSTRAINTS.decode(
-            self._call(ConstraintsRequest(self._channel.next_number(), tuple(collections)))
-        )
-
-    def requirements(
-        self, collection: Collection, changes: Sequence[tuple[bytes | None, bytes | None]]
-    ) -> Sequence[Requirements]:
-        """Return what constraints require of changes."""
-        return replies.REQUIREMENTS.decode(
-            self._call(RequirementsRequest(self._channel.next_number(), collection, tuple(changes)))
-        )
-
-    def replay(self, collections: dict[int, Collection], steps: Sequence[Write]) -> OpenTransaction:
-        """Return what writes leave with their cascades."""
-        return replies.REPLAYED.decode(
-            self._call(ReplayRequest(self._channel.next_number(), collections, tuple(steps)))
-        )
-
-    def children(self, parents: Sequence[bytes], written: Sequence[int]) -> Iterator[Child]:
-        """Yield the children of documents."""
-        request = ChildrenRequest(self._channel.next_number(), tuple(parents), tuple(written))
-        while (found := replies.CHILDREN.decode(self._call(request))) is not None:
-            yield from found
-            request = ChildrenRequest(self._channel.next_number())
-
-    def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
-        """Validate documents, and return them with their defaults."""
-        return replies.DOCUMENTS.decode(
-            self._call(ValidationRequest(self._channel.next_number(), collection, tuple(puts)))
-        )
-
-    def lock_documents(
-        self,
-        collections: Sequence[Collection],
-        keys: Sequence[tuple[int, bytes]],
-        evaluation_s: float,
-        reads: StatementReads | None = None,
-        conflicts: int = 0,
-    ) -> None:
-        """Replace the query's locks of documents."""
-        self._call(
-            DocumentLock(self._channel.next_number(), tuple(collections), tuple(keys), evaluation_s, reads, conflicts)
-        )
-        if keys or reads:
-            self._refresh()
-
-    def last_write(self, collection: Collection) -> int:
-        """Return the digest of a collection's last writes; then read the latest data."""
-        digest = replies.NUMBER.decode(self._call(LastWriteRequest(self._channel.next_number(), collection)))
-        self._refresh()
-        return digest
-
-    def back_off(self) -> bool:
-        """Sleep after a conflict; return False if the time limit is nearly reached."""
-        if not self._backoff.wait():
-            return False
-        self._refresh()
-        return True
-
-    def swap_record(self, key: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
-        """Compare and swap the record of an idempotency key."""
-        return replies.JSON.decode(
-            self._call(RecordSwap(self._channel.next_number(), key, fingerprint, expected, wanted))
-        )
-
-    def lock(self, collections: Sequence[str]) -> None:
-        """Acquire the exclusive locks of collections."""
-        self._call(Lock(self._channel.next_number(), self.namespace, tuple(collections)))
-        self._refresh()
-
-    def unlock(self) -> None:
-        """Release the exclusive locks."""
-        self._call(LockRelease(self._channel.next_number()))
-
-    def _refresh(self) -> None:
-        self.view.is_open = False
-        self._collections = {name: found for name, found in self._collections.items() if found is not None}
-        self._call(RefreshRequest(self._channel.next_number()))
-
-    def _call(self, request: Request) -> msgspec.Raw:
-        raw: msgspec.Raw = self._channel.wait_reply(self._channel.request(request))
-        return raw

@@ -109,6 +109,9 @@ class ServedChannel:
             raise RequestError(reply)
         return reply.value
 
+    def call(self, request: Request) -> Any:
+        return self.wait_reply(self.request(request))
+
     def discard_reply(self, number: int) -> None:
         self._replies.pop(number, None)
 

@@ -73,6 +73,8 @@ class _Stored:
 class MemoryStore:
     """Holds stored values sorted by uuid, as shards do."""
 
+    commits = inspector = property(lambda self: self)
+
     def __init__(self, namespace: str = "default") -> None:
         self.namespace = namespace
         self.fragment_count = 1

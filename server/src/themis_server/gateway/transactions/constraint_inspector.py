@@ -127,7 +127,7 @@ class ConstraintInspector:
             needs.references.append(ParentReference(key.fields, reference.parent, exists, members))
 
     async def children(self, removed: Sequence[bytes], written: Container[int]) -> AsyncIterator[list[Child]]:
-        """Yield the children of documents in pages, as `WritingStore.children` describes them."""
+        """Yield the children of documents in pages, as `WriteInspector.children` describes them."""
         try:
             async for page in self._children(removed, written):
                 yield page

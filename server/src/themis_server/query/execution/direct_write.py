@@ -124,7 +124,9 @@ def _new_document(run: Run, direct: DirectWrite, document: Document) -> Document
     if not write.name and write.expect != _ABSENT:
         raise NotDirectError  # the document may have a name, which is its `_key`
     if collection.has_schema:
-        (completed,) = writing_store(run).apply_schema(collection, [Mutation(write.uuid, write.name, write.document)])
+        (completed,) = writing_store(run).inspector.apply_schema(
+            collection, [Mutation(write.uuid, write.name, write.document)]
+        )
         if completed:
             direct.write, document = (
                 msgspec.structs.replace(write, document=completed),

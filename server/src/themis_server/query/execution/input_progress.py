@@ -22,4 +22,4 @@ class InputProgress:
         """Record the number of rows so far."""
         if self._reported + _STEP_ROWS <= rows <= _ROWS_MAX:
             self._reported = rows
-            self._store.extend_time_limit(1)  # which leaves at least the whole limit
+            self._store.commits.extend_time_limit(1)  # which leaves at least the whole limit

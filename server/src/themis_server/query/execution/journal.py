@@ -127,7 +127,7 @@ class Journal:
         self._key = key
         self._fingerprint = fingerprint_of(request)
         self._request_id = seed
-        self._stored = store.swap_record(key, self._fingerprint, None, b"")
+        self._stored = store.commits.swap_record(key, self._fingerprint, None, b"")
         self.record = _decode(self._stored) if self._stored else _Record(seed, now_ms)
 
     @property
@@ -147,11 +147,11 @@ class Journal:
     def recorded_versions(self) -> list[int]:
         """Return the versions of the commit that finished the journal. They are stored beside the record."""
         receipt = Receipt(self._key, self._fingerprint, self._stored)
-        return self._store.commit(Commit({}, (), receipt=receipt)).versions
+        return self._store.commits.commit(Commit({}, (), receipt=receipt)).versions
 
     def reload(self) -> None:
         """Read the record again."""
-        self._load(self._store.swap_record(self._key, self._fingerprint, None, b""))
+        self._load(self._store.commits.swap_record(self._key, self._fingerprint, None, b""))
 
     def key_of(self, batch: Batch) -> str:
         """Return the idempotency key of a batch. Client keys cannot contain a newline, so there is no collision."""
@@ -182,9 +182,9 @@ class Journal:
 
     def _swap(self, record: _Record) -> None:
         encoded = _encode(record)
-        found = self._store.swap_record(self._key, self._fingerprint, self._stored, encoded)
+        found = self._store.commits.swap_record(self._key, self._fingerprint, self._stored, encoded)
         if not found:  # the record has expired meanwhile
-            found = self._store.swap_record(self._key, self._fingerprint, b"", encoded)
+            found = self._store.commits.swap_record(self._key, self._fingerprint, b"", encoded)
         if found != encoded:
             self._load(found)
             raise SupersededError

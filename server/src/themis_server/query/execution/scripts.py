@@ -27,7 +27,7 @@ def run_statement(run: Run, evaluate: Callable[[], Any], number: int, at: int) -
 def refuse_ignored_constraints(run: Run, collection: Collection, at: int) -> None:
     """Raise an error if `ignoreErrors` would have to skip rows for a constraint, in a transaction of several steps."""
     assert run.recorder is not None
-    if collection.id > 0 and run.recorder.store.constraints([collection])[0].exist:
+    if collection.id > 0 and run.recorder.store.inspector.constraints([collection])[0].exist:
         raise UnsupportedError(
             f"ignoreErrors cannot skip the violations of the unique indexes and foreign keys of "
             f"{collection.name}, which a transaction checks at its commit; filter the rows instead",

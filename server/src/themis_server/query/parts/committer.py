@@ -164,7 +164,7 @@ class Committer:
                 return CommitResult(
                     CommitStatus.CONFLICT, changed=[at for at, one in enumerate(firsts) if one in matches]
                 )
-            result = store.commit(replace(commit, reads=StatementReads(reads) or None))
+            result = store.commits.commit(replace(commit, reads=StatementReads(reads) or None))
             conflicts += 1
             if not reads or result.status is not CommitStatus.CONFLICT or result.changed or conflicts == _RANGE_TRIES:
                 return result

@@ -95,11 +95,11 @@ class StagedPolicy:
         collections = list({change.collection.name: change.collection for change in changes}.values())
         positions = {collection.name: at for at, collection in enumerate(collections)}
         self._ignoring = {positions[change.collection.name] for change in changes if change.options.ignore_errors}
-        constraints = list(store.constraints(collections))
+        constraints = list(store.inspector.constraints(collections))
         revisions = Revisions(run.key_random.choice(PLACEHOLDER_PREFIXES), run.spill)
         self._context = StagingContext(
             store,
-            run.recorder or store,
+            run.recorder or store.inspector,
             query.limits,
             collections,
             constraints,
@@ -284,7 +284,7 @@ class StagedPolicy:
             history = staged.history(write)
             by_first.setdefault(history[0], history)
         order = sorted(by_first)
-        result = self._store.commit(staged.part([by_first[one] for one in order], is_dry_run=True))
+        result = self._store.commits.commit(staged.part([by_first[one] for one in order], is_dry_run=True))
         if result.status is CommitStatus.CONFLICT:
             raise Conflict
         for at, refusal in result.refusals.items():
@@ -309,7 +309,7 @@ class StagedPolicy:
         self._warnings = max(self._warnings, (run.warnings, run.warning_count), key=lambda pair: pair[1])
         postponed = self._commit(evaluation, before_commit)
         if self._lock is not None:
-            self._store.lock_documents((), (), 0)
+            self._store.commits.lock_documents((), (), 0)
         if postponed is not None and not postponed and not self._postponed:
             run.stats.writes_executed, run.stats.writes_ignored = self._executed, self._ignored
             run.warnings, run.warning_count = self._warnings
@@ -331,7 +331,7 @@ class StagedPolicy:
             part.sources.extend(queue.popleft().sources)
         self._sources.next_round((one for some in postponed for one in some.sources), part.sources, is_last=not queue)
         if self._lock is not None or (self._round and postponed):  # conflicts recur
-            self._lock = partial(self._store.lock_documents, self._context.collections, part.keys(), took_s)
+            self._lock = partial(self._store.commits.lock_documents, self._context.collections, part.keys(), took_s)
         self._round += 1
 
     def _commit(self, evaluation: _Evaluation, before_commit: Callable[[], None]) -> list[PostponedPart] | None:
@@ -399,5 +399,5 @@ class _Progress:
 
     def report(self, writes: int) -> None:
         if writes >= self._reported + _PROGRESS_STEP:
-            self._store.extend_time_limit(writes - self._reported)
+            self._store.commits.extend_time_limit(writes - self._reported)
             self._reported = writes

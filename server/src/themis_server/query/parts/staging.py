@@ -29,7 +29,7 @@ from themis_server.query.writes.overlay import Overlay
 from themis_server.query.writes.pending_write import PendingWrite
 from themis_server.query.writes.records import Records
 from themis_server.query.writes.write_set import BufferedWrites, WrittenCollection
-from themis_server.query.writing_store import WritingStore
+from themis_server.query.writing_store import WriteInspector, WritingStore
 from themis_server.storage import values
 from themis_server.storage.writes import Write
 
@@ -78,7 +78,7 @@ class StagingContext(NamedTuple):
     """What the evaluations of a query share."""
 
     store: WritingStore
-    inspector: WritingStore | ReadSet
+    inspector: WriteInspector | ReadSet
     """Tells what constraints require, and records that if the query is serializable."""
     limits: TransactionLimits
     collections: list[Collection]
@@ -170,7 +170,7 @@ class StagingArea(BufferedWrites):
         if target.position == len(self.latest):  # only a cascade writes it
             self.latest.append(target.latest)
             self.context.collections.append(collection)
-            self.context.constraints.extend(self.store.constraints([collection]))
+            self.context.constraints.extend(self.store.inspector.constraints([collection]))
         target.constraints = self.context.constraints[target.position]
         if collection.name in self._overlays and self._overlays[collection.name].leading is not None:
             del self._overlays[collection.name]

@@ -33,7 +33,7 @@ from themis_server.query.scatter.probes import (
 )
 from themis_server.query.scatter.searches import ClusterSearch
 from themis_server.query.store import Collection, TransactionLimits
-from themis_server.query.writing_store import WritingStore
+from themis_server.query.writing_store import CommitService, WriteInspector, WritingStore
 from themis_server.storage.pages import STEP, Pair, bytes_of, page_capacity, paged
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -89,6 +89,16 @@ class _Cache:
         return call
 
 
+class _InvalidatingCommits:
+    """A `CommitService` that empties the cache whenever later reads must see the latest data."""
+
+    def __init__(self, base: CommitService, cache: _Cache) -> None:
+        anew = cache.invalidating
+        self.write, self.commit, self.last_write = anew(base.write), anew(base.commit), anew(base.last_write)
+        self.back_off, self.lock, self.lock_documents = anew(base.back_off), anew(base.lock), anew(base.lock_documents)
+        self.extend_time_limit, self.swap_record, self.unlock = base.extend_time_limit, base.swap_record, base.unlock
+
+
 class ScatterStore:
     """A `WritingStore` that reads indexes by probes, and leaves the rest to another store."""
 
@@ -142,13 +152,17 @@ class ScatterStore:
         self.gather, self.collections, self.graph, self.points = base.gather, base.collections, base.graph, base.points
         searcher = search or base
         self.vector_search, self.fulltext_search = searcher.vector_search, searcher.fulltext_search
-        self.term_statistics, self.apply_schema = searcher.term_statistics, base.apply_schema
-        self.constraints, self.requirements, self.children = base.constraints, base.requirements, base.children
-        self.replay = base.replay
-        self.extend_time_limit, self.swap_record, self.unlock = base.extend_time_limit, base.swap_record, base.unlock
-        anew = self.cache.invalidating
-        self.write, self.commit, self.last_write = anew(base.write), anew(base.commit), anew(base.last_write)
-        self.back_off, self.lock, self.lock_documents = anew(base.back_off), anew(base.lock), anew(base.lock_documents)
+        self.term_statistics = searcher.term_statistics
+
+    @property
+    def commits(self) -> CommitService:
+        """Where its writes go."""
+        return _InvalidatingCommits(self._base.commits, self.cache)
+
+    @property
+    def inspector(self) -> WriteInspector:
+        """What schemas and constraints make of writes."""
+        return self._base.inspector
 
     @property
     def transaction_limits(self) -> TransactionLimits | None:

@@ -39,10 +39,10 @@ def validated_rows(
                 break
             except RestartError:
                 if plan.writes.exclusive:
-                    recorder.store.unlock()
+                    recorder.store.commits.unlock()
             except Conflict:
                 conflicts += 1
-                if conflicts == _CONFLICTS_MAX or not recorder.store.back_off():
+                if conflicts == _CONFLICTS_MAX or not recorder.store.commits.back_off():
                     detail = "documents kept changing while the statement read them; run the transaction again"
                     raise RefusedWriteError(Refusal("transaction_conflict", detail, {})) from None
             copy_stats(run.stats, Stats())

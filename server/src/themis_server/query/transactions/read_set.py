@@ -97,7 +97,8 @@ class ReadSet:
             raise RestartError
         for collection in self._escalated.values():
             if collection.id > 0:
-                self.log_of(collection).ranges[RangeRead(Measure.LAST_WRITE, self.store.last_write(collection))] = None
+                digest = self.store.commits.last_write(collection)
+                self.log_of(collection).ranges[RangeRead(Measure.LAST_WRITE, digest)] = None
             elif self.store.collection(collection.name) is None:  # the statement creates it
                 self._absent.add((collection.namespace, collection.name))
 
@@ -247,7 +248,7 @@ class ReadSet:
         """Return what constraints require of changes. The holders of their values and missing parents are reads."""
         recorded = set[bytes]()
         while True:  # a version proves a violation only if it was read first
-            found = self.store.requirements(collection, changes)
+            found = self.store.inspector.requirements(collection, changes)
             causes = {claim.holder for needs in found for claim in needs.claims}
             causes |= {one.parent for needs in found for one in needs.references if not one.exists}
             if not (keys := sorted(filter(None, causes - recorded))):
@@ -258,7 +259,7 @@ class ReadSet:
 
     def children(self, parents: Sequence[bytes], written: Sequence[int]) -> Iterator[Child]:
         """Yield the children of documents. They have no versions, so their collections are escalated."""
-        for child in self.store.children(parents, written):
+        for child in self.store.inspector.children(parents, written):
             if (collection := self._collection_of(child.key)).id not in self._escalated:
                 self.escalate(collection)
             yield child

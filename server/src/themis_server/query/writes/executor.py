@@ -92,7 +92,7 @@ class WriteExecutor:
     def rows(self) -> Iterator[Any]:
         """Apply all writes, then yield the rows, so that abandoning the result cancels no write."""
         if self._writes.exclusive:
-            self._store.lock(self._writes.exclusive)
+            self._store.commits.lock(self._writes.exclusive)
         if self._run.spill is not None:
             self._run.spill.only_removes = all([change.kind == "remove" for change in modifications(self._block)])
         journal = self._journal
@@ -103,7 +103,7 @@ class WriteExecutor:
             is_limit = why.number is Number.RESOURCE_LIMIT
             raise (QueryError(why.number, detail) if is_limit else UnsupportedError(detail)) from None
         if self._writes.exclusive:
-            self._store.unlock()
+            self._store.commits.unlock()
         yield from rows
 
     def _run_with_journal(self, journal: Journal) -> Iterator[Any]:
@@ -119,7 +119,7 @@ class WriteExecutor:
         return replay_result(journal, self._run)
 
     def _wait_for_owner(self, journal: Journal) -> None:
-        if not self._store.back_off():
+        if not self._store.commits.back_off():
             raise QueryError(
                 Number.LOCKED,
                 "an earlier request with this Idempotency-Key is still running or was interrupted, and is too large to "

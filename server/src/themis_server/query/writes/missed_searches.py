@@ -92,7 +92,7 @@ class SearchValidator:
         documents, is_indexed = self._read(spans, len(searches))
         read = RangeRead(Measure.DOCUMENTS, sum(map(_digest, documents.items())) & DIGEST_MASK, len(documents), spans)
         if collection.name not in self._unvalidated and (not is_indexed or len(spans) + len(documents) > READS_MAX):
-            read = RangeRead(Measure.LAST_WRITE, self._store.last_write(collection))
+            read = RangeRead(Measure.LAST_WRITE, self._store.commits.last_write(collection))
             documents, _ = self._read(spans, len(searches))
         if collection.name in self._unvalidated:
             return Validation([], {})
@@ -146,7 +146,7 @@ def validate_part(store: WritingStore, validate: Callable[[], Validation], confl
     validation = validate()
     if conflicts < _RESERVE_AFTER or not validation.reads:
         return validation
-    store.lock_documents((), (), time.monotonic() - began_s, StatementReads(validation.reads), conflicts)
+    store.commits.lock_documents((), (), time.monotonic() - began_s, StatementReads(validation.reads), conflicts)
     return validate()
 
 

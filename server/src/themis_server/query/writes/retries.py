@@ -61,7 +61,7 @@ def needs_revisions() -> NotAtomic:
 
 def back_off(store: WritingStore) -> None:
     """Wait after a conflict, then switch to the latest data; raises `ContentionError` if no time is left."""
-    if not store.back_off():
+    if not store.commits.back_off():
         raise ContentionError
 
 

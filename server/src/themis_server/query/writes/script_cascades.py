@@ -45,12 +45,12 @@ class ScriptCascades:
 
     def after_removals(self, evaluate: Callable[[], Any], collections: Sequence[Collection]) -> Any:
         """Return the value of a statement that removes from some collections, once its cascades are applied."""
-        if not any([one.is_parent for one in self._store.constraints(collections)]):
+        if not any([one.is_parent for one in self._store.inspector.constraints(collections)]):
             return evaluate()
         self._add_steps()
         value = evaluate()
         if not all([step.document for step in self._add_steps()]):
-            replayed = self._store.replay(self._writes.by_number(), self._steps)
+            replayed = self._store.inspector.replay(self._writes.by_number(), self._steps)
             self._record(replayed.cascade_reads)
             executed = self._run.stats.writes_executed
             for pending in replayed.collections:
@@ -64,7 +64,9 @@ class ScriptCascades:
         removed = {one.collection.to_bytes(4) + one.uuid for one in records if not one.document}
         for collection in self._writes.by_number().values() if removed else ():
             puts = [one for one in records if one.collection == collection.id and one.document]
-            required = self._store.requirements(collection, [(None, put.document) for put in puts]) if puts else ()
+            required = (
+                self._store.inspector.requirements(collection, [(None, put.document) for put in puts]) if puts else ()
+            )
             for put, needs in zip(puts, required, strict=True):
                 for reference in needs.references:
                     if reference.parent in removed:

@@ -145,7 +145,7 @@ class StreamedWrites(WriteSet):
     ) -> None:
         lost = (WriteStatus.CONFLICT, WriteStatus.UNDONE)
         if keys := [(0, one.uuid) for one, outcome in zip(batch, outcomes, strict=True) if outcome.status in lost]:
-            self.store.lock_documents([collection], keys, 0)
+            self.store.commits.lock_documents([collection], keys, 0)
 
 
 class StreamedPolicy:

@@ -158,7 +158,9 @@ class WriteLog:
     def _send(self, batch: Batch) -> Sequence[WriteOutcome]:
         journal, written = self._journal, self.written
         key = None if journal is None else journal.key_of(batch)
-        outcomes = self._store.write(batch.collection, batch.changes, atomic=batch.atomic, key=key, reads=batch.reads)
+        outcomes = self._store.commits.write(
+            batch.collection, batch.changes, atomic=batch.atomic, key=key, reads=batch.reads
+        )
         self.batches = batch.number + 1
         for change, before, outcome in zip(batch.changes, batch.before, outcomes, strict=True):
             if outcome.status is WriteStatus.WRITTEN:

@@ -242,7 +242,7 @@ class BufferedWrites(WriteSet):
 
     def _apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> dict[bytes, bytes]:
         """Validate documents, and return by uuid those that get defaults."""
-        documents = self.store.apply_schema(collection, puts) if puts else ()
+        documents = self.store.inspector.apply_schema(collection, puts) if puts else ()
         return {put.uuid: document for put, document in zip(puts, documents, strict=True) if document}
 
     @abstractmethod
@@ -263,7 +263,7 @@ class BufferedWrites(WriteSet):
         if any([self._ranks[self.writes[one].collection] >= self._ranks[target.number] for one in held if one >= 0]):
             raise needs_revisions()
         if target.constraints is None:
-            (target.constraints,) = self.store.constraints([target.collection])
+            (target.constraints,) = self.store.inspector.constraints([target.collection])
         if numbers_in(constrained_values(record.document, target.constraints.fields), self.prefix):
             raise needs_revisions()
         return held

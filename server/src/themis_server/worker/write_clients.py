@@ -1,0 +1,176 @@
+"""What a query in a worker asks of its node in order to write. A rejected request raises `RequestError`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import msgspec
+
+from themis_server.query.commit import Commit
+from themis_server.query.constraints import Child, Constraints, Requirements
+from themis_server.query.store import (
+    Collection,
+    CommitResult,
+    CommitStatus,
+    Mutation,
+    WriteOutcome,
+    WriteStatus,
+)
+from themis_server.query.transactions.pending import OpenTransaction
+from themis_server.query.transactions.reads import StatementReads
+from themis_server.storage.writes import Write
+from themis_server.worker import replies
+from themis_server.worker.backoff import Backoff
+from themis_server.worker.channel import Channel
+from themis_server.worker.query_view import QueryView
+from themis_server.worker.write_messages import (
+    ChildrenRequest,
+    CommitRequest,
+    ConstraintsRequest,
+    DocumentLock,
+    LastWriteRequest,
+    Lock,
+    LockRelease,
+    MutationRequest,
+    RecordSwap,
+    RefreshRequest,
+    ReplayRequest,
+    RequirementsRequest,
+    TimeLimitExtension,
+    ValidationRequest,
+)
+
+
+class CommitClient(msgspec.Struct, eq=False):
+    """A `CommitService`. It shares the view and the resolved collections with the query's store, and outdates them."""
+
+    _channel: Channel
+    _namespace: str
+    _view: QueryView
+    _collections: dict[tuple[str, str], Collection | None]
+    _backoff: Backoff
+    _runtime_per_write_s: float
+
+    def commit(self, commit: Commit) -> CommitResult:
+        """Commit a transaction."""
+        result = replies.COMMIT_RESULT.decode(self._channel.call(CommitRequest(self._channel.next_number(), commit)))
+        if commit.is_part and result.status is CommitStatus.COMMITTED and not commit.is_dry_run:
+            self._view.reads_one_state = False
+            self._view.is_open &= commit.reads is None  # the next part may read the same ranges
+            self._backoff.reset(len(commit.writes) * self._runtime_per_write_s)
+        return result
+
+    def write(
+        self,
+        collection: Collection,
+        changes: Sequence[Mutation],
+        *,
+        atomic: bool,
+        key: str | None = None,
+        reads: StatementReads | None = None,
+    ) -> Sequence[WriteOutcome]:
+        """Apply writes in order."""
+        self._view.is_open = self._view.reads_one_state = False  # later reads must include these writes
+        if not collection.id:
+            self._collections.clear()  # the write creates the collection
+        number = self._channel.next_number()
+        outcomes = replies.OUTCOMES.decode(
+            self._channel.call(MutationRequest(number, collection, tuple(changes), atomic, key, reads))
+        )
+        if written := sum([outcome.status is WriteStatus.WRITTEN for outcome in outcomes]):
+            self._backoff.reset(written * self._runtime_per_write_s)
+        return outcomes
+
+    def last_write(self, collection: Collection) -> int:
+        """Return the digest of a collection's last writes; then read the latest data."""
+        digest = replies.NUMBER.decode(self._channel.call(LastWriteRequest(self._channel.next_number(), collection)))
+        self._refresh()
+        return digest
+
+    def lock_documents(
+        self,
+        collections: Sequence[Collection],
+        keys: Sequence[tuple[int, bytes]],
+        evaluation_s: float,
+        reads: StatementReads | None = None,
+        conflicts: int = 0,
+    ) -> None:
+        """Replace the query's locks of documents."""
+        self._channel.call(
+            DocumentLock(self._channel.next_number(), tuple(collections), tuple(keys), evaluation_s, reads, conflicts)
+        )
+        if keys or reads:
+            self._refresh()
+
+    def back_off(self) -> bool:
+        """Sleep after a conflict; return False if the time limit is nearly reached."""
+        if not self._backoff.wait():
+            return False
+        self._refresh()
+        return True
+
+    def swap_record(self, key: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
+        """Compare and swap the record of an idempotency key."""
+        return replies.JSON.decode(
+            self._channel.call(RecordSwap(self._channel.next_number(), key, fingerprint, expected, wanted))
+        )
+
+    def lock(self, collections: Sequence[str]) -> None:
+        """Acquire the exclusive locks of collections."""
+        self._channel.call(Lock(self._channel.next_number(), self._namespace, tuple(collections)))
+        self._refresh()
+
+    def unlock(self) -> None:
+        """Release the exclusive locks."""
+        self._channel.call(LockRelease(self._channel.next_number()))
+
+    def extend_time_limit(self, writes: int) -> None:
+        """Earn time for staged writes."""
+        self._backoff.reset(writes * self._runtime_per_write_s)
+        self._channel.call(TimeLimitExtension(self._channel.next_number(), writes))
+
+    def _refresh(self) -> None:
+        self._view.is_open = False
+        for name in [name for name, found in self._collections.items() if found is None]:
+            del self._collections[name]
+        self._channel.call(RefreshRequest(self._channel.next_number()))
+
+
+class InspectorClient:
+    """A `WriteInspector`."""
+
+    def __init__(self, channel: Channel) -> None:
+        self._channel = channel
+
+    def constraints(self, collections: Sequence[Collection]) -> Sequence[Constraints]:
+        """Return the constraints of each collection."""
+        return replies.CONSTRAINTS.decode(
+            self._channel.call(ConstraintsRequest(self._channel.next_number(), tuple(collections)))
+        )
+
+    def requirements(
+        self, collection: Collection, changes: Sequence[tuple[bytes | None, bytes | None]]
+    ) -> Sequence[Requirements]:
+        """Return what constraints require of changes."""
+        return replies.REQUIREMENTS.decode(
+            self._channel.call(RequirementsRequest(self._channel.next_number(), collection, tuple(changes)))
+        )
+
+    def children(self, parents: Sequence[bytes], written: Sequence[int]) -> Iterator[Child]:
+        """Yield the children of documents."""
+        request = ChildrenRequest(self._channel.next_number(), tuple(parents), tuple(written))
+        while (found := replies.CHILDREN.decode(self._channel.call(request))) is not None:
+            yield from found
+            request = ChildrenRequest(self._channel.next_number())
+
+    def replay(self, collections: dict[int, Collection], steps: Sequence[Write]) -> OpenTransaction:
+        """Return what writes leave with their cascades."""
+        return replies.REPLAYED.decode(
+            self._channel.call(ReplayRequest(self._channel.next_number(), collections, tuple(steps)))
+        )
+
+    def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
+        """Validate documents, and return them with their defaults."""
+        return replies.DOCUMENTS.decode(
+            self._channel.call(ValidationRequest(self._channel.next_number(), collection, tuple(puts)))
+        )
