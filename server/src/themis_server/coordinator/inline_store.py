@@ -171,7 +171,7 @@ class InlineStore(msgspec.Struct, eq=False):
         if collection.id not in view.collections:
             if collection.id <= 0 or not self._reads.may_read_local(view.read, collection, uuids):
                 raise NeedsWorker
-            if view.may_be_torn and self.reads_one_state and view.read.may_have_intents(collection.id):
+            if view.may_be_torn and self.reads_one_state and view.read.may_have_intents(collection.id, uuids):
                 view.show_committed()
             if not (uuids and view.read.intents):
                 view.collections.add(collection.id)

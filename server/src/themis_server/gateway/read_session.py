@@ -87,10 +87,13 @@ class LocalRead(msgspec.Struct, frozen=True):
         """Return a reader that hides the rows which they store but do not own."""
         return owned_rows(state, self.guard.moving)
 
-    def may_have_intents(self, collection: int) -> bool:
-        """Whether a view that was taken since may have write intents in a collection."""
-        known = [one for _, _, intents in self.intents for one in intents]
-        return any([collection in one.collections for one in known]) or self.guard.has_passed(self.applied)
+    def may_have_intents(self, collection: int, uuids: Sequence[bytes]) -> bool:
+        """Whether a view that was taken since may have write intents in a collection, or on some of its entities."""
+        known = [one for _, _, intents in self.intents for one in intents if collection in one.collections]
+        if known and uuids:
+            wanted = [collection.to_bytes(4) + uuid for uuid in uuids]
+            known = [one for one in known if not one.written.isdisjoint(wanted)]
+        return bool(known) or self.guard.has_passed(self.applied)
 
     def intent_floors(self) -> dict[int, int]:
         """Return the lowest version that such an intent can have, for the shards that may have one."""

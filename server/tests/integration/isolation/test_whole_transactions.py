@@ -5,17 +5,20 @@ from __future__ import annotations
 import asyncio
 from contextlib import asynccontextmanager
 from random import Random
+from unittest.mock import Mock
 
 import pytest
 import pytest_asyncio
 
 from server.tests.unit.inprocess import uuid
 from themis import AsyncThemisClient
+from themis_server.coordinator import inline_store
 from themis_server.coordinator.inline import InlineExecutor
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.shard import replica, snapshot_views
+from themis_server.shard.node_guard import NodeGuard
 from themis_server.statemachine.command import Resolve
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -110,6 +113,23 @@ async def test_a_transaction_that_is_half_resolved_is_seen_whole(bank, executor,
     assert rows == [bank.round] * len(KEYS)
     if read != "full text":
         assert bool(rows.stats.memory_bytes_max) == (executor == "worker")
+
+
+@pytest.mark.parametrize("reads_written", [False, True])
+async def test_lookups_pay_only_for_the_intents_on_their_keys(bank, reads_written, monkeypatch):
+    async def mark():
+        await bank.db.query("FOR key IN @keys UPDATE key WITH {mark: true} IN notes", keys=KEYS[2:])
+
+    text = "LET first = DOCUMENT(notes, @first) RETURN [first[*].mark, DOCUMENT(notes, @then)[*].mark]"
+    params = {"first": KEYS[:1], "then": KEYS[2:] if reads_written else KEYS[1:2]}
+    await bank.db.collection("notes").put_many({key: {"mark": False} for key in KEYS})
+    for _ in range(3):
+        await bank.db.query(text, params)
+    async with half_resolved(mark):
+        monkeypatch.setattr(inline_store, "with_committed", overlay := Mock(wraps=inline_store.with_committed))
+        monkeypatch.setattr(NodeGuard, "has_passed", lambda *_: False)  # no background write counts
+        assert await bank.db.query(text, params) == [[[False], [reads_written] * len(params["then"])]]
+    assert overlay.called == reads_written
 
 
 async def test_a_column_file_is_read_with_the_whole_transaction(bank, tmp_path_factory):
