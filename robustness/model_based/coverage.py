@@ -171,7 +171,10 @@ PLANTED_WRITE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "forgotten-children": {"themis_server.metadata.foreign_keys:ForeignKeys.referring_to": []},
     "applied-twice": {"themis_server.gateway.transactions.service:_identity": None},
     "silent-feed": {"themis_server.shard.feed_reads:_item": None},
-    "moving-snapshot": {"themis_server.api.consistency:level_of": 0},
+    "moving-snapshot": {
+        "themis_server.api.consistency:level_of": 0,
+        "themis_server.query.planning:reads_several": False,  # or a single node shows one state at any level
+    },
 }
 """Those that a run without the families of queries finds."""
 PLANTED_LARGE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
