@@ -10,6 +10,7 @@ import pytest
 
 from server.tests.cluster.harness import Cluster, until
 from server.tests.cluster.test_resharding import key_counts, run
+from server.tests.process import wait_for
 from themis import EdgeDefinition, ThemisClient, ThemisError
 
 PEOPLE = {
@@ -169,7 +170,7 @@ def test_a_tenant_is_colocated_given_a_shard_and_hashed_again_although_its_conve
             states = ["copying", "indexing", "publishing", "done"]
             for at in range(3):
                 until(lambda at=at: db.get_placement("acme").state in states[at:], states[at], 180)
-                controller = cluster.node(db.admin_status().coordinator)
+                controller = cluster.node(wait_for(lambda: db.admin_status().coordinator, "a controller", 60))
                 cluster.kill(controller)
                 cluster.start(controller)
             assert "acme is hashed\nconversion to hashed: done" in run(cluster, "namespace placement acme --wait")
