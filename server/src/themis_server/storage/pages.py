@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from itertools import chain, islice
-from operator import itemgetter
+from functools import partial
+from itertools import chain, compress, islice
+from operator import is_not, itemgetter
 from typing import Final, Protocol, TypeVar
 
 T = TypeVar("T")
@@ -23,6 +24,7 @@ _PAGE_ITEMS: Final = 500
 PAGE_KEYS: Final = 500
 _uuid: Final = itemgetter(slice(-16, None))
 _stored: Final = itemgetter(1)
+_exists: Final = partial(is_not, None)
 
 
 class KeyReader(Protocol):
@@ -113,7 +115,8 @@ def batch_at(reader: KeyReader, keys: list[bytes]) -> Iterable[Pair]:
     """Like `entities_at`, but read a single step at once."""
     if len(keys) > STEP:
         return entities_at(reader, keys)
-    return list(filter(_stored, zip(map(_uuid, keys), reader.multi_get(keys), strict=True)))  # type: ignore[arg-type]
+    values = reader.multi_get(keys)
+    return list(compress(zip(map(_uuid, keys), values, strict=True), map(_exists, values)))  # type: ignore[arg-type]
 
 
 def values_within(reader: KeyReader, keys: list[bytes], room: int) -> tuple[list[bytes | None], int]:
