@@ -831,9 +831,9 @@
 
 - name: foreign-graph-found-inline
   about: "An inline query finds a foreign graph."
-  file: themis_server/coordinator/inline_commit.py
-  find: "if not self._may_write():"
-  replace: "if False:"
+  file: themis_server/coordinator/inline_store.py
+  find: "not gateway.access.allows(self._request.principal, \"reader\", self.namespace)"
+  replace: "False"
   cases:
   - integration/access/test_isolation.py::test_a_graph_without_collections_is_not_found_inline_by_a_foreigner
 
@@ -856,8 +856,8 @@
 - name: reader-writes-inline
   about: "An inline query writes without the role writer."
   file: themis_server/coordinator/inline_commit.py
-  find: "if not self._may_write():"
-  replace: "if False:"
+  find: 'self._gateway.access.allows(self._request.principal, "writer", self._request.namespace)'
+  replace: "True"
   cases:
   - unit/coordinator/test_inline_access.py::test_the_write_of_a_reader_is_left_to_a_worker
 
@@ -1100,3 +1100,19 @@
   replace: "if True else"
   cases:
   - integration/access/test_attribution.py::test_only_influxdb_operations_take_a_token_as_a_parameter
+
+- name: prepared-for-anybody
+  about: "A prepared statement runs without the role reader."
+  file: themis_server/gateway/resolve.py
+  find: 'not self._access.admits(context.principal, "reader", earlier.namespace)'
+  replace: "False"
+  cases:
+  - unit/coordinator/test_prepared.py::test_a_change_reaches_a_prepared_statement[another_caller]
+
+- name: foreigner-takes-snapshot
+  about: "A foreigner's query takes the snapshot that another tenant has made its default."
+  file: themis_server/coordinator/atomic_requests.py
+  find: 'not gateway.access.allows(request.principal, "reader", request.namespace)'
+  replace: "False"
+  cases:
+  - unit/coordinator/test_one_state.py::test_the_default_applies_only_to_readers_of_the_namespace

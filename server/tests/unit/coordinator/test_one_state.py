@@ -14,10 +14,13 @@ from server.tests.unit.coordinator.test_colocated_queries import INCREMENT, tena
 from server.tests.unit.inprocess import InProcess, refused
 from themis_server.api.query_requests import QueryRequestParser
 from themis_server.config import Config
+from themis_server.coordinator.atomic_requests import with_snapshot_default
 from themis_server.coordinator.statements import StatementCache
 from themis_server.errors import ErrorCode
 from themis_server.gateway.read_session import ReadSession
+from themis_server.metadata.access import UserRecord
 from themis_server.metadata.catalog_records import NamespaceOptions
+from themis_server.security.rights import Grant, Principal
 from themis_server.shard import snapshot_views
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -54,6 +57,17 @@ async def test_the_default_applies_unless_the_caller_chooses(tenant, options, st
     monkeypatch.setattr(ReadSession, "scatters", False)  # it would read the later rows ahead
     request = parsed(_USERS, "twin", **options)
     assert await states_seen(tenant, request, await tenant.outsider.forwarder.run(request)) == states
+
+
+async def test_the_default_applies_only_to_readers_of_the_namespace(tenant, monkeypatch):
+    gateway = tenant.outsider.node.gateway
+    monkeypatch.setattr(gateway.access.records, "mode", "enforced")
+    for user, namespace in (("ann", "twin"), ("bob", "app")):
+        monkeypatch.setitem(
+            gateway.access.records.users, user, UserRecord("1", 0, grants=(Grant(namespace, "reader"),))
+        )
+        request = replace(parsed(_USERS, "twin"), principal=Principal(user, "1"))
+        assert with_snapshot_default(request, gateway).is_snapshot == (namespace == "twin")
 
 
 async def test_a_statement_that_writes_is_not_refused(tenant):
