@@ -39,6 +39,7 @@ export {
   OnDelete,
   type PackedTokenTable,
   Placement,
+  QueryConsistency,
   QueryView,
   type SeriesFound,
   type Shard,
