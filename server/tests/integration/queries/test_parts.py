@@ -29,8 +29,10 @@ def test_an_interrupted_move_has_each_row_once_and_counts_its_writes(fleet: Flee
         if how == "stop":
             shop.stop("move")
         elif how == "kill the worker":
-            for pid in shop.workers():
+            killed = set(shop.workers())
+            for pid in killed:
                 os.kill(pid, signal.SIGKILL)
+            wait_for(lambda: killed.isdisjoint(shop.workers()), "the idle workers to exit too")
         else:
             shop = Asking(shop.node.restart())
     ((left, moved),) = shop.rows("RETURN [(FOR j IN jobs RETURN j.n), (FOR d IN done FILTER d.n RETURN d.n)]")
