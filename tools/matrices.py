@@ -23,6 +23,8 @@ _SOURCES: Final = {
     "clients/java/src/main": "*.java",
     "admin-ui/src": "*.ts*",
 }
+_BUILT: Final = "admin-ui/src/api/spec.d.ts"
+"""A fresh clone lacks it."""
 _ROTATION_BYTES: Final = 2048
 _SEEDS_PER_ROTATION: Final = 1000
 
@@ -32,8 +34,8 @@ def rotation_of(root: Path) -> int:
 
     A hash would draw a new sample after every edit, so that any attempt at a fix would take the failing test out of it.
     """
-    sizes = (path.stat().st_size for folder, pattern in _SOURCES.items() for path in (root / folder).rglob(pattern))
-    return sum(sizes) // _ROTATION_BYTES
+    paths = {path for folder, pattern in _SOURCES.items() for path in (root / folder).rglob(pattern)}
+    return sum(path.stat().st_size for path in paths - {root / _BUILT}) // _ROTATION_BYTES
 
 
 ROTATION: Final = int(os.environ.get(ROTATION_VARIABLE) or rotation_of(tree.ROOT))

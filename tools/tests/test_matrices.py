@@ -35,3 +35,5 @@ def test_the_rotation_follows_the_sources_and_outlasts_a_small_fix(tmp_path):
     assert rotation_after("a.pyc", 9000) == rotation_after("a.py", 5080) == first
     assert rotation_after("b.py", 2048) == first + 1
     assert rotation_after("a.py", 0) == first - 1
+    (tmp_path / "admin-ui/src/api").mkdir(parents=True)
+    assert rotation_after(tmp_path / "admin-ui/src/api/spec.d.ts", 9000) == first - 1
