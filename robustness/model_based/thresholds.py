@@ -58,7 +58,7 @@ _READS: Final[Mapping[str, Mapping[str, float]]] = {
     "query.execution.operators": {"_LINEAR_SEARCH_MAX": 2, "_LINEAR_SEARCHES_MAX": 2},
     "query.execution.row_batches": {"_BATCH_MAX": 5, "_SINGLE_ROWS": 4},
     "query.execution.rows": {"TOP_K_SLACK": 2},
-    "query.execution.scan": {"_LOOKUPS_MIN": 3, "KEYS_FIRST": 2, "_KEYS_MAX": 5},
+    "query.execution.scan": {"_LOOKUPS_MIN": 3, "_SHORT_JOIN_KEYS": 3, "KEYS_FIRST": 2, "_KEYS_MAX": 5},
     "query.execution.sorted_runs": {"_FAN_IN": 3},
     "query.execution.spilled_table": {"_SLICE_ENTITIES": 3, "_CHUNK_ROWS": 9},
     "query.graph.document_cache": {"_CACHE_ENTRIES_MAX": 8, "_LOOKUPS_MAX": 5},

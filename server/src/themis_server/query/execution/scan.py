@@ -37,6 +37,10 @@ _stored: Final = itemgetter(1)
 _LOOKUPS_MIN: Final = 64
 _LOOKUP_COST: Final = 20
 """The cost of one key lookup, in documents scanned."""
+_BATCHED_KEY_COST: Final = 3
+"""That of a key in a batch."""
+_SHORT_JOIN_KEYS: Final = 1000
+"""A join that has looked up more will probably go on, so its keys count as separate lookups."""
 _LOADED_SHARE: Final = 0.5
 """A collection is loaded to serve key lookups if the query then uses at most this share of its memory limit."""
 _LOADED_ENTRY_BYTES: Final = 150
@@ -193,7 +197,8 @@ class KeyLookup(msgspec.Struct, eq=False):
     _collection: Collection
     _read: Read
     _lookups: int = 0
-    _lookups_max: float = 0
+    _is_batched: bool = False
+    _scan_cost: float = 0
     _all: dict[bytes, bytes] | None = None
 
     def __call__(self, keys: Any) -> Iterable[Any]:
@@ -229,14 +234,17 @@ class KeyLookup(msgspec.Struct, eq=False):
             run.stats.documents_looked_up += len(uuids)
             found = run.store.fetch(collection, uuids)
         else:
-            found = self._fetch_as_scanned(uuids)
+            found = self._fetch_as_scanned(uuids, lookups)
             if run.on_key_reads is not None:
                 run.on_key_reads(collection, uuids, found)
         return list(filter(_stored, zip(uuids, found, strict=True)))  # type: ignore[arg-type]
 
-    def _fetch_as_scanned(self, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
-        if self._all is None and self._lookups > self._lookups_max:
-            self._read_all()
+    def _fetch_as_scanned(self, uuids: Sequence[bytes], lookups: int) -> Sequence[bytes | None]:
+        self._is_batched |= lookups > 1
+        is_short_join = self._is_batched and self._lookups <= _SHORT_JOIN_KEYS
+        cost = self._lookups * (_BATCHED_KEY_COST if is_short_join else _LOOKUP_COST)
+        if self._all is None and cost > self._scan_cost:
+            self._read_all(cost)
         if self._all is not None:
             return list(map(self._all.get, uuids))
         self._run.stats.documents_looked_up += len(uuids)
@@ -246,13 +254,11 @@ class KeyLookup(msgspec.Struct, eq=False):
         """Free the loaded collection, if there is one."""
         self._all = None
 
-    def _read_all(self) -> None:
+    def _read_all(self, lookups_cost: int) -> None:
         """Load the collection if that is now cheaper than as many lookups again."""
-        count = self._run.estimated_count(self._collection)
-        if count > self._lookups * _LOOKUP_COST:
-            self._lookups_max = count // _LOOKUP_COST
-        else:
-            self._all, self._lookups_max = load_by_uuid(self._run, self._collection, count), math.inf
+        self._scan_cost = count = self._run.estimated_count(self._collection)
+        if count <= lookups_cost:
+            self._all, self._scan_cost = load_by_uuid(self._run, self._collection, count), math.inf
 
 
 def uuids_of(keys: list[Any]) -> list[bytes]:

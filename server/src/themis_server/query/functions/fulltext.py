@@ -7,7 +7,8 @@ and stem. `identity` uses a value as it is.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
 from themis_server.indexes.fulltext.analyzers import (
@@ -18,7 +19,6 @@ from themis_server.indexes.fulltext.analyzers import (
     strings_in,
     terms_by_position,
 )
-from themis_server.lru import LruCache
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.scan import scan_pages
 from themis_server.query.functions.arguments import warn_invalid
@@ -87,14 +87,11 @@ def words(run: Run, value: Any, analyzer: Any, with_unaccented: Any = True) -> l
         return [word for text in strings_in(value) for word in query_terms(text, check_analyzer(analyzer))]
     if value.__class__ is not str:
         return [word for text in strings_in(value) for word in index_terms(text, check_analyzer(analyzer))]
-    cache, key = run.shared("words", _words_cache), (check_analyzer(analyzer), value)
-    if (found := cache.get(key)) is None:
-        cache.put(key, found := index_terms(value, analyzer))
-    return found
+    return run.shared("words", _cached_index_terms)(value, check_analyzer(analyzer))
 
 
-def _words_cache() -> LruCache[tuple[str, str], list[str]]:
-    return LruCache(_CACHE_SIZE)
+def _cached_index_terms() -> Callable[[str, str], list[str]]:
+    return lru_cache(_CACHE_SIZE)(index_terms)
 
 
 def _flatten(value: Any) -> Iterator[Any]:
