@@ -7,13 +7,10 @@ import re
 import sys
 from collections import defaultdict
 from collections.abc import Sequence
-from typing import Final
 
 from benchmarks.budgets import counting, limits, nodes, workloads
 from benchmarks.budgets.counting import CLUSTER, NODE, Cost, Setup
 from tools import previous
-
-_PACKAGE_ROOT: Final = re.compile(r".*/(themis_server|site-packages|python3\.\d+)/")
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -56,7 +53,7 @@ def _count(setup: Setup, options: argparse.Namespace) -> dict[str, limits.Counts
 def _print_breakdown(cost: Cost, lines: int, *, by_function: bool) -> None:
     totals = defaultdict[str, float](float)
     for function, instructions in cost.functions.items():
-        place = _PACKAGE_ROOT.sub("", function.file) + (f":{function.name}" if by_function else "")
+        place = nodes.PACKAGE_ROOT.sub("", function.file) + (f":{function.name}" if by_function else "")
         totals[place + (" (spawned)" if function.column == "spawned" else "")] += instructions
     for place in sorted(totals, key=lambda place: -totals[place])[:lines]:
         print(f"{totals[place]:12,.0f}  {place}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import http.client
 import json
+import re
 import shlex
 import socket
 import sys
@@ -19,6 +20,7 @@ from themis.placement import TokenTable
 from tools import previous, tree
 from tools.cluster import process
 
+PACKAGE_ROOT: Final = re.compile(r"^.*/(themis_server|site-packages|python3\.\d+)/")
 _SETTINGS: Final[dict[str, Any]] = {
     "raft__fsync": "false",
     # Nothing may depend on how slow the tracing or the host is.
@@ -110,7 +112,8 @@ def running(build: Build, count: int) -> Iterator[ProbedCluster]:
     """
     with tempfile.TemporaryDirectory(prefix="budgets-") as name, contextlib.ExitStack() as stack:
         folder = Path(name)
-        program, shards = str(_write_program(build, folder)), _SHARDS_OF_ONE_NODE if count == 1 else count
+        program = str(write_program(build, folder, [str(Path(__file__).with_name("probe.py")), name]))
+        shards = _SHARDS_OF_ONE_NODE if count == 1 else count
         cluster = stack.enter_context(
             clusters.running(folder / "nodes", count, shards=shards, replicas=1, program=program, **_SETTINGS)
         )
@@ -127,9 +130,9 @@ def running(build: Build, count: int) -> Iterator[ProbedCluster]:
             yield ProbedCluster(port, cluster.leaders().table, probes, client)
 
 
-def _write_program(build: Build, folder: Path) -> Path:
-    command = ["env", "PYTHONHASHSEED=0", f"PYTHONPATH={build.sources}", str(build.python), "-P"]
-    command += [str(Path(__file__).with_name("probe.py")), str(folder)]
+def write_program(build: Build, folder: Path, script: Sequence[str]) -> Path:
+    """Write a `themis-server` into a folder that runs a Python script, given with its first arguments."""
+    command = ["env", "PYTHONHASHSEED=0", f"PYTHONPATH={build.sources}", str(build.python), "-P", *script]
     program = folder / "themis-server"
     program.write_text(f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n', encoding="utf-8")
     program.chmod(0o700)

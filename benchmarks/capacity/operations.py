@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import subprocess
 import time
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any, Final
 
@@ -14,12 +15,13 @@ from themis import RetryBudget, RetryPolicy, ThemisClient
 from tools import node_keys, tree
 from tools.cluster import forming, usage
 from tools.cluster import process as nodes
-from tools.cluster.state import ClusterState
+from tools.cluster.state import ClusterState, NodeState
 
 _TIMEOUT_S: Final = 4 * 3600
 _REQUEST_TIMEOUT_S: Final = 120
 _RETRY: Final = RetryPolicy(retries_max=20)
 """Several nodes share the cores and the disk, and may hold elections under a load."""
+_DELETES_PER_BATCH: Final = 1000
 _POLL_S: Final = 0.2
 _FREED_TIMEOUT_S: Final = 300
 _EMPTY_NODE_BYTES: Final = 4 << 20
@@ -28,7 +30,10 @@ _EMPTY_NODE_BYTES: Final = 4 << 20
 class CapacityOperations:
     """Each operation returns how many bytes it has processed, or 0, and raises if it fails."""
 
-    def __init__(self, state: ClusterState, count: int, backups: Path) -> None:
+    def __init__(
+        self, state: ClusterState, count: int, backups: Path, kill: Callable[[NodeState], None] = clusters.kill
+    ) -> None:
+        self._kill = kill
         self._state = state
         self._count = count
         self._bytes = count * mails.DOCUMENT_BYTES
@@ -47,7 +52,7 @@ class CapacityOperations:
 
     def verify(self) -> None:
         """Check that the data is what the operations so far should have left; raises `ServerError`."""
-        with self._client() as db:
+        with self.client() as db:
             if self._kinds:
                 mails.verify(db, self._count, self._kinds)
             elif mails.NAME in [collection.name for collection in db.list_collections()]:
@@ -55,14 +60,14 @@ class CapacityOperations:
 
     def load(self) -> int:
         """Store all documents through the SDK."""
-        with self._client() as db:
+        with self.client() as db:
             db.collection(mails.NAME).put_many((mails.key(n), mails.document(n)) for n in range(self._count))
         self._kinds = set(range(mails.KINDS))
         return self._bytes
 
     def group(self) -> int:
         """Count all documents by kind, after a write that rules out the result cache."""
-        with self._client() as db:
+        with self.client() as db:
             db.collection(mails.NAME).put(mails.key(0), mails.document(0))
             found = sorted(db.with_options(max_runtime_ms=3_600_000).query(mails.GROUP))
         if found != mails.groups(self._count, self._kinds):
@@ -71,7 +76,7 @@ class CapacityOperations:
 
     def restart(self) -> int:
         """Kill a node, start it, and wait until every shard has a leader."""
-        clusters.kill(self._state.nodes[-1])
+        self._kill(self._state.nodes[-1])
         forming.start_again(self._state, lambda _: None)
         return 0
 
@@ -95,15 +100,25 @@ class CapacityOperations:
 
     def remove(self) -> int:
         """Remove one kind by one statement, under the default time limit."""
-        with self._client() as db:
+        with self.client() as db:
             db.query(mails.REMOVE)
         self._kinds.remove(mails.REMOVED_KIND)
         return self._bytes // mails.KINDS
 
+    def delete(self) -> int:
+        """Delete all kinds but one by key, in batches."""
+        kept = {min(self._kinds)}
+        keys = [mails.key(n) for kind in self._kinds - kept for n in range(kind, self._count, mails.KINDS)]
+        with self.client() as db:
+            for start in range(0, len(keys), _DELETES_PER_BATCH):
+                db.collection(mails.NAME).batch_delete(keys[start : start + _DELETES_PER_BATCH]).raise_for_errors()
+        self._kinds = kept
+        return len(keys) * mails.DOCUMENT_BYTES
+
     def drop(self) -> int:
         """Drop the collection, and wait until nine tenths of the disk space are free."""
         left_bytes_max = self.disk_bytes() // 10 + _EMPTY_NODE_BYTES * len(self._state.nodes)
-        with self._client() as db:
+        with self.client() as db:
             db.drop_collection(mails.NAME)
         self._kinds.clear()
         deadline_s = time.monotonic() + _FREED_TIMEOUT_S
@@ -124,8 +139,9 @@ class CapacityOperations:
         shards = self._get("/topology")["shards"]
         held: int = sum(replica["node_id"] == old.id for shard in shards for replica in shard["replicas"])
         new = forming.newcomer(state, f"node-{len(state.nodes) + 1}", forming.join_token(state.nodes[0]), {})
+        new.program = old.program
         if state.replicas > 1:
-            clusters.kill(old)
+            self._kill(old)
             nodes.wait_for(lambda: self._is_down(old.id), f"{old.id} was not reported as down", nodes.READY_TIMEOUT_S)
             self._admin("replace-node", old.id, new.id)
         state.nodes.append(new)
@@ -133,7 +149,7 @@ class CapacityOperations:
         nodes.wait_ready(new, _TIMEOUT_S)
         if state.replicas == 1:
             self._admin("remove-node", old.id, "--wait", f"--timeout={_TIMEOUT_S}")
-            clusters.kill(old)
+            self._kill(old)
         state.nodes.remove(old)
         forming.wait_whole(state, _TIMEOUT_S)
         return self._bytes * held // len(shards)
@@ -142,7 +158,8 @@ class CapacityOperations:
         listing = nodes.ask_json(self._state.nodes[0], "/api/admin/nodes") or {"items": []}
         return any(node["node_id"] == node_id and node["health"] == "down" for node in listing["items"])
 
-    def _client(self) -> ThemisClient:
+    def client(self) -> ThemisClient:
+        """Return a new client that outlasts elections."""
         return ThemisClient(self.endpoints, timeout=_TIMEOUT_S, retry=_RETRY, retry_budget=RetryBudget(reserve=1000))
 
     def _get(self, path: str) -> Any:

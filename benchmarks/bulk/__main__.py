@@ -1,0 +1,68 @@
+"""`python -m benchmarks.bulk [OPERATION...]`: print what bulk operations cost a node per document."""
+
+from __future__ import annotations
+
+import argparse
+import statistics
+import sys
+from collections.abc import Collection, Sequence
+
+from benchmarks.budgets.nodes import Build, released
+from benchmarks.bulk.meters import CallMeter, CpuMeter
+from benchmarks.bulk.operations import CALLS_MAX, Dataset, measure
+from tools import previous
+
+
+def main(arguments: Sequence[str]) -> int:
+    """Count the calls of the chosen operations, or compare their CPU time with a release."""
+    parser = _parser()
+    options = parser.parse_args(arguments)
+    chosen, dataset = options.operations or list(CALLS_MAX), Dataset(options.documents, options.indexes)
+    if unknown := set(chosen) - set(CALLS_MAX):
+        parser.error(f"there is no operation {min(unknown)}; choose from: {', '.join(CALLS_MAX)}")
+    if options.cpu and (options.functions or not options.release):
+        parser.error("--cpu needs the --release to compare with, and cannot list --functions")
+    build = released(options.release) if options.release else Build()
+    if options.cpu:
+        _compare_cpu(build, dataset, chosen, options.cpu)
+    else:
+        _count_calls(build, dataset, chosen, options.functions)
+    return 0
+
+
+def _count_calls(build: Build, dataset: Dataset, chosen: Collection[str], functions: int) -> None:
+    print(f"{'per document':12} {'calls':>8} {'+ idle':>8} {'goal':>8}")
+    for name, cost in measure(build, CallMeter, dataset, chosen):
+        print(f"{name:12} {cost.net:8.2f} {cost.idle:8.2f} {CALLS_MAX[name]:8}", flush=True)
+        for function in sorted(cost.parts, key=cost.parts.__getitem__, reverse=True)[:functions]:
+            print(f"{cost.parts[function]:21.2f}  {function}")
+
+
+def _compare_cpu(release: Build, dataset: Dataset, chosen: Collection[str], rounds: int) -> None:
+    print(f"{'CPU µs':12} {'release':>8} {'tree':>8} {'ratio':>8}")
+    ratios: dict[str, list[float]] = {name: [] for name in chosen}
+    builds = [release, Build()]
+    for _ in range(rounds):
+        costs = {build: dict(measure(build, CpuMeter, dataset, chosen)) for build in builds}
+        builds.reverse()
+        for name, found in ratios.items():
+            old, new = costs[release][name].net, costs[Build()][name].net
+            found.append(new / old)
+            print(f"{name:12} {old:8.1f} {new:8.1f} {new / old:8.2f}", flush=True)
+    for name, found in ratios.items():
+        print(f"{f'{name}, median':30} {statistics.median(found):8.2f}")
+
+
+def _parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(prog="python -m benchmarks.bulk", description="Count what bulk operations cost.")
+    parser.add_argument("operations", metavar="OPERATION", nargs="*", help=f"of {', '.join(CALLS_MAX)}; default: all")
+    parser.add_argument("--documents", type=int, default=50_000, metavar="N", help="the size of the collection")
+    parser.add_argument("--indexes", action="store_true", help="give the collection two indexes")
+    parser.add_argument("--functions", type=int, default=0, metavar="N", help="list the N most called functions")
+    parser.add_argument("--release", choices=previous.RELEASES, help="count an earlier release")
+    parser.add_argument("--cpu", type=int, default=0, metavar="ROUNDS", help="compare CPU time with that release")
+    return parser
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

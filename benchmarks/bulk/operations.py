@@ -1,0 +1,131 @@
+"""Runs bulk operations on one node with the capacity benchmark's documents, and measures each."""
+
+from __future__ import annotations
+
+import tempfile
+import time
+from collections.abc import Callable, Collection, Iterator
+from functools import partial
+from pathlib import Path
+from typing import Any, Final, NamedTuple
+
+from benchmarks import clusters, process
+from benchmarks.budgets.nodes import Build
+from benchmarks.bulk.meters import Meter, Usage
+from benchmarks.capacity import mails
+from benchmarks.capacity.operations import CapacityOperations
+from tools.cluster.state import NodeState
+
+CALLS_MAX: Final = {
+    "load": 6,
+    "overwrite": 6,
+    "backup": 1,
+    "move": 3,
+    "transfer": 1,
+    "remove": 12,
+    "delete": 6,
+    "restore": 1,
+}
+"""The goal for each operation in calls per document, in the order in which they run."""
+_SETTINGS: Final[dict[str, Any]] = {"raft__tick_ms": "300", "cluster__node_lease_s": "600"}
+"""A traced node on a loaded host must not hold elections."""
+_IDLE_S: Final = 2.0
+
+
+class Dataset(NamedTuple):
+    """The size of the collection, and whether it has two indexes."""
+
+    documents: int
+    is_indexed: bool = False
+
+
+class Cost(NamedTuple):
+    """The cost of an operation per document."""
+
+    parts: Usage
+    idle: float
+    """How much of it an idle node would have used in the same time."""
+
+    @property
+    def net(self) -> float:
+        """The total without `idle`, which grows with the load on the host."""
+        return sum(self.parts.values()) - self.idle
+
+
+def measure(
+    build: Build, create_meter: Callable[[Build, Path], Meter], dataset: Dataset, chosen: Collection[str]
+) -> Iterator[tuple[str, Cost]]:
+    """Yield the name and the cost of each chosen operation; raises `ServerError` if one leaves wrong data."""
+    needed = {"load", *chosen, *(["backup"] if "restore" in chosen else [])}
+    with tempfile.TemporaryDirectory(prefix="bulk-") as folder:
+        meter = create_meter(build, Path(folder))
+        with clusters.running(Path(folder, "nodes"), 1, replicas=1, program=str(meter.program), **_SETTINGS) as cluster:
+            run = _Run(cluster, meter, dataset, Path(folder, "backups"))
+            run.create_collection()
+            idle_per_s = run.idle_per_s()
+            for name in filter(needed.__contains__, CALLS_MAX):
+                cost = run.cost(name, idle_per_s)
+                if name in chosen:
+                    yield name, cost
+
+
+class _Run:
+    """The operations on one cluster."""
+
+    def __init__(self, cluster: clusters.Cluster, meter: Meter, dataset: Dataset, backups: Path) -> None:
+        self._cluster = cluster
+        self._meter = meter
+        self._dataset = dataset
+        self._operations = CapacityOperations(cluster.state, dataset.documents, backups, self._kill)
+
+    def create_collection(self) -> None:
+        with self._operations.client() as db:
+            db.collection(mails.NAME).put(mails.key(0), mails.document(0))
+            for field in ("n", "kind") if self._dataset.is_indexed else ():
+                db.collection(mails.NAME).create_index([field])
+
+    def idle_per_s(self) -> float:
+        """Return the lower of two samples, since the node may still have been busy."""
+        samples = []
+        for _ in range(2):
+            began_s, before = time.monotonic(), sum(self._read().values())
+            time.sleep(_IDLE_S)
+            samples.append((sum(self._read().values()) - before) / (time.monotonic() - began_s))
+        return min(samples)
+
+    def cost(self, name: str, idle_per_s: float) -> Cost:
+        work = self._prepare(name)
+        before, began_s = self._read(), time.monotonic()
+        documents = work() / mails.DOCUMENT_BYTES
+        process.wait_until_quiet(*self._cluster.pids)
+        idle = idle_per_s * (time.monotonic() - began_s)
+        parts = {part: (used - before.get(part, 0)) / documents for part, used in self._read().items()}
+        self._operations.verify()
+        return Cost(parts, idle / documents)
+
+    def _prepare(self, name: str) -> Callable[[], int]:
+        """Do what must precede an operation, and return it."""
+        operations = self._operations
+        if name == "move":
+            operations.add_shard()
+        elif name == "restore":
+            with operations.client() as db:
+                db.drop_collection(mails.NAME)
+        by_name: dict[str, Callable[[], int]] = {
+            "load": operations.load,
+            "overwrite": operations.load,
+            "backup": operations.back_up,
+            "move": partial(operations.rebalance, "--mode=fast"),
+            "transfer": operations.replace_node,
+            "remove": operations.remove,
+            "delete": operations.delete,
+            "restore": operations.restore,
+        }
+        return by_name[name]
+
+    def _read(self) -> Usage:
+        return self._meter.read(self._cluster.pids)
+
+    def _kill(self, node: NodeState) -> None:
+        self._read()  # its CPU time cannot be read afterwards
+        clusters.kill(node)
