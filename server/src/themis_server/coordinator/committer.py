@@ -7,7 +7,7 @@ import secrets
 from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from functools import partial
 from operator import attrgetter
-from typing import Final, NamedTuple
+from typing import Final
 
 import msgspec
 
@@ -31,14 +31,13 @@ from themis_server.gateway.transactions.service import Options, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item
 from themis_server.gateway.write import Applied, WriteOptions
 from themis_server.metadata import catalog
-from themis_server.query.commit import Commit
+from themis_server.query.commit import Atomicity, Commit
 from themis_server.query.constraint_values import constrained_values, constraint_fields
 from themis_server.query.errors import Number
 from themis_server.query.store import (
     Collection,
     CommitResult,
     CommitStatus,
-    Mutation,
     Refusal,
     TransactionLimits,
     WriteOutcome,
@@ -47,9 +46,9 @@ from themis_server.query.store import (
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
-from themis_server.worker.write_messages import DocumentLock, LastWriteRequest, MutationRequest, ValidationRequest
+from themis_server.worker.write_messages import DocumentLock, LastWriteRequest, ValidationRequest
 
-_STATUSES: Final = {
+_STATUSES: Final[dict[int, WriteStatus]] = {
     Status.PRECONDITION_FAILED: WriteStatus.CONFLICT,
     Status.NOT_FOUND: WriteStatus.MISSING,
     Status.DOCUMENT_TOO_LARGE: WriteStatus.TOO_LARGE,
@@ -69,18 +68,11 @@ _RETRIED: Final = {
 }
 """Errors after which nothing is written, and the worker decides how to go on."""
 _collection_of: Final = attrgetter("collection")
+_document_of: Final = attrgetter("document")
 _STORED: Final = (Status.CREATED, Status.REPLACED)
 
 DocumentCheck = Callable[[bytes], None]
 """Raises `ThemisServerError` for JSON that may not be stored."""
-
-
-class WriteSummary(NamedTuple):
-    """The outcome of each change, how many documents were written, and the error if outcomes are missing."""
-
-    outcomes: list[WriteOutcome]
-    written: int
-    error: ThemisServerError | None = None
 
 
 class Committer:
@@ -140,31 +132,27 @@ class Committer:
         """Validate documents, and return each with its defaults; empty if it has none."""
         collection = (await self.resolve(request.collection)).collection
         documents, pacer = [], Pacer()
-        for put in request.changes:
+        for put in request.puts:
             if pacer.is_due(put.document):
                 await asyncio.sleep(0)
-            write = self._to_validate(collection, put)
-            completed = await self._gateway.writes.with_defaults(collection, write, is_update=put.is_update)
+            self._begin_validation(collection, put)
+            completed = await self._gateway.writes.with_defaults(collection, put, is_update=put.uuid in request.updates)
             documents.append(b"" if completed == put.document else completed)
         return documents
 
-    def with_defaults(self, collection: catalog.Collection, put: Mutation) -> bytes:
+    def with_defaults(self, collection: catalog.Collection, put: Write, updates: Container[bytes]) -> bytes:
         """Like `apply_schema` for one document of an inline query; also raises `schema_calls.InlineCostError`."""
-        write = self._to_validate(collection, put)
-        completed = self._gateway.writes.with_defaults_inline(collection, write, is_update=put.is_update)
+        self._begin_validation(collection, put)
+        completed = self._gateway.writes.with_defaults_inline(collection, put, is_update=put.uuid in updates)
         return b"" if completed == put.document else completed
 
-    def _to_validate(self, collection: catalog.Collection, put: Mutation) -> Write:
-        assert put.document is not None
+    def _begin_validation(self, collection: catalog.Collection, put: Write) -> None:
         self._schemas.setdefault(collection.id, _enforced_revision(collection))
         self._check_document(put.document)
-        return Write(WriteOp.PUT, collection.id, put.uuid, put.document)
 
     async def lock(self, request: DocumentLock) -> None:
         """Replace the reservation of a worker's query."""
-        ids = [collection.id for collection in request.collections]
-        keys = [ids[number].to_bytes(4) + uuid for number, uuid in request.keys if ids[number] > 0]
-        await self.reserve(keys, request.reads, request.conflicts, request.evaluation_s)
+        await self.reserve(request.keys, request.reads, request.conflicts, request.evaluation_s)
 
     async def reserve(
         self, entity_keys: Sequence[bytes], reads: StatementReads | None, conflicts: int, evaluation_s: float
@@ -240,26 +228,17 @@ class Committer:
         positions = [at for at, write in enumerate(request.writes) if write.collection > 0]
         if not positions and not request.reads:
             return CommitResult(CommitStatus.COMMITTED)
-        moved = {at: new for new, at in enumerate(positions)}
-        dry_run = msgspec.structs.replace(
-            request,
-            writes=[request.writes[at] for at in positions],
-            updates=[moved[at] for at in request.updates if at in moved],
-            placeholders={number: moved[at] for number, at in request.placeholders.items() if at in moved},
-            receipt=None,
-            is_dry_run=True,
-        )
+        dry_run = msgspec.structs.replace(request.subset(positions), receipt=None, is_dry_run=True)
         result = await self._commit(dry_run, provenance)
         refusals = {positions[at]: refusal for at, refusal in result.refusals.items()}
         return CommitResult(result.status, changed=[positions[at] for at in result.changed], refusals=refusals)
 
     async def _check_documents(self, writes: Sequence[Write]) -> None:
         pacer = Pacer()
-        for write in writes:
-            if pacer.is_due(write.document):
+        for document in filter(None, map(_document_of, writes)):
+            if pacer.is_due(document):
                 await asyncio.sleep(0)
-            if write.document:
-                self._check_document(write.document)
+            self._check_document(document)
 
     async def _items(self, request: Commit) -> list[Item]:
         written = {write.collection for write in request.writes if write.op != WriteOp.CHECK}
@@ -306,9 +285,9 @@ class Committer:
         if request.is_dry_run or not (items or receipt):
             return await self._service.run(context, items, options, provenance)
         if request.is_part:
-            options = options._replace(idempotency_key=self._part_key())
+            options = options._replace(idempotency_key=request.key or self._part_key())
             report = await self._service.run(context, items, options, provenance)
-            return msgspec.structs.replace(report, replayed=False)  # only this very call can have used the key
+            return msgspec.structs.replace(report, replayed=False)  # only this very part can have used the key
         self._set_time_limit(None)
         self.is_in_doubt = True
         try:
@@ -326,24 +305,32 @@ class Committer:
             if not self.is_committed:
                 self._set_time_limit(when)
 
-    async def stream(self, request: MutationRequest, provenance: Provenance) -> WriteSummary:
-        """Apply changes without a transaction, those of one document in order, and at most once under their key."""
-        collection, changes, key = request.collection, request.changes, request.key
-        mutations = {
-            at: Write(
-                WriteOp.PUT if one.document else WriteOp.DELETE,
-                collection.id,
-                one.uuid,
-                one.document or b"",
-                one.versions,
-                name=one.name,
-            )
-            for at, one in enumerate(changes)
-            if len(one.document or b"") <= self._service.limits.document_bytes_max
-        }
-        outcomes, written, failure = [WriteOutcome(WriteStatus.TOO_LARGE, 0)] * len(changes), 0, None
-        if not (writes := list(mutations.values())):
-            return WriteSummary(outcomes, 0)
+    async def stream(self, request: Commit, provenance: Provenance, on_written: Callable[[int], None]) -> CommitResult:
+        """Commit a part whose writes may fail separately. `on_written` gets their number, also before an error."""
+        bytes_max = self._service.limits.document_bytes_max
+        positions = [at for at, write in enumerate(request.writes) if len(write.document) <= bytes_max]
+        results = await self._write_part(request.subset(positions), provenance) if positions else []
+        outcomes, written, failure = [WriteOutcome(WriteStatus.TOO_LARGE, 0)] * len(request.writes), 0, None
+        for at, result in zip(positions, results, strict=True):
+            if isinstance(result, Applied):
+                outcome, stored = result.outcome, result.write.document
+                status = _STATUSES.get(outcome.status, WriteStatus.WRITTEN)
+                completed = b"" if stored == request.writes[at].document else stored
+                outcomes[at] = WriteOutcome(status, outcome.version, completed)
+                written += outcome.status <= Status.DELETED
+            elif (refusal := _refusal_of(result)) is not None:
+                outcomes[at] = WriteOutcome(WriteStatus.REFUSED, 0, refusal=refusal)
+            elif failure is None or result.code == ErrorCode.OUTCOME_UNKNOWN:
+                failure = result
+        on_written(written)
+        if failure is None:
+            return CommitResult(CommitStatus.COMMITTED, outcomes=outcomes)
+        if failure.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
+            raise outcome_unknown("an earlier request with this idempotency key split its writes differently")
+        raise failure
+
+    async def _write_part(self, request: Commit, provenance: Provenance) -> list[Applied | ThemisServerError]:
+        (collection,), writes, key = request.collections.values(), request.writes, request.key
         await self._check_documents(writes)
         if collection.id <= 0:
             await self._require_room(collection.namespace, writes)
@@ -352,57 +339,33 @@ class Committer:
             self.record.require_current(writes=True)
         if key is not None and 0 < collection.id != handle.collection.id:  # a part in the journal of an earlier request
             raise outcome_unknown(f"{collection.name} was replaced since an earlier request with this idempotency key")
-        updates = frozenset([handle.collection.id.to_bytes(4) + one.uuid for one in changes if one.is_update])
-        options = WriteOptions(key or self._part_key(), atomic=request.atomic, updates=updates)
-        if request.reads is None:
-            self.contender.release()
-            results = await self._gateway.writes.write(handle, writes, options, provenance)
-        else:
-            results = await self._write_validated(
-                [Item.bound(handle, one) for one in writes], request, updates, provenance
-            )
-        if request.reads is None and request.atomic and any(map(_is_too_large, results)):
+        if request.reads is not None:
+            return await self._write_validated([Item.bound(handle, one) for one in writes], request, provenance)
+        self.contender.release()
+        updates = frozenset([handle.collection.id.to_bytes(4) + writes[at].uuid for at in request.updates])
+        options = WriteOptions(key or self._part_key(), atomic=request.atomicity is Atomicity.SHARD, updates=updates)
+        results = await self._gateway.writes.write(handle, writes, options, provenance)
+        if options.atomic and _has_error(results, _TOO_LARGE):
             options = WriteOptions(key or self._part_key(), updates=updates)
             results = await self._gateway.writes.write(handle, writes, options, provenance)
-        for (position, mutation), result in zip(mutations.items(), results, strict=True):
-            if isinstance(result, Applied):
-                outcome, stored = result.outcome, result.write.document
-                status = _STATUSES.get(Status(outcome.status), WriteStatus.WRITTEN)
-                outcomes[position] = WriteOutcome(
-                    status, outcome.version, b"" if stored == mutation.document else stored
-                )
-                written += outcome.status <= Status.DELETED
-            elif (refusal := _refusal_of(result)) is not None:
-                outcomes[position] = WriteOutcome(WriteStatus.REFUSED, 0, refusal=refusal)
-            elif failure is None or result.code == ErrorCode.OUTCOME_UNKNOWN:
-                failure = result
-        if failure is not None and failure.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
-            failure = outcome_unknown("an earlier request with this idempotency key split its writes differently")
-        return WriteSummary(outcomes if failure is None else [], written, failure)
+        return results
 
     async def _write_validated(
-        self, items: Sequence[Item], request: MutationRequest, updates: frozenset[bytes], provenance: Provenance
+        self, items: Sequence[Item], request: Commit, provenance: Provenance
     ) -> list[Applied | ThemisServerError]:
         """Commit a streamed batch with its reads. If they are stale or it is too large, its writes are all aborted."""
-        assert request.reads is not None
         retried = {ErrorCode.TRANSACTION_CONFLICT}
         if len(items) > 1 or not request.reads:  # the query then sends fewer, or without a transaction
             retried.add(ErrorCode.TRANSACTION_TOO_LARGE)
         if request.key is None:  # no shard records a timeout, so a request that resumes the query could still commit
             retried.add(ErrorCode.LOCK_TIMEOUT)
-        options = Options(
-            request.key or self._part_key(),
-            updates=updates,
-            reads=await self._read_set(request.reads),
-            reservation=self.contender.reservation,
-        )
         try:
-            results = (await self._service.run(self._bounded_context(), items, options, provenance)).results
+            results = (await self._run(request, items, provenance)).results
         except ThemisServerError as error:
             results = [error] * len(items)
         finally:
             self.contender.release()
-        if any([isinstance(one, ThemisServerError) and one.code in retried for one in results]):
+        if _has_error(results, retried):
             return [Applied(Outcome(Status.ABORTED, 0), item.write, item.handle.collection, False) for item in items]
         return results
 
@@ -458,8 +421,8 @@ def _refusal_of(error: ThemisServerError) -> Refusal | None:
     return None if extra is None else Refusal(error.code, error.detail, error.fields | extra)
 
 
-def _is_too_large(result: Applied | ThemisServerError) -> bool:
-    return isinstance(result, ThemisServerError) and result.code in _TOO_LARGE
+def _has_error(results: Iterable[Applied | ThemisServerError], codes: Container[ErrorCode]) -> bool:
+    return any([isinstance(one, ThemisServerError) and one.code in codes for one in results])
 
 
 def _placeholders(items: Sequence[Item], positions: Mapping[int, int]) -> Placeholders:

@@ -39,6 +39,7 @@ from themis_server.indexes.secondary.routes import RoutedMatches
 from themis_server.metadata import releases
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.log import get_logger
+from themis_server.query.commit import Atomicity
 from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting
@@ -89,7 +90,6 @@ from themis_server.worker.write_messages import (
     LastWriteRequest,
     Lock,
     LockRelease,
-    MutationRequest,
     ProgressReport,
     RecordSwap,
     RefreshRequest,
@@ -108,7 +108,6 @@ _INDEX_ENTRIES_MAX: Final = 2000
 """This many index entries of a shard take the event loop about a millisecond."""
 _WRITES: Final = frozenset(
     {
-        MutationRequest,
         CommitRequest,
         ValidationRequest,
         Lock,
@@ -230,7 +229,6 @@ class QueryDataService:
             **dict.fromkeys(get_args(StatisticsRequest), statistics),
             RoutingRequest: self._predict_routing,
             ReadPoints: self._points,
-            MutationRequest: self._write,
             RefreshRequest: self._refresh,
             RecordSwap: self._swap_record,
             Lock: self._lock,
@@ -549,17 +547,9 @@ class QueryDataService:
         request = message.commit
         self.reads.bindings.writes_in_parts |= request.is_part and not request.is_dry_run
         async with self._write_access():
+            if request.atomicity is not Atomicity.ALL:
+                return await self.transaction.stream(request, self.reads.provenance, self._record_written)
             result = await self.transaction.commit(request, self.reads.provenance)
             if result.status is CommitStatus.COMMITTED and not request.is_dry_run:
                 self._record_written(sum([write.op != WriteOp.CHECK for write in request.writes]))
             return result
-
-    async def _write(self, request: MutationRequest) -> object:
-        reads = self.reads
-        reads.bindings.writes_in_parts = True
-        async with self._write_access():
-            summary = await self.transaction.stream(request, reads.provenance)
-            self._record_written(summary.written)
-            if summary.error is not None:
-                raise summary.error
-            return summary.outcomes

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from functools import partial
 from itertools import chain, islice
 from typing import Final, NamedTuple, NoReturn
@@ -30,7 +30,6 @@ from themis_server.query.indexing.claims import follow_claim
 from themis_server.query.store import (
     Collection,
     Graph,
-    Mutation,
     TermStatistics,
     TermWeight,
     TextQuery,
@@ -45,6 +44,7 @@ from themis_server.storage.pages import STEP, PagedReader, Pair, batch_at, value
 from themis_server.storage.placement import (
     slot_of,
 )
+from themis_server.storage.writes import Write
 from themis_server.worker.fulltext import MergedTextIndex, fields_of
 from themis_server.worker.neighbor_search import BudgetExceeded
 from themis_server.worker.secondary_indexes import IndexReader
@@ -462,7 +462,7 @@ class _InlineInspector(msgspec.Struct, eq=False):
         """Return the constraints of collections in the local catalog."""
         return self._sources.gateway.constraint_inspector.cached_constraints([one.id for one in collections])
 
-    def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
+    def apply_schema(self, collection: Collection, puts: Sequence[Write], updates: Set[bytes]) -> Sequence[bytes]:
         """Validate documents, and return them with their defaults."""
         name = QualifiedName(collection.namespace, collection.name)
         handle = self._sources.gateway.resolver.resolve_cached(self._reads.context, name, Action.WRITE)
@@ -471,7 +471,7 @@ class _InlineInspector(msgspec.Struct, eq=False):
         documents = []
         for put in puts:
             self._budget.values([put.document])
-            documents.append(self._committer.transaction.with_defaults(handle.collection, put))
+            documents.append(self._committer.transaction.with_defaults(handle.collection, put, updates))
         return documents
 
     requirements = children = replay = _needs_worker

@@ -51,23 +51,8 @@ class Graph(msgspec.Struct, frozen=True):
     vertices: tuple[str, ...]
 
 
-class Mutation(msgspec.Struct, frozen=True, array_like=True):
-    """A write of one entity; a `document` of None deletes it.
-
-    `versions` is the precondition: the current version must be one of these (0: it must not exist). None:
-    unconditional.
-    """
-
-    uuid: bytes
-    name: str
-    document: bytes | None
-    versions: tuple[int, ...] | None = None
-    is_update: bool = False
-    """Whether the document is the stored one with some changes, so that a cleared reference gets no default."""
-
-
 class WriteStatus(IntEnum):
-    """The status of a mutation."""
+    """The status of a write."""
 
     WRITTEN = 0
     CONFLICT = 1
@@ -76,7 +61,7 @@ class WriteStatus(IntEnum):
     """There was nothing to delete."""
     TOO_LARGE = 3
     UNDONE = 4
-    """Not applied, because another mutation in the same atomic shard batch failed."""
+    """Not applied, because another write in the same atomic shard batch failed."""
     REFUSED = 5
     """It violates a unique index or a foreign key."""
 
@@ -90,7 +75,7 @@ class Refusal(msgspec.Struct, frozen=True, array_like=True):
 
 
 class WriteOutcome(msgspec.Struct, frozen=True, array_like=True):
-    """The status of a mutation, and the entity's version afterwards."""
+    """The status of a write, and the entity's version afterwards."""
 
     status: WriteStatus
     version: int
@@ -139,6 +124,8 @@ class CommitResult(msgspec.Struct, frozen=True, array_like=True):
     changed: list[int] = []
     """Some writes whose entities have another version."""
     refusals: dict[int, Refusal] = {}
+    outcomes: Sequence[WriteOutcome] = ()
+    """In place of those, for a commit that is not atomic as a whole: what became of each write."""
 
 
 class StepProfile(msgspec.Struct, frozen=True):

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Sequence, Set
 from typing import TYPE_CHECKING, Protocol
 
 from themis_server.query.commit import Commit
 from themis_server.query.constraints import Child, Constraints, Requirements
-from themis_server.query.store import Collection, CommitResult, Mutation, Store, TransactionLimits, WriteOutcome
+from themis_server.query.store import Collection, CommitResult, Store, TransactionLimits
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.storage.writes import Write
 
@@ -38,23 +38,7 @@ class CommitService(Protocol):
     """Commits, locks and idempotency records."""
 
     def commit(self, commit: Commit) -> CommitResult:
-        """Apply all writes or none; then release the locks of documents."""
-        ...
-
-    def write(
-        self,
-        collection: Collection,
-        changes: Sequence[Mutation],
-        *,
-        atomic: bool,
-        key: str | None = None,
-        reads: StatementReads | None = None,
-    ) -> Sequence[WriteOutcome]:
-        """Apply mutations in order; with `atomic`, all or none within each shard.
-
-        With an idempotency `key` they are applied at most once, and a retry returns the same outcomes.
-        With `reads` they are one transaction, which validates those.
-        """
+        """Apply the writes; then release the locks of documents."""
         ...
 
     def last_write(self, collection: Collection) -> int:
@@ -62,17 +46,9 @@ class CommitService(Protocol):
         ...
 
     def lock_documents(
-        self,
-        collections: Sequence[Collection],
-        keys: Sequence[tuple[int, bytes]],
-        evaluation_s: float,
-        reads: StatementReads | None = None,
-        conflicts: int = 0,
+        self, keys: Sequence[bytes], evaluation_s: float, reads: StatementReads | None = None, conflicts: int = 0
     ) -> None:
-        """Try to lock just these documents and `reads` for an evaluation of that length; then read the latest data.
-
-        A key is a position in `collections` and a uuid.
-        """
+        """Try to lock just these entity keys and `reads` for so long an evaluation; then read the latest data."""
         ...
 
     def back_off(self) -> bool:
@@ -124,6 +100,9 @@ class WriteInspector(Protocol):
         """Return what puts and deletes leave if each delete cascades at once. Nothing is written."""
         ...
 
-    def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
-        """Validate documents without writing them. Return each with its defaults; empty if it gets none."""
+    def apply_schema(self, collection: Collection, puts: Sequence[Write], updates: Set[bytes]) -> Sequence[bytes]:
+        """Validate documents without writing them. Return each with its defaults; empty if it gets none.
+
+        `updates` has the uuids of those that were derived from the stored document, where a cleared reference stays so.
+        """
         ...

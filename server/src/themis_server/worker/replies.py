@@ -13,7 +13,6 @@ from themis_server.query.store import (
     FragmentRows,
     Graph,
     SeriesPoints,
-    WriteOutcome,
 )
 from themis_server.query.transactions.pending import OpenTransaction
 
@@ -34,7 +33,6 @@ CONSTRAINTS = msgspec.msgpack.Decoder(list[Constraints])
 REPLAYED = msgspec.msgpack.Decoder(OpenTransaction)
 REQUIREMENTS = msgspec.msgpack.Decoder(list[Requirements])
 CHILDREN = msgspec.msgpack.Decoder(list[Child] | None)
-OUTCOMES = msgspec.msgpack.Decoder(list[WriteOutcome])
 
 
 class _Points(msgspec.Struct):

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Sequence, Set
 
 import msgspec
 
-from themis_server.query.commit import Commit
+from themis_server.query.commit import Atomicity, Commit
 from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.store import (
     Collection,
     CommitResult,
     CommitStatus,
-    Mutation,
-    WriteOutcome,
     WriteStatus,
 )
 from themis_server.query.transactions.pending import OpenTransaction
@@ -31,7 +29,6 @@ from themis_server.worker.write_messages import (
     LastWriteRequest,
     Lock,
     LockRelease,
-    MutationRequest,
     RecordSwap,
     RefreshRequest,
     ReplayRequest,
@@ -52,34 +49,19 @@ class CommitClient(msgspec.Struct, eq=False):
     _runtime_per_write_s: float
 
     def commit(self, commit: Commit) -> CommitResult:
-        """Commit a transaction."""
+        """Commit writes."""
         result = replies.COMMIT_RESULT.decode(self._channel.call(CommitRequest(self._channel.next_number(), commit)))
-        if commit.is_part and result.status is CommitStatus.COMMITTED and not commit.is_dry_run:
+        if commit.atomicity is not Atomicity.ALL:
+            self._view.is_open = self._view.reads_one_state = False  # later reads must include these writes
+            if not all([collection.id for collection in commit.collections.values()]):
+                self._collections.clear()  # the commit has created the collection
+            if written := sum([outcome.status is WriteStatus.WRITTEN for outcome in result.outcomes]):
+                self._backoff.reset(written * self._runtime_per_write_s)
+        elif commit.is_part and result.status is CommitStatus.COMMITTED and not commit.is_dry_run:
             self._view.reads_one_state = False
             self._view.is_open &= commit.reads is None  # the next part may read the same ranges
             self._backoff.reset(len(commit.writes) * self._runtime_per_write_s)
         return result
-
-    def write(
-        self,
-        collection: Collection,
-        changes: Sequence[Mutation],
-        *,
-        atomic: bool,
-        key: str | None = None,
-        reads: StatementReads | None = None,
-    ) -> Sequence[WriteOutcome]:
-        """Apply writes in order."""
-        self._view.is_open = self._view.reads_one_state = False  # later reads must include these writes
-        if not collection.id:
-            self._collections.clear()  # the write creates the collection
-        number = self._channel.next_number()
-        outcomes = replies.OUTCOMES.decode(
-            self._channel.call(MutationRequest(number, collection, tuple(changes), atomic, key, reads))
-        )
-        if written := sum([outcome.status is WriteStatus.WRITTEN for outcome in outcomes]):
-            self._backoff.reset(written * self._runtime_per_write_s)
-        return outcomes
 
     def last_write(self, collection: Collection) -> int:
         """Return the digest of a collection's last writes; then read the latest data."""
@@ -88,17 +70,10 @@ class CommitClient(msgspec.Struct, eq=False):
         return digest
 
     def lock_documents(
-        self,
-        collections: Sequence[Collection],
-        keys: Sequence[tuple[int, bytes]],
-        evaluation_s: float,
-        reads: StatementReads | None = None,
-        conflicts: int = 0,
+        self, keys: Sequence[bytes], evaluation_s: float, reads: StatementReads | None = None, conflicts: int = 0
     ) -> None:
         """Replace the query's locks of documents."""
-        self._channel.call(
-            DocumentLock(self._channel.next_number(), tuple(collections), tuple(keys), evaluation_s, reads, conflicts)
-        )
+        self._channel.call(DocumentLock(self._channel.next_number(), tuple(keys), evaluation_s, reads, conflicts))
         if keys or reads:
             self._refresh()
 
@@ -169,8 +144,10 @@ class InspectorClient:
             self._channel.call(ReplayRequest(self._channel.next_number(), collections, tuple(steps)))
         )
 
-    def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
+    def apply_schema(self, collection: Collection, puts: Sequence[Write], updates: Set[bytes]) -> Sequence[bytes]:
         """Validate documents, and return them with their defaults."""
         return replies.DOCUMENTS.decode(
-            self._channel.call(ValidationRequest(self._channel.next_number(), collection, tuple(puts)))
+            self._channel.call(
+                ValidationRequest(self._channel.next_number(), collection, tuple(puts), frozenset(updates))
+            )
         )

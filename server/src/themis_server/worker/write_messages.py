@@ -5,20 +5,9 @@ from __future__ import annotations
 import msgspec
 
 from themis_server.query.commit import Commit
-from themis_server.query.store import Collection, Mutation
+from themis_server.query.store import Collection
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.storage.writes import Write
-
-
-class MutationRequest(msgspec.Struct, array_like=True, frozen=True, tag=16):
-    """Apply writes: `list[query.store.WriteOutcome]`."""
-
-    number: int
-    collection: Collection
-    changes: tuple[Mutation, ...]
-    atomic: bool
-    key: str | None = None
-    reads: StatementReads | None = None
 
 
 class RefreshRequest(msgspec.Struct, array_like=True, frozen=True, tag=50):
@@ -52,7 +41,7 @@ class LockRelease(msgspec.Struct, array_like=True, frozen=True, tag=53):
 
 
 class CommitRequest(msgspec.Struct, array_like=True, frozen=True, tag=54):
-    """Commit a transaction: `query.store.CommitResult`."""
+    """Commit writes: `query.store.CommitResult`."""
 
     number: int
     commit: Commit
@@ -63,15 +52,15 @@ class ValidationRequest(msgspec.Struct, array_like=True, frozen=True, tag=55):
 
     number: int
     collection: Collection
-    changes: tuple[Mutation, ...]
+    puts: tuple[Write, ...]
+    updates: frozenset[bytes]
 
 
 class DocumentLock(msgspec.Struct, array_like=True, frozen=True, tag=56):
     """Replace the query's reservation of documents: no value."""
 
     number: int
-    collections: tuple[Collection, ...]
-    keys: tuple[tuple[int, bytes], ...]
+    keys: tuple[bytes, ...]
     evaluation_s: float
     reads: StatementReads | None = None
     """The reservation covers these too."""
@@ -138,7 +127,6 @@ WriteRequest = (
     | RequirementsRequest
     | ChildrenRequest
     | ReplayRequest
-    | MutationRequest
     | RefreshRequest
     | RecordSwap
     | Lock

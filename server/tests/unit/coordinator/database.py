@@ -40,7 +40,7 @@ from themis_server.worker.messages import (
     Request,
 )
 from themis_server.worker.store import NodeStore
-from themis_server.worker.write_messages import CommitRequest, MutationRequest
+from themis_server.worker.write_messages import CommitRequest
 
 
 class ServedState(MemoryEngine):
@@ -151,6 +151,4 @@ class Database(Shop):
 
 
 def is_commit(request: Request) -> bool:
-    return isinstance(request, MutationRequest) or (
-        isinstance(request, CommitRequest) and not request.commit.is_dry_run
-    )
+    return isinstance(request, CommitRequest) and not request.commit.is_dry_run

@@ -14,7 +14,7 @@ from themis_server.errors import ErrorCode
 from themis_server.metadata import collection_changes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.worker.messages import Gather
-from themis_server.worker.write_messages import CommitRequest, MutationRequest
+from themis_server.worker.write_messages import CommitRequest
 
 pytestmark = pytest.mark.slow
 LIVE = {f"k{n}": {"n": n} for n in range(12)}
@@ -67,7 +67,7 @@ async def test_an_atomic_write_starts_again(race):
 
 async def test_a_write_in_parts_follows_a_rename_and_ends_at_a_truncate(race, monkeypatch):
     monkeypatch.setattr(committer, "WRITES_MAX", 8)
-    between_parts = partial(race.before, CommitRequest | MutationRequest, has_written=True)
+    between_parts = partial(race.before, CommitRequest, has_written=True)
     between_parts(race.swap)
     await race.run(FILL)
     assert await race.results("RETURN [LENGTH(previous), LENGTH(live)]") == [[2512, 1]]
@@ -80,7 +80,7 @@ async def test_a_write_in_parts_follows_a_rename_and_ends_at_a_truncate(race, mo
 async def test_an_update_in_parts_changes_each_document_of_a_renamed_collection_once(race, monkeypatch):
     monkeypatch.setattr(committer, "WRITES_MAX", 1000)
     await race.run(FILL)
-    race.before(CommitRequest | MutationRequest, race.swap, has_written=True)
+    race.before(CommitRequest, race.swap, has_written=True)
     await race.run(
         "FOR d IN live UPDATE d WITH {n: d.n + 1} IN live INSERT {of: d._id} INTO log", idempotency_key="key"
     )

@@ -14,9 +14,11 @@ from server.tests.unit.inprocess import InProcess, prefix, uuid
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
+from themis_server.query.commit import Atomicity, Commit
+from themis_server.query.store import Collection, CommitResult, WriteOutcome, WriteStatus
 from themis_server.storage import values
 from themis_server.storage.engine import DiskFull
+from themis_server.storage.writes import Write, WriteOp
 from themis_server.worker.messages import (
     CountEntities,
     EndScan,
@@ -31,7 +33,7 @@ from themis_server.worker.messages import (
     SnapshotInfo,
     ValidateSnapshot,
 )
-from themis_server.worker.write_messages import MutationRequest
+from themis_server.worker.write_messages import CommitRequest
 
 USERS = Collection(0, "users", "app", "document")
 
@@ -59,9 +61,9 @@ class _Worker:
         assert isinstance(found, Collection)
         return found
 
-    async def write(self, *changes: Mutation, into: Collection = USERS, atomic: bool = False) -> list[WriteOutcome]:
-        ends: list[WriteOutcome] = await self.ask(MutationRequest(1, into, changes, atomic), list[WriteOutcome])
-        return ends
+    async def write(self, *changes: Write, into: Collection = USERS, atomic: bool = False) -> list[WriteOutcome]:
+        commit = Commit({0: into}, changes, is_part=True, atomicity=Atomicity.SHARD if atomic else Atomicity.DOCUMENT)
+        return list((await self.ask(CommitRequest(1, commit), CommitResult)).outcomes)
 
     async def scan(self, collection: Collection) -> list[bytes]:
         found = []
@@ -71,8 +73,8 @@ class _Worker:
         return found
 
 
-def put(number: int, document: bytes = b"{}", versions: tuple[int, ...] | None = None) -> Mutation:
-    return Mutation(uuid_to_bytes(uuid(number)), "", document, versions)
+def put(number: int, document: bytes = b"{}", versions: tuple[int, ...] | None = None) -> Write:
+    return Write(WriteOp.PUT, 0, uuid_to_bytes(uuid(number)), document, versions)
 
 
 async def refused(call: Any, code: ErrorCode) -> None:
@@ -105,7 +107,7 @@ async def test_every_change_has_its_end(node: InProcess) -> None:
     worker = _Worker(node)
     (first,) = await worker.write(put(1))
     users = await worker.find()
-    gone = Mutation(uuid_to_bytes(uuid(9)), "", None)
+    gone = Write(WriteOp.DELETE, 0, uuid_to_bytes(uuid(9)), b"")
     ends = await worker.write(put(1, versions=(0,)), put(2, b'{"a":"%s"}' % (b"x" * 1000)), gone, put(3), into=users)
     assert [ended.status for ended in ends] == [
         WriteStatus.CONFLICT,

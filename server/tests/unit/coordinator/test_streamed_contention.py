@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.coordinator.database import Database
+from server.tests.unit.coordinator.database import Database, is_commit
 from server.tests.unit.inprocess import InProcess
-from themis_server.worker.write_messages import MutationRequest
 
 
 @pytest.mark.parametrize("key", [None, "once"])
@@ -14,7 +13,7 @@ from themis_server.worker.write_messages import MutationRequest
 async def test_a_streamed_update_that_would_lose_every_race_loses_only_three(options, key):
     async def rival(request):
         is_reserved = any(one.is_reservation for replica in replicas for one in replica.view.intents)
-        if isinstance(request, MutationRequest) and not is_reserved:
+        if is_commit(request) and not is_reserved:
             await db.query("FOR d IN items FILTER d._key == 'k1' UPDATE d WITH {n: d.n + 100} IN items")
 
     async with InProcess() as node:

@@ -49,8 +49,8 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.collection_ids import IdAllocator
 from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
+from themis_server.query.commit import Atomicity, Commit
 from themis_server.query.scatter.probes import KeyProbe, ScanProbe
-from themis_server.query.store import Mutation
 from themis_server.query.update_operators import parse_changes
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.scatter import LocalReader
@@ -59,7 +59,6 @@ from themis_server.storage import keys, values
 from themis_server.storage.ownership import Ownership
 from themis_server.storage.placement import placement_key, prefix_placed
 from themis_server.timeseries.json_input import parse_points
-from themis_server.worker.write_messages import MutationRequest
 
 USERS = prefix().text
 KEY = uuid_to_bytes(uuid(1))
@@ -239,11 +238,11 @@ async def batch_put(node, n, numbers=(1,)):
 
 async def query_write(node, n):
     _, collection = await session_of(node)
-    request = MutationRequest(0, collection, (Mutation(KEY, "", b'{"n":%d}' % n),), atomic=True)
-    summary = await Committer(node.gateway, lambda _: None, BACKGROUND).stream(request, Provenance(node.me.node_id))
-    if summary.error is not None:
-        raise summary.error
-    assert summary.written == 1
+    write, written = Write(WriteOp.PUT, collection.id, KEY, b'{"n":%d}' % n), []
+    commit = Commit({collection.id: collection}, [write], is_part=True, atomicity=Atomicity.SHARD)
+    committer = Committer(node.gateway, lambda _: None, BACKGROUND)
+    await committer.stream(commit, Provenance(node.me.node_id), written.append)
+    assert written == [1]
 
 
 async def direct_write(node, n):

@@ -19,9 +19,9 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_keys import schema_key
 from themis_server.metadata.schemas import SchemaRecord
 from themis_server.metadata.store import Put
-from themis_server.query.store import Mutation
+from themis_server.query.commit import Atomicity, Commit
 from themis_server.statemachine.command import SetSchema, WriteOp, encode_command
-from themis_server.worker.write_messages import MutationRequest
+from themis_server.storage import writes
 
 Write = Callable[[InProcess, bytes], Coroutine[object, object, None]]
 
@@ -56,10 +56,9 @@ async def _batch(node: InProcess, document: bytes) -> None:
 async def _query(node: InProcess, document: bytes) -> None:
     committer = Committer(node.gateway, lambda document: None, BACKGROUND)
     collection = query_collection(node.catalog.by_prefix[prefix().text])
-    change = Mutation(bytes.fromhex(uuid(4).replace("-", "")), "", document)
-    made = await committer.stream(MutationRequest(0, collection, (change,), atomic=True), Provenance(node.me.node_id))
-    if made.error is not None:
-        raise made.error
+    write = writes.Write(WriteOp.PUT, collection.id, bytes.fromhex(uuid(4).replace("-", "")), document)
+    commit = Commit({collection.id: collection}, [write], is_part=True, atomicity=Atomicity.SHARD)
+    await committer.stream(commit, Provenance(node.me.node_id), lambda written: None)
 
 
 async def _set_behind_its_back(node: InProcess) -> None:

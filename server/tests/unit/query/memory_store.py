@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
@@ -24,7 +24,7 @@ from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.ranking import Measure, Ranking, nulls, pages
 from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
-from themis_server.query.commit import Commit
+from themis_server.query.commit import Atomicity, Commit
 from themis_server.query.constraints import Constraints
 from themis_server.query.execution.documents import decoder
 from themis_server.query.indexing.extractor import EntryExtractor
@@ -35,7 +35,6 @@ from themis_server.query.store import (
     CommitStatus,
     FragmentRows,
     Graph,
-    Mutation,
     Refusal,
     SeriesPoints,
     SeriesQuery,
@@ -47,12 +46,11 @@ from themis_server.query.store import (
     WriteOutcome,
     WriteStatus,
 )
-from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.schema.keys import KeyField
 from themis_server.storage import values
 from themis_server.storage.keys import entity_prefix
-from themis_server.storage.writes import WriteOp
+from themis_server.storage.writes import Write, WriteOp
 from themis_server.worker.columns import MergedColumns
 from themis_server.worker.fulltext import MergedTextIndex
 
@@ -320,19 +318,13 @@ class MemoryStore:
         """Record the call."""
         self.asked.append("unlock")
 
-    def apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> Sequence[bytes]:
+    def apply_schema(self, collection: Collection, puts: Sequence[Write], updates: Set[bytes]) -> Sequence[bytes]:
         """Unsupported: there are no schemas."""
         raise AssertionError("no collection has a schema")
 
-    def lock_documents(
-        self,
-        collections: Sequence[Collection],
-        keys: Sequence[tuple[int, bytes]],
-        evaluation_s: float,
-        *reserved: object,
-    ) -> None:
+    def lock_documents(self, keys: Sequence[bytes], evaluation_s: float, *reserved: object) -> None:
         """Record the locks; a test's concurrent writers may respect them."""
-        self.locked = {uuid for _, uuid in keys}
+        self.locked = {key[4:] for key in keys}
 
     def last_write(self, collection: Collection) -> int:
         """Return a digest of the whole collection."""
@@ -340,6 +332,8 @@ class MemoryStore:
 
     def commit(self, commit: Commit) -> CommitResult:
         """Apply all writes or none. A dry run only looks for violations. Of ranges, it validates whole collections."""
+        if commit.atomicity is not Atomicity.ALL:
+            return CommitResult(CommitStatus.COMMITTED, outcomes=self._stream(commit))
         operations, receipt = commit.writes, commit.receipt
         named = [(commit.collections[one.collection].name, one) for one in operations]
         if commit.is_dry_run:
@@ -404,16 +398,10 @@ class MemoryStore:
                     refusals[at] = Refusal("unique_violation", f"{holder.hex()} has the value", {})
         return refusals
 
-    def write(
-        self,
-        collection: Collection,
-        changes: Sequence[Mutation],
-        *,
-        atomic: bool,
-        key: str | None = None,
-        reads: StatementReads | None = None,
-    ) -> Sequence[WriteOutcome]:
-        """Apply mutations, shard by shard."""
+    def _stream(self, commit: Commit) -> Sequence[WriteOutcome]:
+        """Apply writes, shard by shard."""
+        (collection,), changes, key = commit.collections.values(), commit.writes, commit.key
+        atomic = commit.atomicity is Atomicity.SHARD
         if not collection.id:
             self.create(collection.name)
         ends: dict[bytes, WriteOutcome] = {}
@@ -426,7 +414,7 @@ class MemoryStore:
             ends.update(zip([change.uuid for change in some], done, strict=True))
         return [ends[change.uuid] for change in changes]
 
-    def _write(self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool) -> Sequence[WriteOutcome]:
+    def _write(self, collection: Collection, changes: Sequence[Write], *, atomic: bool) -> Sequence[WriteOutcome]:
         stored = self.stored[collection.name]
         ends = [self._end(stored, change) for change in changes]
         for at, refusal in self._violations([(collection.name, one.uuid, one.document) for one in changes]).items():
@@ -440,7 +428,7 @@ class MemoryStore:
             if ended.status is WriteStatus.WRITTEN:
                 self.version += 1
                 ended = WriteOutcome(WriteStatus.WRITTEN, self.version)
-                if change.document is None:
+                if change.op == WriteOp.DELETE:
                     del stored[change.uuid]
                 else:
                     before = stored.get(change.uuid)
@@ -450,11 +438,11 @@ class MemoryStore:
         return done
 
     @staticmethod
-    def _end(stored: Mapping[bytes, bytes], change: Mutation) -> WriteOutcome:
+    def _end(stored: Mapping[bytes, bytes], change: Write) -> WriteOutcome:
         before = stored.get(change.uuid)
         version = 0 if before is None else values.version_of(before)
-        if change.versions is not None and version not in change.versions:
+        if change.expect is not None and version not in change.expect:
             return WriteOutcome(WriteStatus.CONFLICT, version)
-        if change.document is None and before is None:
+        if change.op == WriteOp.DELETE and before is None:
             return WriteOutcome(WriteStatus.MISSING, 0)
         return WriteOutcome(WriteStatus.WRITTEN, version)

@@ -18,7 +18,7 @@ from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.writer import Writer, random_uuid, target_key, without_system
 from themis_server.query.planner.steps import Modify, ModifyOptions
 from themis_server.query.run import Run
-from themis_server.query.store import Collection, Mutation
+from themis_server.query.store import Collection
 from themis_server.query.writes.context import writing_store
 from themis_server.query.writes.pending_write import Document, Row
 from themis_server.query.writes.placeholders import first_placeholder, random_prefix
@@ -124,9 +124,7 @@ def _new_document(run: Run, direct: DirectWrite, document: Document) -> Document
     if not write.name and write.expect != _ABSENT:
         raise NotDirectError  # the document may have a name, which is its `_key`
     if collection.has_schema:
-        (completed,) = writing_store(run).inspector.apply_schema(
-            collection, [Mutation(write.uuid, write.name, write.document)]
-        )
+        (completed,) = writing_store(run).inspector.apply_schema(collection, [write], frozenset())
         if completed:
             direct.write, document = (
                 msgspec.structs.replace(write, document=completed),

@@ -1,6 +1,6 @@
 """The journal of a query with an idempotency key: a write-ahead log in one replicated record.
 
-An atomic query only stores its result there, with its commit. Otherwise each batch of mutations is appended by compare-
+An atomic query only stores its result there, with its commit. Otherwise each batch of writes is appended by compare-
 and-swap before it is sent, and shards apply it at most once under its number. A retry resends the batches to learn
 their outcomes, and resumes from there; so does a concurrent request that loses a swap. At the end the result replaces
 the batches.
@@ -14,16 +14,17 @@ from __future__ import annotations
 import zlib
 from collections.abc import Iterable, Mapping, Sequence
 from hashlib import blake2b
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from themis_server.query.commit import Commit
+from themis_server.query.commit import Atomicity, Commit
 from themis_server.query.run import Run, Stats
-from themis_server.query.store import Collection, Mutation, Receipt, Refusal
+from themis_server.query.store import Collection, Receipt, Refusal
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.writing_store import WritingStore
 from themis_server.storage import exact_json
+from themis_server.storage.writes import Write, WriteOp
 
 RECORD_BYTES_MAX: Final = 1 << 20
 SEED_BITS: Final = 63
@@ -31,15 +32,52 @@ _BATCHES_MAX: Final = 64
 """The record is rewritten for each batch."""
 
 
-class Batch(msgspec.Struct, frozen=True, array_like=True):
-    """Mutations that are sent together, with their before-images."""
+class Batch(NamedTuple):
+    """A streamed commit, with the before-image of each write."""
+
+    number: int
+    commit: Commit
+    before: Sequence[bytes | None]
+
+
+class _StoredBatch(msgspec.Struct, frozen=True, array_like=True):
+    """A `Batch` in the format that all releases since 0.4 read, so that any node can resume the query."""
 
     number: int
     collection: Collection
-    changes: Sequence[Mutation]
+    changes: Sequence[_StoredWrite]
     before: Sequence[bytes | None]
     atomic: bool
     reads: StatementReads | None = None
+
+
+class _StoredWrite(msgspec.Struct, frozen=True, array_like=True):
+    uuid: bytes
+    name: str
+    document: bytes | None
+    expect: tuple[int, ...] | None = None
+    is_update: bool = False
+
+
+def _pack(batch: Batch) -> _StoredBatch:
+    number, commit, before = batch
+    (collection,), updates = commit.collections.values(), set(commit.updates)
+    changes = [
+        _StoredWrite(one.uuid, one.name, one.document or None, one.expect, at in updates)
+        for at, one in enumerate(commit.writes)
+    ]
+    return _StoredBatch(number, collection, changes, before, commit.atomicity is Atomicity.SHARD, commit.reads)
+
+
+def _unpack(stored: _StoredBatch) -> Batch:
+    number, writes = stored.collection.id, []
+    for one in stored.changes:
+        op = WriteOp.PUT if one.document else WriteOp.DELETE
+        writes.append(Write(op, number, one.uuid, one.document or b"", one.expect, name=one.name))
+    updates = [at for at, one in enumerate(stored.changes) if one.is_update]
+    atomicity = Atomicity.SHARD if stored.atomic else Atomicity.DOCUMENT
+    commit = Commit({number: stored.collection}, writes, updates, reads=stored.reads, is_part=True, atomicity=atomicity)
+    return Batch(stored.number, commit, stored.before)
 
 
 class Result(msgspec.Struct, frozen=True, array_like=True):
@@ -57,7 +95,7 @@ class Result(msgspec.Struct, frozen=True, array_like=True):
 class _Record(msgspec.Struct, frozen=True, array_like=True):
     seed: int
     now_ms: int
-    batches: Sequence[Batch] = ()
+    batches: Sequence[_StoredBatch] = ()
     owner: int = 0
     result: Result | None = None
     namespace_created_ms: int = 0
@@ -153,6 +191,10 @@ class Journal:
         """Read the record again."""
         self._load(self._store.commits.swap_record(self._key, self._fingerprint, None, b""))
 
+    def batches_from(self, number: int) -> list[Batch]:
+        """Return the recorded batches that have at least this number."""
+        return [_unpack(stored) for stored in self.record.batches if stored.number >= number]
+
     def key_of(self, batch: Batch) -> str:
         """Return the idempotency key of a batch. Client keys cannot contain a newline, so there is no collision."""
         return f"{self._key}\n{self.record.seed}\n{batch.number}"
@@ -162,7 +204,7 @@ class Journal:
         record = self.record
         if record.owner:
             return
-        longer = _Record(record.seed, record.now_ms, [*record.batches, batch])
+        longer = _Record(record.seed, record.now_ms, [*record.batches, _pack(batch)])
         fits = len(longer.batches) <= _BATCHES_MAX and len(_encode(longer)) <= RECORD_BYTES_MAX
         self._swap(longer if fits else _Record(record.seed, record.now_ms, owner=self._request_id))
 

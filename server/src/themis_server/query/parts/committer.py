@@ -15,12 +15,13 @@ from themis_server.query.commit import Commit
 from themis_server.query.constraints import Document, Fields
 from themis_server.query.parts.schedule import Schedule, Unit
 from themis_server.query.parts.sources import SourceRows
-from themis_server.query.parts.staging import UUID_BYTES, StagingArea, decode_document
+from themis_server.query.parts.staging import KEY_BYTES, StagingArea, decode_document
 from themis_server.query.planner.source_rows import IndivisibleError
 from themis_server.query.store import CommitResult, CommitStatus, Refusal
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.writes.missed_searches import validate_part
 from themis_server.query.writes.retries import back_off
+from themis_server.query.writes.write_set import entity_keys
 from themis_server.storage import values
 
 PART_WRITES_MAX: Final = 2000
@@ -33,18 +34,14 @@ _RANGE_TRIES: Final = 4
 
 
 class PostponedPart(NamedTuple):
-    """Source rows to evaluate again, and for each collection the concatenated uuids that they would have written."""
+    """Source rows to evaluate again, and the concatenated entity keys that they would have written."""
 
     sources: array[int]
-    uuids: list[bytearray]
+    written: bytes
 
-    def keys(self) -> list[tuple[int, bytes]]:
-        """Return the documents as `lock_documents` takes them."""
-        return [
-            (number, bytes(uuids[at : at + UUID_BYTES]))
-            for number, uuids in enumerate(self.uuids)
-            for at in range(0, len(uuids), UUID_BYTES)
-        ]
+    def keys(self) -> list[bytes]:
+        """Return the entity keys."""
+        return [self.written[at : at + KEY_BYTES] for at in range(0, len(self.written), KEY_BYTES)]
 
 
 class Committer:
@@ -97,12 +94,9 @@ class Committer:
             yield part
 
     def _postponed(self, units: Sequence[Unit]) -> PostponedPart:
-        staged, part = self._staged, PostponedPart(array("i"), [bytearray() for _ in self._context.collections])
-        for unit in units:
-            part.sources.extend(unit.sources)
-        for first, *_ in self._by_document(units):
-            part.uuids[staged.collection[first]] += staged.writes[first].uuid
-        return part
+        records = (self._staged.writes[first] for first, *_ in self._by_document(units))
+        keys = entity_keys([(record.collection, record.uuid) for record in records])
+        return PostponedPart(array("i", [source for unit in units for source in unit.sources]), b"".join(keys))
 
     def _segment(self, unit: Unit) -> int:
         return 0 if self._sources is None else min(map(self._sources.segment.__getitem__, unit.sources))

@@ -20,7 +20,7 @@ from themis_server.query.constraints import Child, Document, Fields, Requirement
 from themis_server.query.errors import Number
 from themis_server.query.parts.compact import ABSENT, Adjacency, KeyTable, Vector
 from themis_server.query.parts.sources import SourceRows
-from themis_server.query.parts.staging import StagingArea, decode_document
+from themis_server.query.parts.staging import KEY_BYTES, StagingArea, decode_document
 from themis_server.query.planner.source_rows import IndivisibleError
 from themis_server.query.store import Refusal
 from themis_server.schema.cascades import Cascade, OnDelete
@@ -28,7 +28,6 @@ from themis_server.storage import exact_json, values
 
 INSPECTED_MAX: Final = 500
 """Documents in one request to the store."""
-_KEY_BYTES: Final = 20
 _REMOVAL: Final[Fields] = ()
 """Stands for the constraint that a removal violates."""
 _encode: Final = exact_json.rounding_encoder()
@@ -75,7 +74,7 @@ class Dependencies:
         self._uncertain = set(staged.contested)
         """Writes whose document would not simply stay as it is if they were skipped."""
         self._fields = {fields: fields for constraints in context.constraints for fields in constraints.fields}
-        self._cascaded, self._released, self._claimed = [KeyTable(context.spill, _KEY_BYTES) for _ in range(3)]
+        self._cascaded, self._released, self._claimed = [KeyTable(context.spill, KEY_BYTES) for _ in range(3)]
         self._duplicates: dict[bytes, list[Violation]] = {}
         """For a unique value that several writes take, the violation that each would be."""
         changed = [self._changed(number) for number in range(len(context.collections))]
@@ -189,7 +188,7 @@ class Dependencies:
     def _is_detached(self, child: Child, removal: int) -> bool:
         """Order a removal after the query's writes to a child; return whether they remove or move it."""
         if (last := self._last_write(child.key)) == ABSENT:
-            is_stale = (self._numbers.get(child.key[:4]), child.key[4:]) in self._staged.stale
+            is_stale = (int.from_bytes(child.key[:4]), child.key[4:]) in self._staged.stale
             if is_stale:
                 self.blocked.add(removal)
             return is_stale

@@ -309,7 +309,7 @@ class StagedPolicy:
         self._warnings = max(self._warnings, (run.warnings, run.warning_count), key=lambda pair: pair[1])
         postponed = self._commit(evaluation, before_commit)
         if self._lock is not None:
-            self._store.commits.lock_documents((), (), 0)
+            self._store.commits.lock_documents((), 0)
         if postponed is not None and not postponed and not self._postponed:
             run.stats.writes_executed, run.stats.writes_ignored = self._executed, self._ignored
             run.warnings, run.warning_count = self._warnings
@@ -331,7 +331,7 @@ class StagedPolicy:
             part.sources.extend(queue.popleft().sources)
         self._sources.next_round((one for some in postponed for one in some.sources), part.sources, is_last=not queue)
         if self._lock is not None or (self._round and postponed):  # conflicts recur
-            self._lock = partial(self._store.commits.lock_documents, self._context.collections, part.keys(), took_s)
+            self._lock = partial(self._store.commits.lock_documents, part.keys(), took_s)
         self._round += 1
 
     def _commit(self, evaluation: _Evaluation, before_commit: Callable[[], None]) -> list[PostponedPart] | None:
@@ -369,7 +369,7 @@ class StagedPolicy:
         for number, collection in enumerate(self._context.collections):
             if (before := self._rewound.get(collection.name)) is None:
                 continue
-            unfinished = [uuid for other, uuid in staged.stale if other == number]
+            unfinished = [uuid for other, uuid in staged.stale if other == staged.target(collection).number]
             for last in staged.latest[number].values:
                 first = staged.history(last)[0]
                 write = staged.writes[first]

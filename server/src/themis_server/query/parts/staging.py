@@ -34,7 +34,7 @@ from themis_server.storage import values
 from themis_server.storage.writes import Write
 
 PLACEHOLDER_PREFIXES: Final = range(8 * 10**9, 9 * 10**9)
-UUID_BYTES: Final = 16
+KEY_BYTES: Final = 20
 _NUMBER_DIGITS: Final = 9
 
 decode_document: Final = msgspec.json.Decoder(Document).decode

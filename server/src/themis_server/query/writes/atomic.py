@@ -131,7 +131,7 @@ class AtomicPolicy:
             self._took_s = time.monotonic() - began_s
             if self._holds_locks:
                 self._holds_locks = False
-                self._context.store.commits.lock_documents((), (), 0)
+                self._context.store.commits.lock_documents((), 0)
 
     def _lock(self) -> None:
         writes, reads = self._writes, self._reads
@@ -139,9 +139,7 @@ class AtomicPolicy:
             keys = writes.contended(with_reads=self._conflicts >= _LOCK_READS_AFTER and not reads.is_serializable)
             reserved = reads.reads() if reads.is_serializable or reads.has_ranges else None
             self._holds_locks = True
-            writes.store.commits.lock_documents(
-                list(writes.by_number().values()), keys, self._took_s, reserved, self._conflicts
-            )
+            writes.store.commits.lock_documents(keys, self._took_s, reserved, self._conflicts)
 
     def _find_skips(self, find_offenders: Callable[[], bool]) -> bool:
         self._reads.keeps_reads = self._reads.is_serializable

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 
 from msgspec.structs import replace
 
 from themis_server.query.commit import Commit
 from themis_server.query.parts.compact import ABSENT
 from themis_server.query.planner.steps import ModifyOptions
-from themis_server.query.store import Collection, Mutation
+from themis_server.query.store import Collection
 from themis_server.query.transactions.read_log import CONTRADICTORY
 from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.transactions.reads import CollectionReads, StatementReads
@@ -24,7 +24,7 @@ from themis_server.query.writes.retries import (
     too_large,
     too_many_writes,
 )
-from themis_server.query.writes.write_set import BufferedWrites, WrittenCollection
+from themis_server.query.writes.write_set import BufferedWrites, WrittenCollection, entity_keys
 from themis_server.storage.writes import Write, WriteOp
 
 
@@ -64,13 +64,13 @@ class AtomicWrites(BufferedWrites):
         """Whether the evaluation has gone on after an insert whose key it may not have read."""
         return self.is_observed and not self.findings.has_conflicted and any(one.expect == (0,) for one in self.writes)
 
-    def _apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> dict[bytes, bytes]:
-        if sum([len(put.document or b"") for put in puts]) > self.limits.bytes_max:
+    def _apply_schema(self, collection: Collection, puts: Sequence[Write], updates: Set[bytes]) -> dict[bytes, bytes]:
+        if sum([len(put.document) for put in puts]) > self.limits.bytes_max:
             raise self._too_many_bytes()
         earlier = self.findings.completed
         ids = {put.uuid: (collection.name, put.uuid, hash(put.document)) for put in puts}
         found = {uuid: earlier[write] for uuid, write in ids.items() if write in earlier}
-        found |= super()._apply_schema(collection, [put for put in puts if put.uuid not in found])
+        found |= super()._apply_schema(collection, [put for put in puts if put.uuid not in found], updates)
         self.completed |= {ids[uuid]: document for uuid, document in found.items()}
         return found
 
@@ -123,7 +123,7 @@ class AtomicWrites(BufferedWrites):
                 if (number := target.latest.get(uuid)) == ABSENT and version != CONTRADICTORY:
                     one.versions[uuid] = version
                 elif number == ABSENT or self.writes[number].expect != (version,):
-                    self.stale[target.position, uuid] = []
+                    self.stale[target.number, uuid] = []
         if self.stale:
             raise Conflict
         return reads
@@ -171,13 +171,12 @@ class AtomicWrites(BufferedWrites):
             raise RestartError
         return checks
 
-    def contended(self, *, with_reads: bool) -> list[tuple[int, bytes]]:
-        """Return the documents that were written or have changed, as `lock_documents` takes them."""
-        positions = {target.number: target.position for target in self.collections.values()}
-        keys = [(positions[record.collection], record.uuid) for record in (*self.writes, *self.changed)]
-        for log in self._reads.logs.values() if with_reads else ():
-            keys += [(self.target(log.collection).position, uuid) for uuid in log.versions]
-        return list(dict.fromkeys([*keys, *self.stale]))
+    def contended(self, *, with_reads: bool) -> list[bytes]:
+        """Return the entity keys of the documents that were written or have changed."""
+        documents = [(record.collection, record.uuid) for record in (*self.writes, *self.changed)]
+        for number, log in self._reads.logs.items() if with_reads else ():
+            documents += [(number, uuid) for uuid in log.versions]
+        return entity_keys([*documents, *self.stale])
 
 
 def _net(first: Write, second: Write) -> Write:

@@ -146,7 +146,7 @@ def validate_part(store: WritingStore, validate: Callable[[], Validation], confl
     validation = validate()
     if conflicts < _RESERVE_AFTER or not validation.reads:
         return validation
-    store.commits.lock_documents((), (), time.monotonic() - began_s, StatementReads(validation.reads), conflicts)
+    store.commits.lock_documents((), time.monotonic() - began_s, StatementReads(validation.reads), conflicts)
     return validate()
 
 

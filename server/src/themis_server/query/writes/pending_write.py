@@ -8,7 +8,6 @@ from typing import Any
 import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.query.store import Mutation
 from themis_server.query.writes.missed_searches import MissedSearch
 from themis_server.storage.pages import Pair
 from themis_server.storage.writes import Write
@@ -70,12 +69,6 @@ class PendingWrite(msgspec.Struct):
     def is_update(self) -> bool:
         """Whether the new document is the stored one with some changes, so that a cleared reference gets no default."""
         return self.merges and self.old is not None
-
-    def mutation(self) -> Mutation:
-        """Return the record in the form in which journals store it, and schemas are applied to it."""
-        record = self.record
-        assert record is not None
-        return Mutation(record.uuid, record.name, record.document or None, record.expect, self.is_update)
 
     def fail(self) -> None:
         """Skip all rows of the document."""

@@ -11,6 +11,7 @@ from copy import copy
 from functools import partial
 from typing import Any, Final
 
+from themis_server.query.commit import Atomicity, Commit
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.parts.compact import ABSENT
 from themis_server.query.planner.steps import ModifyOptions
@@ -24,7 +25,7 @@ from themis_server.query.writes.remainder import Remainder
 from themis_server.query.writes.retries import Conflict
 from themis_server.query.writes.tracking_store import begin_evaluation
 from themis_server.query.writes.write_log import BATCH_MAX, WriteLog
-from themis_server.query.writes.write_set import WriteSet, WrittenCollection
+from themis_server.query.writes.write_set import WriteSet, WrittenCollection, entity_keys
 from themis_server.storage import exact_json
 from themis_server.storage.writes import Write, WriteOp
 
@@ -54,7 +55,7 @@ class StreamedWrites(WriteSet):
         """Return the before-images of a collection, if any."""
         if name not in self._overlays and (ahead := self._log.unreplayed(name)):
             before = {uuid: writes[0].before for uuid, writes in ahead.items()}
-            removed = [uuid for uuid, writes in ahead.items() if writes[-1].change.document is None]
+            removed = [uuid for uuid, writes in ahead.items() if not writes[-1].record.document]
             overlay = self._overlays[name] = Overlay(self.store.namespace, before)
             overlay.growth = len(removed) - list(before.values()).count(None)
             # Removed documents have no position in a scan.
@@ -111,29 +112,32 @@ class StreamedWrites(WriteSet):
         options: ModifyOptions,
         reads: StatementReads | None = None,
     ) -> Sequence[WriteOutcome]:
-        changes, tries = [pending.mutation() for pending in batch], batch[0].conflicts
-        if not any([change.versions for change in changes]):
+        records, tries = [pending.record for pending in batch if pending.record], batch[0].conflicts
+        if not any([record.expect for record in records]):
             return [WriteOutcome(WriteStatus.CONFLICT, 0)] * len(batch)
         if (remainder := self._remainder_of(collection.name)) is not None:
             is_large = remainder.rows > BATCH_MAX or remainder.postponed > _POSTPONED_MAX
             tries = _ATOMIC_TRIES if is_large else remainder.conflicts
-        atomic = not options.ignore_errors and tries < _ATOMIC_TRIES
+        atomicity = Atomicity.DOCUMENT if options.ignore_errors or tries >= _ATOMIC_TRIES else Atomicity.SHARD
         conflicts = batch[0].conflicts if remainder is None else remainder.conflicts
         if reads is None and self._is_reserved_after(conflicts):
             reads = StatementReads([])
-        outcomes = self._log.write(
-            collection, changes, [pending.stored for pending in batch], atomic=atomic, reads=reads
+        named = Collection(collection.id, collection.name, collection.namespace, collection.model)
+        updates = [at for at, pending in enumerate(batch) if pending.is_update]
+        commit = Commit(
+            {records[0].collection: named}, records, updates, reads=reads, is_part=True, atomicity=atomicity
         )
+        outcomes = self._log.write(commit, [pending.stored for pending in batch])
         if self._is_reserved_after(conflicts + 1):
             self._reserve_unwritten(collection, batch, outcomes)
         self.before_images_room = self._log.room
         self._overlays.pop(collection.name, None)
         # An operation with a remainder writes no document twice.
         if remainder is None and (seen := self.seen.get(collection.name)):
-            for change, outcome in zip(changes, outcomes, strict=True):
+            for record, outcome in zip(records, outcomes, strict=True):
                 if outcome.status is WriteStatus.WRITTEN:
-                    version = 0 if change.document is None else outcome.version
-                    seen.record_write(change.uuid, version, is_new=change.versions == (0,))
+                    version = outcome.version if record.document else 0
+                    seen.record_write(record.uuid, version, is_new=record.expect == (0,))
         return outcomes
 
     def _is_reserved_after(self, conflicts: int) -> bool:
@@ -144,8 +148,8 @@ class StreamedWrites(WriteSet):
         self, collection: Collection, batch: Sequence[PendingWrite], outcomes: Sequence[WriteOutcome]
     ) -> None:
         lost = (WriteStatus.CONFLICT, WriteStatus.UNDONE)
-        if keys := [(0, one.uuid) for one, outcome in zip(batch, outcomes, strict=True) if outcome.status in lost]:
-            self.store.commits.lock_documents([collection], keys, 0)
+        if uuids := [one.uuid for one, outcome in zip(batch, outcomes, strict=True) if outcome.status in lost]:
+            self.store.commits.lock_documents(entity_keys([(collection.id, uuid) for uuid in uuids]), 0)
 
 
 class StreamedPolicy:

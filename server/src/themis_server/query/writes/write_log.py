@@ -11,12 +11,15 @@ from collections.abc import Mapping, Sequence
 from math import inf
 from typing import Final, NamedTuple
 
+from msgspec.structs import replace
+
+from themis_server.query.commit import Commit
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.journal import Batch, Journal
 from themis_server.query.spill.space import SpillSpace
-from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
-from themis_server.query.transactions.reads import StatementReads
+from themis_server.query.store import WriteOutcome, WriteStatus
 from themis_server.query.writing_store import WritingStore
+from themis_server.storage.writes import Write
 
 BATCH_MAX: Final = 1000
 """The maximum number of documents per write batch."""
@@ -30,13 +33,13 @@ class CommittedWrite(NamedTuple):
     """A committed write and its before-image."""
 
     collection: str
-    change: Mutation
+    record: Write
     before: bytes | None
     outcome: WriteOutcome
 
 
 class WriteLog:
-    """Sends a query's mutations to the store, each at most once."""
+    """Sends a query's writes to the store, each at most once."""
 
     def __init__(
         self,
@@ -50,7 +53,7 @@ class WriteLog:
         """Create the log.
 
         Args:
-            store: receives the mutations.
+            store: receives the commits.
             journal: the journal of the query's idempotency key, if any.
             retains: whether committed writes may be re-evaluated, and so must be retained.
             independent: the collection in which a repeated write need not give the same document, because it
@@ -67,7 +70,7 @@ class WriteLog:
         self._bytes_max = LOG_BYTES_MAX if spill is None else min(LOG_BYTES_MAX, spill.memory_bytes_max // 4)
         self._room = self._bytes_max if retains else 0
         self._unreplayed: dict[str, dict[bytes, deque[CommittedWrite]]] = {}
-        self._generated: dict[tuple[str, bytes | None], deque[bytes]] = {}
+        self._generated: dict[tuple[str, bytes], deque[bytes]] = {}
 
     @property
     def room(self) -> float:
@@ -82,9 +85,8 @@ class WriteLog:
         """
         if complete is not None and self.unreplayed(complete):
             raise _diverged(complete)
-        for batch in self._journal.record.batches if self._journal is not None else ():
-            if batch.number >= self.batches:
-                self._send(batch)
+        for batch in self._journal.batches_from(self.batches) if self._journal is not None else ():
+            self._send(batch)
         if len(self._committed) < self.written:
             raise QueryError(
                 Number.CONFLICT,
@@ -95,9 +97,9 @@ class WriteLog:
         for write in self._committed:
             if write.collection == complete:
                 continue
-            self._unreplayed.setdefault(write.collection, {}).setdefault(write.change.uuid, deque()).append(write)
-            if write.before is None and not write.change.name:
-                self._generated.setdefault((write.collection, write.change.document), deque()).append(write.change.uuid)
+            self._unreplayed.setdefault(write.collection, {}).setdefault(write.record.uuid, deque()).append(write)
+            if write.before is None and not write.record.name:
+                self._generated.setdefault((write.collection, write.record.document), deque()).append(write.record.uuid)
 
     def unreplayed(self, collection: str) -> Mapping[bytes, Sequence[CommittedWrite]]:
         """Return, by uuid, the committed writes that this evaluation has not reached yet."""
@@ -114,62 +116,49 @@ class WriteLog:
             if unreplayed:
                 raise _diverged(collection)
 
-    def write(
-        self,
-        collection: Collection,
-        changes: Sequence[Mutation],
-        before: Sequence[bytes | None],
-        *,
-        atomic: bool,
-        reads: StatementReads | None = None,
-    ) -> list[WriteOutcome]:
-        """Apply mutations of distinct documents, replaying committed ones; return all outcomes."""
-        replayed = [self._replay(collection.name, change) for change in changes]
+    def write(self, commit: Commit, before: Sequence[bytes | None]) -> list[WriteOutcome]:
+        """Commit a batch, but replay its writes that are committed already; return all outcomes."""
+        (collection,) = commit.collections.values()
+        replayed = [self._replay(collection.name, record) for record in commit.writes]
         new = [at for at, outcome in enumerate(replayed) if outcome is None]
         outcomes: Sequence[WriteOutcome] = ()
         if new:
-            if (
-                self.unreplayed(collection.name) and len(changes) < BATCH_MAX
-            ):  # the skipped writes can no longer be reached
-                raise _diverged(collection.name)
-            named = Collection(collection.id, collection.name, collection.namespace, collection.model)
-            batch = Batch(self.batches, named, [changes[at] for at in new], [before[at] for at in new], atomic, reads)
+            if self.unreplayed(collection.name) and len(commit.writes) < BATCH_MAX:
+                raise _diverged(collection.name)  # the skipped writes can no longer be reached
+            batch = Batch(self.batches, commit.subset(new), [before[at] for at in new])
             if self._journal is not None:
                 self._journal.append(batch)
             outcomes = self._send(batch)
         sent = iter(outcomes)
         return [outcome or next(sent) for outcome in replayed]
 
-    def _replay(self, collection: str, change: Mutation) -> WriteOutcome | None:
+    def _replay(self, collection: str, record: Write) -> WriteOutcome | None:
         unreplayed = self._unreplayed.get(collection)
-        if not unreplayed or change.uuid not in unreplayed:
+        if not unreplayed or record.uuid not in unreplayed:
             return None
-        first = unreplayed[change.uuid].popleft()
-        if not unreplayed[change.uuid]:
-            del unreplayed[change.uuid]
-        if first.change.document == change.document:
+        first = unreplayed[record.uuid].popleft()
+        if not unreplayed[record.uuid]:
+            del unreplayed[record.uuid]
+        if first.record.document == record.document:
             return first.outcome
         if collection != self._independent:
             raise _diverged(collection)
-        return WriteOutcome(
-            WriteStatus.WRITTEN, first.outcome.version, first.outcome.document or first.change.document or b""
-        )
+        return WriteOutcome(WriteStatus.WRITTEN, first.outcome.version, first.outcome.document or first.record.document)
 
     def _send(self, batch: Batch) -> Sequence[WriteOutcome]:
         journal, written = self._journal, self.written
         key = None if journal is None else journal.key_of(batch)
-        outcomes = self._store.commits.write(
-            batch.collection, batch.changes, atomic=batch.atomic, key=key, reads=batch.reads
-        )
+        (collection,) = batch.commit.collections.values()
+        outcomes = self._store.commits.commit(replace(batch.commit, key=key)).outcomes
         self.batches = batch.number + 1
-        for change, before, outcome in zip(batch.changes, batch.before, outcomes, strict=True):
+        for record, before, outcome in zip(batch.commit.writes, batch.before, outcomes, strict=True):
             if outcome.status is WriteStatus.WRITTEN:
                 self.written += 1
-                self._room -= _ENTRY_BYTES + len(change.document or b"") + len(before or b"") + len(outcome.document)
+                self._room -= _ENTRY_BYTES + len(record.document) + len(before or b"") + len(outcome.document)
                 if before == NOT_RETAINED:
                     self._room = -1
                 if self._room >= 0:
-                    self._committed.append(CommittedWrite(batch.collection.name, change, before, outcome))
+                    self._committed.append(CommittedWrite(collection.name, record, before, outcome))
         if self._room < 0:
             self._committed.clear()
         if journal is not None and self.written == written:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import sys
 from abc import ABC, abstractmethod
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from functools import partial
 from random import Random
 from typing import Final
@@ -22,7 +22,7 @@ from themis_server.query.constraints import Constraints
 from themis_server.query.parts.compact import ABSENT, UuidMap
 from themis_server.query.parts.sources import SourceRows
 from themis_server.query.planner.steps import ModifyOptions
-from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
+from themis_server.query.store import Collection, WriteOutcome, WriteStatus
 from themis_server.query.writes.context import WriteContext
 from themis_server.query.writes.missed_searches import SearchValidator
 from themis_server.query.writes.overlay import Overlay
@@ -77,6 +77,11 @@ class _Images(Mapping[bytes, bytes | None]):
 
 def _image(record: Write, version: int) -> bytes | None:
     return values.pack(version, record.document, record.name) if record.document else None
+
+
+def entity_keys(documents: Iterable[tuple[int, bytes]]) -> list[bytes]:
+    """Return the keys to lock for pairs of `Write.collection` and uuid. A collection that does not exist has none."""
+    return [number.to_bytes(4) + uuid for number, uuid in dict.fromkeys(documents) if number > 0]
 
 
 class WriteSet(ABC):
@@ -184,7 +189,7 @@ class BufferedWrites(WriteSet):
         self.first_placeholder = first_placeholder(prefix)
         self.key_seed = context.findings.key_seed
         self.stale: dict[tuple[int, bytes], list[int]] = {}
-        """The source rows of each (position of the collection, uuid) that has changed since it was read."""
+        """The source rows of each (number of the collection, uuid) that has changed since it was read."""
         self._ranks: dict[int, int] = {}
         """The order in which the collections were first written, by their number."""
 
@@ -200,7 +205,7 @@ class BufferedWrites(WriteSet):
 
     def mark_stale(self, target: WrittenCollection, first: PendingWrite) -> None:
         """The evaluation goes on, to find all documents that the next one should lock."""
-        self.stale.setdefault((target.position, first.uuid), []).extend(map(self.source_of, (first, *first.following)))
+        self.stale.setdefault((target.number, first.uuid), []).extend(map(self.source_of, (first, *first.following)))
 
     def write(
         self, target: WrittenCollection, collection: Collection, batch: Sequence[PendingWrite], options: ModifyOptions
@@ -212,8 +217,8 @@ class BufferedWrites(WriteSet):
             self._ranks[target.number] = len(self._ranks)
         failures, defaults = self._failures(collection, batch), {}
         if self.is_observed and collection.id > 0 and (collection.has_schema or self.findings.has_new_schema):
-            changes = [pending.mutation() for pending in batch if pending.uuid not in failures]
-            defaults = self._apply_schema(collection, [change for change in changes if change.document])
+            puts = [one.record for one in batch if one.record and one.record.document and one.uuid not in failures]
+            defaults = self._apply_schema(collection, puts, {one.uuid for one in batch if one.is_update})
         outcomes, is_indexed = [], overlay.is_indexed
         for pending in batch:
             record, uuid = pending.record, pending.uuid
@@ -240,9 +245,9 @@ class BufferedWrites(WriteSet):
                 failures[pending.uuid] = WriteOutcome(WriteStatus.REFUSED, 0, refusal=refusal)
         return failures
 
-    def _apply_schema(self, collection: Collection, puts: Sequence[Mutation]) -> dict[bytes, bytes]:
+    def _apply_schema(self, collection: Collection, puts: Sequence[Write], updates: Set[bytes]) -> dict[bytes, bytes]:
         """Validate documents, and return by uuid those that get defaults."""
-        documents = self.store.inspector.apply_schema(collection, puts) if puts else ()
+        documents = self.store.inspector.apply_schema(collection, puts, updates) if puts else ()
         return {put.uuid: document for put, document in zip(puts, documents, strict=True) if document}
 
     @abstractmethod
