@@ -24,6 +24,7 @@ from themis_server.gateway.transactions.transaction import ItemFailure, Transact
 from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, Reference
 from themis_server.schema.cascades import Cascade, OnDelete
 from themis_server.statemachine.command import Write, WriteOp
+from themis_server.storage import values
 
 _WORK_BYTES_MAX: Final = 1 << 30
 """A small patch of a large document costs the size of the document."""
@@ -67,7 +68,7 @@ class Replay:
     async def apply(self, entity_key: bytes, write: Write, origin: int) -> ItemFailure | None:
         """Apply a step to a known entity, or return why that is impossible."""
         state = self.changed[entity_key] = self.states[entity_key]
-        existed = state.document is not None
+        before = state.document
         if (failure := await state.apply(write, origin, self._commands)) is not None:
             return failure
         self._unindexed[entity_key] = None
@@ -75,9 +76,14 @@ class Replay:
             self._undo_actions(entity_key, write)
         if self._is_due(state):
             await asyncio.sleep(0)
-        if existed and state.document is None and self.committed and self.committed.keys.referring_to(entity_key):
+        if before and state.document is None and self.committed and self.committed.keys.referring_to(entity_key):
+            self._record_if_new(self.committed, entity_key, before)
             await self.cascade({entity_key: origin})
         return None
+
+    def _record_if_new(self, committed: CommittedChildren, parent: bytes, document: bytes | None) -> None:
+        if document and not (state := self.states[parent]).version:
+            committed.new_parents[parent] = values.pack(0, document, state.name)
 
     def _undo_actions(self, entity_key: bytes, write: Write) -> None:
         actions, kept = self._actions.pop(entity_key), []
@@ -105,11 +111,12 @@ class Replay:
         await self._index(committed.keys)
         for level in cascade.levels(deleted):
             violations.check_depth(cascade.depth)
+            for entity_key, origin in level.items() if cascade.depth else ():
+                state = self.changed[entity_key] = self.states[entity_key]
+                self._record_if_new(committed, entity_key, state.document)
+                state.delete(origin)
             if self.loads_children:
                 await committed.load(level, self.states)
-            for entity_key, origin in level.items() if cascade.depth else ():
-                self.changed[entity_key] = self.states[entity_key]
-                self.states[entity_key].delete(origin)
             for child in self._take_children(committed, level):
                 self._actions.setdefault(child.key, []).append((child, level[child.parent]))
                 cascade.follow(child)

@@ -79,12 +79,13 @@ _TESTS: Final = frozenset(
 _DOCUMENTS: Final = opaque(Level.DOCUMENTS)
 
 
-def computes_with_revisions(block: Block, *, reads_uncommitted: bool = False) -> bool:
+def computes_with_revisions(block: Block, *, reads_uncommitted: bool = False, stores_uncommitted: bool = False) -> bool:
     """Whether an unoptimized plan may derive a value from a new revision, other than by copying it.
 
     With `reads_uncommitted`, any document that it reads may have one, from an earlier write of its transaction.
+    With `stores_uncommitted`, so may the attributes of `NEW` into which it copies a revision.
     """
-    analysis = _Analysis(block, reads_uncommitted=reads_uncommitted)
+    analysis = _Analysis(block, reads_uncommitted=reads_uncommitted, stores_uncommitted=stores_uncommitted)
     analysis.taint(block)
     return analysis.computes
 
@@ -128,11 +129,12 @@ def _tested_operands(node: Node) -> Iterable[Node | None]:
 
 
 class _Analysis:
-    def __init__(self, block: Block, *, reads_uncommitted: bool) -> None:
+    def __init__(self, block: Block, *, reads_uncommitted: bool, stores_uncommitted: bool = False) -> None:
         self.computes = False
         self.revisions: set[int] = set()
         """The `id` of each node whose value may hold a placeholder outside a `_rev`."""
         self._reads_uncommitted = reads_uncommitted
+        self._stores_uncommitted = stores_uncommitted
         self._outermost = set(map(id, block.steps))
         self._variables: dict[int, Taint] = {}
         self._current = self._element = CLEAN
@@ -219,7 +221,9 @@ class _Analysis:
         if self._reads_uncommitted or not is_first:
             self._variables[node.old.id] = _DOCUMENTS
         taints = {id(child): self.taint(child) for child in children(node)}
-        written = union([taints.get(id(one), CLEAN) for one in (node.document, node.update)])
+        written = union(
+            [taints.get(id(one), CLEAN) for one in (node.document, node.update) if self._stores_uncommitted]
+        )
         self._variables[node.new.id] = _DOCUMENTS | {(path, level) for path, level in written if path}
 
     def _index(self, node: Index) -> Taint:

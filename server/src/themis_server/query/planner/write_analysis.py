@@ -62,6 +62,8 @@ class WriteSummary(NamedTuple):
     computes_with_revisions: bool
     computes_with_read_revisions: bool
     """The same if the documents that it reads are uncommitted too."""
+    computes_with_stored_revisions: bool
+    """The same if one operation stores a new revision of another. Only the evaluation shows whether it does."""
     allows_phantoms: bool
 
 
@@ -77,6 +79,7 @@ def summarize_writes(block: Block) -> WriteSummary:
         any([change.options.ignore_errors for change in changes]) and not is_script(block),
         any([change.kind != "remove" or is_script(block) for change in changes]) and computes_with_revisions(block),
         computes_with_revisions(block, reads_uncommitted=True),
+        len(changes) > 1 and computes_with_revisions(block, stores_uncommitted=True),
         any([change.options.allow_phantoms for change in changes]),
     )
 

@@ -258,13 +258,15 @@ class BufferedWrites(WriteSet):
         """Return the records whose placeholders one holds; those of earlier evaluations have negative numbers.
 
         Raises:
-            NotAtomic: a commit cannot replace them.
+            NotAtomic: a commit cannot replace them, or the query computes with them.
         """
         if numbers_in(record.name.encode(), self.prefix):
             raise needs_revisions()
         held = [number - self.first_placeholder for number in numbers_in(record.document, self.prefix)]
         if not held:
             return held
+        if self._query.summary.computes_with_stored_revisions:
+            raise needs_revisions()
         if any([self._ranks[self.writes[one].collection] >= self._ranks[target.number] for one in held if one >= 0]):
             raise needs_revisions()
         if target.constraints is None:

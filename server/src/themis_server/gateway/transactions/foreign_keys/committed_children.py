@@ -38,6 +38,8 @@ class CommittedChildren:
         self.transaction = transaction
         self.by_parent: dict[bytes, list[ChildLink]] = {}
         """The children under cascade and set null of the parents that are loaded."""
+        self.new_parents: dict[bytes, bytes] = {}
+        """The stored forms of those that the transaction has created and deleted. Orphans may refer to them."""
         self.loaded_bytes = 0
         self._catalog = catalog
         self._revision = catalog.revision
@@ -62,8 +64,8 @@ class CommittedChildren:
         for level in cascade.levels(dict.fromkeys(deleted, 0)):
             violations.check_depth(cascade.depth)
             wanted = [one for one in level if one not in self.by_parent and self.keys.referring_to(one)]
-            self.by_parent.update({parent: [] for parent in wanted})
-            parents = await self._read(wanted)
+            parents = await self._parents(wanted)
+            self.by_parent.update({parent: [] for parent in parents})
             await self._pin(parents)
             for key, subset in by_foreign_key(self.keys, parents, _WRITING).items():
                 async for child in self._children(key, subset):
@@ -79,9 +81,13 @@ class CommittedChildren:
 
     async def restricting(self, deleted: Iterable[bytes], skipped: Container[bytes]) -> AsyncIterator[ChildLink]:
         """Yield the children of loaded parents under restrict. The caller may add parents to `skipped` meanwhile."""
-        for key, parents in by_foreign_key(self.keys, await self._read(list(deleted)), [OnDelete.RESTRICT]).items():
+        for key, parents in by_foreign_key(self.keys, await self._parents(list(deleted)), [OnDelete.RESTRICT]).items():
             async for child in self._children(key, parents, skipped):
                 yield child
+
+    async def _parents(self, entity_keys: list[bytes]) -> dict[bytes, bytes]:
+        new = {key: self.new_parents[key] for key in entity_keys if key in self.new_parents}
+        return new | await self._read(entity_keys)
 
     async def _read(self, entity_keys: list[bytes]) -> dict[bytes, bytes]:
         found = zip(entity_keys, await self.transaction.read(entity_keys), strict=True)
