@@ -11,7 +11,7 @@ from hypothesis import HealthCheck, settings
 
 from tools import matrices, node_keys
 from tools.runs import record
-from tools.runs.plugins import FileScheduler, Recorder, Sampler
+from tools.runs.plugins import FileScheduler, Recorder, Sampler, Watchdog
 
 # A busy machine refutes no property. In CI, Hypothesis would derandomize, and so ignore the rotation.
 settings.register_profile("repository", deadline=None, suppress_health_check=[HealthCheck.too_slow], derandomize=False)
@@ -32,6 +32,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 @pytest.hookimpl(tryfirst=True)  # before Hypothesis reads its seed
 def pytest_configure(config: pytest.Config) -> None:
     """Apply the options, and the variables that `./themis test` sets."""
+    if not config.option.usepdb:
+        config.pluginmanager.register(Watchdog())
     if config.getoption("--encrypted"):
         os.environ[node_keys.VARIABLE] = "1"
     if matrices.is_sampled() and not config.option.keyword and not config.option.markexpr:

@@ -1,12 +1,15 @@
-"""The pytest plugins that sample, distribute, record and resume a run."""
+"""The pytest plugins that sample, distribute, record and resume a run, and end a test that hangs."""
 
 from __future__ import annotations
 
+import faulthandler
 import json
+import os
+import sys
 from collections import defaultdict
 from collections.abc import Collection, Generator, Sequence
 from pathlib import Path
-from typing import Final
+from typing import Any, Final
 
 import pytest
 from xdist.scheduler import LoadFileScheduling  # type: ignore[import-untyped]
@@ -16,6 +19,24 @@ from tools.runs import baseline
 from tools.runs.record import Entry, Outcome, Record
 
 _CLUSTER_TESTS: Final = "server/tests/cluster/"
+_WATCHDOG_FACTOR: Final = 2
+
+
+class Watchdog:
+    """Prints all stacks and exits if a test outlives its timeout: inline queries take pytest-timeout's SIGALRM."""
+
+    def __init__(self) -> None:
+        self._stderr = os.dup(sys.stderr.fileno())  # before it is captured
+
+    @pytest.hookimpl(optionalhook=True)
+    def pytest_timeout_set_timer(self, settings: Any) -> None:
+        """Start with the test's timer."""
+        faulthandler.dump_traceback_later(_WATCHDOG_FACTOR * settings.timeout, exit=True, file=self._stderr)
+
+    @pytest.hookimpl(optionalhook=True)
+    def pytest_timeout_cancel_timer(self) -> None:
+        """Stop with the test's timer."""
+        faulthandler.cancel_dump_traceback_later()
 
 
 class Sampler:

@@ -158,3 +158,10 @@ def test_results_carried_over_from_another_revision_do_not_allow_a_release(root)
     assert suite.run_suite(["browser"], [], full=True) == 0
     assert (root / ".cache/ran").read_text() == "abcbac"
     assert full_run.check(Record.of_tree()).status == "ok"
+
+
+def test_a_hanging_test_ends_although_it_has_cancelled_its_alarm(root):
+    (root / "test_it.py").write_text("import signal, time\ndef test_hangs():\n    signal.alarm(0), time.sleep(100)\n")
+    done = _pytest(root, "-p", "pytest_timeout", "--timeout=2", "-o", "timeout_func_only=true")
+    assert done.returncode == 1
+    assert "line 3 in test_hangs" in done.stderr
