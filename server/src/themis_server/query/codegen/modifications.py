@@ -39,7 +39,8 @@ def emit_modify(block: BlockWriter, step: Modify) -> None:
         call = f"{writer}.insert({rows})"
     elif step.kind == "remove":
         rows, carried = _buffer_targets(block, step, _values(block, step.key, step.source))
-        call = f"{writer}.remove({rows})"
+        returns_old = step.old.id in projections_of(block.later_uses())
+        call = f"{writer}.remove({rows}, returns_old={returns_old})"
     else:
         columns = _values(block, step.document if step.key is None else step.key, step.document, step.source)
         rows, carried = _buffer_targets(block, step, columns)

@@ -47,6 +47,7 @@ class Writer:
 
     _needs_new = False
     """Whether anything looks at the new documents."""
+    _needs_old = True
 
     def __init__(self, run: Run, collection: Collection, options: ModifyOptions, *, returns_rows: bool) -> None:
         """`returns_rows`: whether later steps consume the output rows, with OLD and NEW."""
@@ -60,14 +61,14 @@ class Writer:
         self.options = options
         self._needs_new |= returns_rows or options.ignore_errors
         self.documents = DocumentReader(collection)
-        self._find_collection()
+        if not self.collection.id:
+            self._find_collection()
         self._target = self.writes.begin_operation(self.collection)
 
     def _find_collection(self) -> None:
         """Resolve a collection that did not exist at planning time but may exist now."""
-        if not self.collection.id:
-            with self.store.untracked():
-                self.collection = self.store.collection(self.collection.name) or self.collection
+        with self.store.untracked():
+            self.collection = self.store.collection(self.collection.name) or self.collection
 
     def insert(self, rows: Iterable[Row]) -> Iterator[Row]:
         """Create a document for each row (document, ...rest); yield (old, new, ...rest)."""
@@ -86,8 +87,9 @@ class Writer:
         """
         return self._write_existing(rows, are_distinct, lambda row: self._prepare_update(row, replaces=replaces))
 
-    def remove(self, rows: RowBuffer, *, are_distinct: bool) -> Iterator[Row]:
+    def remove(self, rows: RowBuffer, *, are_distinct: bool, returns_old: bool = True) -> Iterator[Row]:
         """Remove a document for each row (key, ...rest); yield (old, null, ...rest)."""
+        self._needs_old = returns_old or not self.options.ignore_revisions
         return self._write_existing(rows, are_distinct, self._prepare_remove)
 
     # From rows to pending writes
@@ -217,6 +219,8 @@ class Writer:
         writes, target, remaining = self.writes, self._target, batch
         while remaining:
             read = [one for one in remaining if one.exists is not False or writes.needs_read(target, one, self.options)]
+            if not self._needs_old:
+                read = self._take_scanned_versions(read)
             if read:
                 self._read(read)
             errors = self._make_records(remaining)
@@ -235,6 +239,18 @@ class Writer:
                 for pending in (first, *first.following):
                     if not pending.changes:
                         writes.record_skipped(pending)
+
+    def _take_scanned_versions(self, batch: list[PendingWrite]) -> list[PendingWrite]:
+        """Base removals on the versions that the query has seen, and return those whose documents must be read."""
+        if (seen := self.writes.scanned_versions(self.collection.name)) is None:
+            return batch
+        unknown = []
+        for pending, version in zip(batch, seen.versions_of([one.uuid for one in batch]), strict=True):
+            if version is not None and version > 0:
+                pending.old, pending.stored, pending.version = {}, NOT_RETAINED, version
+            else:
+                unknown.append(pending)
+        return unknown
 
     def _read(self, batch: list[PendingWrite]) -> None:
         uuids = [pending.uuid for pending in batch]
@@ -319,7 +335,8 @@ class Writer:
             return batch
         outcomes = self.writes.write(self._target, self.collection, batch, self.options)
         self.run.clear_shared()
-        self._find_collection()
+        if not self.collection.id:
+            self._find_collection()
         conflicted = []
         for pending, outcome in zip(batch, outcomes, strict=True):
             if outcome.status is WriteStatus.WRITTEN:

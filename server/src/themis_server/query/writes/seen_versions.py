@@ -70,16 +70,23 @@ class SeenVersions:
             if is_new and self.created.get(uuid) == ABSENT:
                 self.created.put(uuid, len(self.created))
 
-    def outdated(self, uuids: Sequence[bytes], versions: Sequence[int]) -> set[bytes]:
-        """Given current versions, return the documents that were read at a different version."""
+    def versions_of(self, uuids: Sequence[bytes]) -> list[int | None]:
+        """Return the version in which each document was read: None if it was not, and negative if in several."""
         seen = [{self._recent[uuid]} if uuid in self._recent else set() for uuid in uuids]
         self._packed.look_up(uuids, seen, are_unique=self._scans == 1 and not self._has_key_reads)
-        found = set()
-        for uuid, version, read in zip(uuids, versions, seen, strict=True):
+        found: list[int | None] = []
+        for uuid, read in zip(uuids, seen, strict=True):
             if (written := self._written.get(uuid)) != ABSENT:
-                read = {written}
-            elif self._is_complete and not read:
-                read = {0}
-            if read - {version}:
-                found.add(uuid)
+                found.append(written)
+            elif read:
+                found.append(read.pop() if len(read) == 1 else _AMBIGUOUS)
+            else:
+                found.append(0 if self._is_complete else None)
         return found
+
+    def outdated(self, uuids: Sequence[bytes], versions: Sequence[int]) -> set[bytes]:
+        """Given current versions, return the documents that were read at a different version."""
+        if not (uuids and self._is_used):
+            return set()
+        compared = zip(uuids, versions, self.versions_of(uuids), strict=True)
+        return {uuid for uuid, current, seen in compared if seen not in (None, current)}

@@ -74,8 +74,8 @@ class WriteLog:
 
     @property
     def room(self) -> float:
-        """The remaining bytes for before-images. Unlimited with a journal, which applies its own limit."""
-        return self._room if self._journal is None else inf
+        """The remaining bytes for before-images. Unlimited while a journal takes them, which has its own limit."""
+        return self._room if self._journal is None or self._journal.record.owner else inf
 
     def rewind(self, complete: str | None = None) -> None:
         """Start an evaluation that repeats all writes, except those to the collection named by `complete`.

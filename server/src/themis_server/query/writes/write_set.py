@@ -147,6 +147,16 @@ class WriteSet(ABC):
         """Whether to look up the key of an insert, instead of leaving it to the commit to find it taken."""
         return insert.conflicts > 0
 
+    def scanned_versions(self, name: str) -> SeenVersions | None:
+        """Return the versions on which the removals from a collection may rely, without reading their documents again.
+
+        Only the commit then notices a change. Another operation could fail of it before, so there must be none.
+        """
+        is_only_operation = self._query.summary.independent is not None and len(self.names) == 1
+        if not is_only_operation or self.before_images_room > 0 or self._run.recorder is not None:
+            return None
+        return self.seen.get(name)
+
     def outdated(self, target: WrittenCollection, batch: Sequence[PendingWrite]) -> set[bytes]:
         """Return the documents of which the query has read another version than the one that they replace."""
         if (seen := self.seen.get(target.collection.name)) is None:
