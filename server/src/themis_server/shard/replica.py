@@ -15,7 +15,7 @@ from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.layouts import IndexLayout
 from themis_server.shard.barriers import Failures, wait_for_barriers
 from themis_server.shard.errors import Reason, Rejected, damaged
-from themis_server.shard.leadership import LeaderClaim, is_confirmed, leader_claim
+from themis_server.shard.leadership import is_confirmed, leader_claim
 from themis_server.shard.lock_queue import LockQueue
 from themis_server.shard.pending import PendingRequests
 from themis_server.shard.read_guard import (
@@ -249,14 +249,6 @@ class Replica:
         value = self._read_intact(read_storage)
         served = self.end_read(need, before)
         return None if served is None else (value, served)
-
-    def read_as_leader(
-        self, read_storage: Callable[[], T], need: ReadRequirement
-    ) -> tuple[T, ReadGrant, LeaderClaim] | None:
-        """Do a strong read that is valid once its claim is confirmed (see `leadership`); None if it needs a barrier."""
-        claim = leader_claim(self.view)
-        done = None if claim is None else self._read_current(read_storage, need)
-        return None if claim is None or done is None else (*done, claim)
 
     def read_for_voter(
         self, read_storage: Callable[[], T], need: ReadRequirement, voter: int, term: int

@@ -26,7 +26,6 @@ from themis_server.worker.statistics_messages import StatisticsRequest
 from themis_server.worker.write_messages import WriteRequest
 
 LENGTH_BYTES: Final = 4
-MESSAGE_BYTES_MAX: Final = 1 << 30
 
 # Node -> worker: commands and replies.
 

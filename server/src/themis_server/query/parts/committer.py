@@ -80,7 +80,7 @@ class Committer:
         )
 
     def _parts(self, units: Iterable[Unit]) -> Iterator[list[Unit]]:
-        limits = self._context.limits
+        limits = self._staged.limits
         documents_max, bytes_max = min(PART_WRITES_MAX, limits.writes_max), min(PART_BYTES_MAX, limits.bytes_max)
         part, documents, size = list[Unit](), 0, 0
         for unit in units:
@@ -138,7 +138,7 @@ class Committer:
             if result.status is CommitStatus.TOO_LARGE:
                 self._commit_halves(units)
                 return
-            context.findings.has_new_schema |= result.status is CommitStatus.SCHEMA_CHANGED
+            staged.findings.has_new_schema |= result.status is CommitStatus.SCHEMA_CHANGED
             for at, refusal in result.refusals.items():
                 self._on_refusal(documents[at][-1], refusal)
             if not (failed := [*result.changed, *result.refusals]):
@@ -150,7 +150,7 @@ class Committer:
 
     def _send(self, documents: Sequence[Sequence[int]], cascades_max: int | None) -> CommitResult:
         """Commit a part. An insert whose search has a new match is a conflict; other changes in its range are not."""
-        store, firsts = self._context.store, [writes[0] for writes in documents]
+        store, firsts = self._staged.store, [writes[0] for writes in documents]
         commit, conflicts = self._part(documents, cascades_max), 0
         while True:
             reads, matches = validate_part(store, partial(self._staged.validate_searches, firsts), conflicts)
@@ -189,7 +189,7 @@ class Committer:
             found = {
                 at: one for at, (one, *_) in enumerate(documents) if one in cleared and staged.collection[one] == number
             }
-            current = self._context.store.fetch(collection, [records[at].uuid for at in found]) if found else ()
+            current = self._staged.store.fetch(collection, [records[at].uuid for at in found]) if found else ()
             for (at, write), stored in zip(found.items(), current, strict=True):
                 before = staged.before(write)
                 if stored and before and _is_only_cleared(_decode(before), _decode(stored), cleared[write]):

@@ -156,7 +156,7 @@ class Dependencies:
 
     def _follow_children(self, cascade: Cascade[Child], level: Mapping[bytes, int]) -> None:
         """Given removed documents, each with the write that causes that, charge that write with their children."""
-        context, parents, limits = self._context, iter(level), self._context.limits
+        context, parents, limits = self._context, iter(level), self._staged.limits
         while some := list(islice(parents, INSPECTED_MAX)):
             for child in context.inspector.children(some, [one.id for one in context.collections]):
                 removal = level[child.parent]
@@ -319,7 +319,7 @@ class Dependencies:
         for write, fields in sorted(offenders.items()):
             uuid, json = staged.writes[write].uuid, staged.submitted(write)
             document = decode_document(json) if json else None
-            is_new |= context.findings.violations.add(context.collections[number].name, uuid, fields, document)
+            is_new |= staged.findings.violations.add(context.collections[number].name, uuid, fields, document)
         return is_new
 
     def _offenders(self, ignoring: Container[int]) -> dict[int, Fields]:

@@ -86,6 +86,7 @@ class StagedPolicy:
         """`block` is the optimized plan. The store must have transactions."""
         assert query.limits is not None
         self._query = query
+        self._limits = query.limits
         self._run = run = query.run
         self._store = store = query.store
         self._block = block
@@ -98,13 +99,10 @@ class StagedPolicy:
         constraints = list(store.inspector.constraints(collections))
         revisions = Revisions(run.key_random.choice(PLACEHOLDER_PREFIXES), run.spill)
         self._context = StagingContext(
-            store,
             run.recorder or store.inspector,
-            query.limits,
             collections,
             constraints,
             _may_cascade_to_own(changes, [constraints[positions[change.collection.name]] for change in changes]),
-            query.findings,
             revisions,
             run.spill,
             _Progress(store).report,
@@ -118,7 +116,7 @@ class StagedPolicy:
     def _begin(self, plan: TrackedPlan | None) -> None:
         """Start from scratch with a variant of the plan; None: without source rows."""
         self._program = self._compiler(self._block if plan is None else plan.block)
-        self._sources = None if plan is None else SourceRows(self._run, plan.segments, self._context.findings.key_seed)
+        self._sources = None if plan is None else SourceRows(self._run, plan.segments, self._query.findings.key_seed)
         self._rewound = {name: BeforeImages() for name in (() if plan is None else plan.rewound)}
         self._round = 0
         self._postponed = deque[PostponedPart]()
@@ -160,7 +158,7 @@ class StagedPolicy:
         try:
             return self._execute_coarsest(before_commit)
         except IndivisibleError as problem:
-            raise too_large_for_parts(str(problem), self._context.limits) from None
+            raise too_large_for_parts(str(problem), self._limits) from None
         except NotAtomic:
             if self.written:
                 raise diverged() from None
@@ -189,7 +187,7 @@ class StagedPolicy:
             if not self._has_dependencies():
                 return None
         if not (is_lossless or self.may_split_rows):
-            raise too_large_for_parts(problem, self._context.limits, SPLIT_ROWS_HINT)
+            raise too_large_for_parts(problem, self._limits, SPLIT_ROWS_HINT)
         return self._execute(None, before_commit)
 
     def find_offenders(self) -> bool:
@@ -202,14 +200,14 @@ class StagedPolicy:
         self._begin(None)
         oversized = with_retries(self._store, partial(self._stage, is_dry_run=True)).dependencies.oversized
         if oversized is not None:
-            raise too_large_for_parts(str(oversized), self._context.limits)
+            raise too_large_for_parts(str(oversized), self._limits)
 
     # Evaluating
 
     def _evaluate(self, *, is_dry_run: bool) -> _Evaluation:
         run, context, sources, began_s = self._run, self._context, self._sources, time.monotonic()
         staged = StagingArea(self._query, context, self._rewound, is_dry_run=is_dry_run)
-        staged.sources, staged.key_seed = sources, context.findings.key_seed + self._round
+        staged.sources, staged.key_seed = sources, self._query.findings.key_seed + self._round
         begin_evaluation(run, self._store, run.recorder, staged)
         if sources is not None:
             sources.begin_evaluation()
@@ -227,7 +225,7 @@ class StagedPolicy:
         return _Evaluation(staged, Dependencies(staged, sources), rows, time.monotonic() - began_s)
 
     def _encode(self, row: Any) -> bytes:
-        json, limit = encode_rows(row), self._context.limits.row_bytes_max
+        json, limit = encode_rows(row), self._limits.row_bytes_max
         if len(json) > limit:
             raise row_too_large(len(json), limit)
         return json
@@ -273,7 +271,7 @@ class StagedPolicy:
 
     def _confirm(self, evaluation: _Evaluation, violation: Violation) -> None:
         """Raise the error that a commit gives for a violation, unless it was predicted wrongly."""
-        staged, limits = evaluation.staged, self._context.limits
+        staged, limits = evaluation.staged, self._limits
         by_first: dict[int, list[int]] = {}
         size, is_complete = 0, True
         for write in evaluation.dependencies.prerequisites(violation):
@@ -362,7 +360,7 @@ class StagedPolicy:
         collection, document = self._context.collections[staged.collection[write]], staged.submitted(write)
         write_id = collection.name, staged.writes[write].uuid, hash(document)
         if self._refused.get(write_id) == refusal:
-            self._context.findings.refuse(write_id, document, refusal, collection)
+            self._query.findings.refuse(write_id, document, refusal, collection)
         self._refused[write_id] = refusal
 
     def _retain_before_images(self, staged: StagingArea, is_postponed: bytearray) -> None:

@@ -79,7 +79,7 @@ class Schedule:
             self._ends.append(len(self._order))
 
     def _check(self, unit: Unit) -> None:
-        limits = self._staged.context.limits
+        limits = self._staged.limits
         if unit.is_large and len(unit.writes) > 1:
             removal = self._staged.describe(min(self._dependencies.large.intersection(unit.writes)))
             raise IndivisibleError(

@@ -21,15 +21,15 @@ from themis_server.query.constraints import Constraints, Document
 from themis_server.query.parts.compact import ABSENT, Vector
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.spill.space import SpillSpace
-from themis_server.query.store import Collection, TransactionLimits
+from themis_server.query.store import Collection
 from themis_server.query.transactions.read_set import ReadSet
-from themis_server.query.writes.context import Findings, WriteContext
+from themis_server.query.writes.context import WriteContext
 from themis_server.query.writes.missed_searches import MissedSearch, Validation
 from themis_server.query.writes.overlay import Overlay
 from themis_server.query.writes.pending_write import PendingWrite
 from themis_server.query.writes.records import Records
 from themis_server.query.writes.write_set import BufferedWrites, WrittenCollection
-from themis_server.query.writing_store import WriteInspector, WritingStore
+from themis_server.query.writing_store import WriteInspector
 from themis_server.storage import values
 from themis_server.storage.writes import Write
 
@@ -75,18 +75,15 @@ class Revisions:
 
 
 class StagingContext(NamedTuple):
-    """What the evaluations of a query share."""
+    """What the staged evaluations of a query share, besides its `WriteContext`."""
 
-    store: WritingStore
     inspector: WriteInspector | ReadSet
     """Tells what constraints require, and records that if the query is serializable."""
-    limits: TransactionLimits
     collections: list[Collection]
     """The written ones, in the order of their first operations. Each is known by its position here."""
     constraints: list[Constraints]
     may_cascade_to_own: bool
     """Whether a cascade could reach a document that the query writes."""
-    findings: Findings
     revisions: Revisions
     spill: SpillSpace | None
     on_progress: Callable[[int], None]
@@ -129,7 +126,7 @@ class StagingArea(BufferedWrites):
         super().__init__(query, context.revisions.prefix)
         self.context = context
         # The writes are validated much later anyway, so the snapshot of the scans is as good as the latest data.
-        self.fetch = context.store.fetch_as_scanned
+        self.fetch = self.store.fetch_as_scanned
         self.writes = Records(context.spill, _decode_writes)
         self._origins = Records(context.spill, _decode_origins)
         self.source = Vector(context.spill)
@@ -155,7 +152,7 @@ class StagingArea(BufferedWrites):
         self._is_dry_run = is_dry_run
         for name, before in rewound.items():
             if before.images:
-                overlay = self._overlays[name] = Overlay(context.store.namespace, before.images)
+                overlay = self._overlays[name] = Overlay(self.store.namespace, before.images)
                 overlay.growth = sum([(uuid in before.removed) - (not one) for uuid, one in before.images.items()])
                 overlay.leading = before.images
 
