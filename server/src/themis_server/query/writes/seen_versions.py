@@ -7,10 +7,8 @@ from typing import Final
 
 from themis_server.query.parts.compact import ABSENT, UuidMap
 from themis_server.query.spill.space import SpillSpace
-from themis_server.query.writes.version_runs import VersionRuns
+from themis_server.query.writes.version_runs import AMBIGUOUS, VersionRuns
 
-_AMBIGUOUS: Final = -1
-"""In place of a version: several different ones were read."""
 _RECENT_MAX: Final = 1 << 16
 
 
@@ -51,7 +49,7 @@ class SeenVersions:
             if written is not None and written.get(uuid) != ABSENT:
                 self._read_again(uuid, version)
             elif should_record and recent.setdefault(uuid, version) != version:
-                recent[uuid] = _AMBIGUOUS
+                recent[uuid] = AMBIGUOUS
         if len(recent) >= _RECENT_MAX:
             self._packed.add(recent)
             recent.clear()
@@ -71,18 +69,15 @@ class SeenVersions:
                 self.created.put(uuid, len(self.created))
 
     def versions_of(self, uuids: Sequence[bytes]) -> list[int | None]:
-        """Return the version in which each document was read: None if it was not, and negative if in several."""
-        seen = [{self._recent[uuid]} if uuid in self._recent else set() for uuid in uuids]
+        """Return the version in which each document was read: None if it was not, `AMBIGUOUS` if in several."""
+        seen = list(map(self._recent.get, uuids))
         self._packed.look_up(uuids, seen, are_unique=self._scans == 1 and not self._has_key_reads)
-        found: list[int | None] = []
-        for uuid, read in zip(uuids, seen, strict=True):
+        for at, uuid in enumerate(uuids):
             if (written := self._written.get(uuid)) != ABSENT:
-                found.append(written)
-            elif read:
-                found.append(read.pop() if len(read) == 1 else _AMBIGUOUS)
-            else:
-                found.append(0 if self._is_complete else None)
-        return found
+                seen[at] = written
+            elif self._is_complete and seen[at] is None:
+                seen[at] = 0
+        return seen
 
     def outdated(self, uuids: Sequence[bytes], versions: Sequence[int]) -> set[bytes]:
         """Given current versions, return the documents that were read at a different version."""

@@ -12,6 +12,8 @@ import numpy.typing as npt
 from themis_server.query.spill.file import map_memory
 from themis_server.query.spill.space import SpillSpace
 
+AMBIGUOUS: Final = -1
+"""In place of a version: several different ones were read."""
 _ENTRY_BYTES: Final = 16
 _MEMORY_SHARE: Final = 16
 """Runs stay in memory up to one part in so many of the query's limit."""
@@ -57,8 +59,8 @@ class VersionRuns:
         memory, self._free = self._free[:size], self._free[size:]
         return memory
 
-    def look_up(self, uuids: Sequence[bytes], seen: Sequence[set[int]], *, are_unique: bool) -> None:
-        """Add the versions of each uuid to its set.
+    def look_up(self, uuids: Sequence[bytes], seen: list[int | None], *, are_unique: bool) -> None:
+        """Merge the version of each uuid into those `seen` elsewhere.
 
         If no document was read twice (`are_unique`), the search ends when all are found. Writes usually follow the
         order of the scan, so it begins where the last one ended.
@@ -67,12 +69,13 @@ class VersionRuns:
             return
         probes, start = _hashes(uuids), self._last_hit
         for step in range(len(self._runs)):
-            if are_unique and all(seen):
+            if are_unique and None not in seen:
                 return
             run = self._runs[number := (start + step) % len(self._runs)]
             positions = np.minimum(run.hashes.searchsorted(probes), len(run.hashes) - 1)
             for at in np.flatnonzero(run.hashes[positions] == probes).tolist():
-                seen[at].add(int(run.versions[positions[at]]))
+                version = int(run.versions[positions[at]])
+                seen[at] = version if seen[at] in (None, version) else AMBIGUOUS
                 self._last_hit = number
             run.page_out()
 

@@ -11,6 +11,7 @@ from abc import ABC, abstractmethod
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from functools import partial
+from operator import attrgetter
 from random import Random
 from typing import Final
 
@@ -36,6 +37,8 @@ from themis_server.storage import values
 from themis_server.storage.writes import Write
 
 _SEED_BITS: Final = 160
+_uuid_of: Final = attrgetter("uuid")
+_version_of: Final = attrgetter("version")
 
 
 class WrittenCollection(msgspec.Struct):
@@ -161,7 +164,7 @@ class WriteSet(ABC):
         """Return the documents of which the query has read another version than the one that they replace."""
         if (seen := self.seen.get(target.collection.name)) is None:
             return set()
-        changed = seen.outdated([one.uuid for one in batch], [one.version for one in batch])
+        changed = seen.outdated(list(map(_uuid_of, batch)), list(map(_version_of, batch)))
         return {uuid for uuid in changed if target.latest.get(uuid) == ABSENT}
 
     def record_skipped(self, pending: PendingWrite) -> None:
