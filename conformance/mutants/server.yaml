@@ -68,7 +68,7 @@
 - name: version-falls-after-delete
   about: A new entity's version is derived from its bytes and may be below earlier versions.
   file: themis_server/statemachine/entities.py
-  find: "new = self.next_version(proposed)"
+  find: "new = state.last_version = proposed if proposed > state.last_version else state.last_version + 1"
   replace: "new = 1 if stored is None else self.next_version(proposed)"
   cases:
   - scenarios/entities/an-entity-lives-its-life
@@ -94,8 +94,8 @@
 - name: batch-item-fails-the-batch
   about: One invalid URN fails the whole batch.
   file: themis_server/gateway/batch.py
-  find: "                results[position] = ItemResult(item.urn, 0, invalid_urn(error))\n                continue"
-  replace: "                raise invalid_urn(error) from None"
+  find: "errors[at] = invalid_urn(invalid)"
+  replace: "raise invalid_urn(invalid)"
   cases:
   - protocol/batches/batch-put-refuses-items-not-batches
   - protocol/batches/batch-delete-takes-urns
@@ -163,7 +163,7 @@
 - name: name-taken-away
   about: A write without the entity's name erases the name.
   file: themis_server/statemachine/entities.py
-  find: "write.name or (\"\" if stored is None else values.name_of(stored))"
+  find: "write.name, stored"
   replace: "write.name"
   cases:
   - live/names/a-name-stays-with-its-entity

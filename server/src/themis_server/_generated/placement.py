@@ -162,6 +162,11 @@ class TokenTable:
         """The owner of a hash."""
         return self._owners[bisect_left(self._tokens, value)]
 
+    def shards_for_hashes(self, values: Iterable[int]) -> list[str]:
+        """The owner of each of some hashes."""
+        owners, tokens = self._owners, self._tokens
+        return [owners[bisect_left(tokens, value)] for value in values]
+
     def shard_for_uuid(self, uuid: str) -> str:
         """The owner of a key, from its uuid's text in any case."""
         return self._owners[bisect_left(self._tokens, xxh64_intdigest(uuid.lower().encode()))]

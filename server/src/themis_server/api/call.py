@@ -19,7 +19,7 @@ from themis_server._generated.operations import Operation, Param
 from themis_server._generated.patterns import rule_of
 from themis_server._generated.urn import InvalidUrn, split_urn
 from themis_server.api.key_origin import key_origin
-from themis_server.api.metering import Meter, namespace_of
+from themis_server.api.metering import Meter, namespaces_of
 from themis_server.api.request import Request
 from themis_server.config import Limits
 from themis_server.errors import ThemisServerError, body_too_large
@@ -215,7 +215,7 @@ class Call(msgspec.Struct, eq=False):
         """Like `use`, for the namespaces of URNs. A call that only `deletes` is not refused."""
         self.urns = urns
         if self._meter.limits:
-            self._meter.charge(self, set(map(namespace_of, urns)), deletes=deletes)
+            self._meter.charge(self, namespaces_of(urns), deletes=deletes)
 
     def as_query(self, namespace: str) -> AbstractContextManager[None]:
         """Like `use`, for a query that needs no worker: inside the context it counts as a concurrent query."""

@@ -7,7 +7,7 @@ import binascii
 import contextlib
 import json
 import re
-from collections.abc import Sized
+from collections.abc import Sequence, Sized
 from dataclasses import dataclass
 from typing import Any, Final, NoReturn, TypeVar
 
@@ -74,6 +74,15 @@ def check_document(raw: bytes, rules: DocumentRules, *, patch: bool = False) -> 
         _check_depth(document, rules.depth_max)
     if rules.strict or _has_long_number(raw):
         _check_slow_path(raw, strict=rules.strict)
+
+
+def unusual_documents(documents: Sequence[bytes], rules: DocumentRules, bytes_max: int) -> list[int]:
+    """Return the indexes of the documents that may fail `check_size` or `check_document`. All others pass both."""
+    return [
+        at
+        for at, document in enumerate(documents)
+        if rules.strict or len(document) > bytes_max or not is_ordinary_document(document, rules.depth_max)
+    ]
 
 
 def check_size(document: bytes, bytes_max: int) -> None:

@@ -69,6 +69,11 @@ def namespace_of(urn: str) -> str:
     return _namespace_of_prefix(urn[:-_UUID_LENGTH][:_PREFIX_LENGTH_MAX])
 
 
+def namespaces_of(urns: Iterable[str]) -> set[str]:
+    """Return the `namespace_of` all URNs."""
+    return {_namespace_of_prefix(urn[:-_UUID_LENGTH][:_PREFIX_LENGTH_MAX]) for urn in urns}
+
+
 @lru_cache(4096)
 def _namespace_of_prefix(prefix: str) -> str:
     parts = unquote(prefix).split(":")

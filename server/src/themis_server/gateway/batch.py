@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from contextlib import suppress
@@ -23,12 +24,13 @@ from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.foreign_keys.write_order import prerequisites
+from themis_server.gateway.urn_columns import UrnColumns
 from themis_server.gateway.write import Applied
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.errors import Rejected
 from themis_server.shard.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
 from themis_server.shard.replica import Replica, owned_rows
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.command import SUCCEEDED, Write, WriteOp
 from themis_server.storage.engine import CorruptionError
 from themis_server.storage.ownership import ShardOwnership
 from themis_server.storage.pages import values_within
@@ -372,25 +374,30 @@ class Batches:
         """Write entities independently; return the results, whether all were replayed, and the shards' versions."""
         if any([item.name for item in items]):
             self._router.require(Feature.NAMES)
-        results: dict[int, ItemResult] = {}
-        urns: dict[int, str] = {}
-        context = msgspec.structs.replace(context, bindings=batch_bindings())
-        groups = await self._group(context, op, items, results, urns)
-        provenance, replayed = Provenance(self._me), list[bool]()
-        prefixes = sorted({prefix.lower() for prefix in {item.urn[:-_UUID_CHARACTERS] for item in items}})
-        for position, result in (await self._writer.write(groups, prefixes, key, provenance)).items():
-            urn = urns[position]
+        context, urns = msgspec.structs.replace(context, bindings=batch_bindings()), UrnColumns()
+        for start in range(0, len(items), SLICE):
+            if start:
+                await asyncio.sleep(0)
+            urns.extend([item.urn for item in items[start : start + SLICE]])
+        groups, errors = await self._group(context, op, items, urns)
+        provenance, replayed, versions = Provenance(self._me), set[bool](), [0] * len(items)
+        named = set(filter(None, urns.prefixes)) | {urns.texts[at][:-_UUID_CHARACTERS] for at in urns.errors}
+        written = await self._writer.write(groups, sorted(set(map(str.lower, named))), key, provenance)
+        for at, result in written.items():
             if isinstance(result, Applied):
-                error = outcome_error(result.outcome, result.collection, urn, self._writer.limits, result.write)
-                results[position] = ItemResult(urn, result.outcome.version, error)
-                replayed.append(result.replayed)
+                outcome = result.outcome
+                versions[at] = outcome.version
+                replayed.add(result.replayed)
+                if outcome.status not in SUCCEEDED:
+                    limits = self._writer.limits
+                    errors[at] = outcome_error(outcome, result.collection, urns.texts[at], limits, result.write)
                 continue
             if result.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
                 raise result
-            results[position] = ItemResult(urn, 0, result)
+            errors[at] = result
             if result.replayed or result.code not in INVALID_DOCUMENT:
-                replayed.append(result.replayed)
-        return [results[position] for position in range(len(items))], bool(replayed) and all(replayed), provenance
+                replayed.add(result.replayed)
+        return list(map(ItemResult, urns.texts, versions, errors)), replayed == {True}, provenance
 
     def is_ordered(self, context: RequestContext, op: WriteOp, results: Sequence[ItemResult]) -> bool:
         """Whether constraints make the order of such writes matter, among the collections that a batch has written."""
@@ -404,44 +411,46 @@ class Batches:
         )
 
     async def _group(
-        self,
-        context: RequestContext,
-        op: WriteOp,
-        items: Sequence[WriteItem],
-        results: dict[int, ItemResult],
-        urns: dict[int, str],
-    ) -> list[WriteGroup]:
-        """Group items by collection; those that cannot be written get their result, the others their URN."""
+        self, context: RequestContext, op: WriteOp, items: Sequence[WriteItem], urns: UrnColumns
+    ) -> tuple[list[WriteGroup], list[ThemisServerError | None]]:
+        """Group items by collection; also return for each item why it cannot be written, or None."""
+        errors = [item.error for item in items]
+        for at, invalid in urns.errors.items():
+            errors[at] = invalid_urn(invalid)
+        by_prefix: dict[str, list[int]] = defaultdict(list)
+        for at, prefix in enumerate(urns.prefixes):
+            if errors[at] is None:  # an invalid item must not create its collection
+                by_prefix[prefix].append(at)
         action = Action.CREATE_OR_WRITE if op is WriteOp.PUT else Action.WRITE
-        groups: dict[str, WriteGroup | ThemisServerError] = {}
+        groups: list[WriteGroup] = []
         unavailable: ThemisServerError | None = None  # an unavailable metadata store is tried only once
-        for position, item in enumerate(items):
-            if position % SLICE == SLICE - 1:
+        for count, (prefix, positions) in enumerate(by_prefix.items(), 1):
+            if count % SLICE == 0:
                 await asyncio.sleep(0)
-            try:
-                prefix, uuid = split_urn(item.urn)
-            except InvalidUrn as error:
-                results[position] = ItemResult(item.urn, 0, invalid_urn(error))
-                continue
-            group = item.error or groups.get(prefix)  # an invalid item must not create its collection
-            if group is None:
-                handle = (
-                    self._resolver.resolve_cached(context, prefix, action)
-                    or unavailable
-                    or await self._resolve(context, prefix, action)
-                )
-                group = groups[prefix] = WriteGroup(handle, [], []) if isinstance(handle, CollectionHandle) else handle
-            if isinstance(group, ThemisServerError):
-                if group.code == ErrorCode.METADATA_UNAVAILABLE:
-                    unavailable = group
-                results[position] = ItemResult(prefix + uuid, 0, group)
-                continue
-            urns[position] = prefix + uuid
-            group.positions.append(position)
-            group.mutations.append(
-                Write(op, group.handle.collection.id, uuid_to_bytes(uuid), item.document, item.expect, name=item.name)
+            handle = (
+                self._resolver.resolve_cached(context, prefix, action)
+                or unavailable
+                or await self._resolve(context, prefix, action)
             )
-        return [group for group in groups.values() if isinstance(group, WriteGroup)]
+            if isinstance(handle, CollectionHandle):
+                groups.append(_write_group(handle, op, positions, items, urns.uuids))
+                continue
+            if handle.code == ErrorCode.METADATA_UNAVAILABLE:
+                unavailable = handle
+            for at in positions:
+                errors[at] = handle
+        return groups, errors
+
+
+def _write_group(
+    handle: CollectionHandle, op: WriteOp, positions: list[int], items: Sequence[WriteItem], uuids: Sequence[bytes]
+) -> WriteGroup:
+    collection, code = handle.collection.id, int(op)  # each write is encoded three times, and an enum slowly
+    writes = [
+        Write(code, collection, uuids[at], items[at].document, items[at].expect, True, items[at].name)
+        for at in positions
+    ]
+    return WriteGroup(handle, positions, writes)
 
 
 def _owns(ownership: ShardOwnership, collections: Mapping[str, int], urn: str) -> bool:

@@ -20,7 +20,7 @@ from themis_server.errors import (
     not_ready,
     precondition_failed,
 )
-from themis_server.gateway.edge_endpoints import with_normalized_ends
+from themis_server.gateway.edge_endpoints import with_all_ends_normalized
 from themis_server.gateway.idempotency_keys import SERVER_POOL
 from themis_server.gateway.validation import UNVALIDATED, Validation
 from themis_server.metadata.catalog import Collection
@@ -99,7 +99,7 @@ class CommandBuilder:
         for write in writes:
             if write.name and len(write.name.encode()) > NAME_BYTES_MAX:
                 raise ValueError(f"a name has at most {NAME_BYTES_MAX} bytes")
-        stored = tuple(map(with_normalized_ends, writes))
+        stored = with_all_ends_normalized(writes)
         if key is None:
             return Mutate(
                 stored,

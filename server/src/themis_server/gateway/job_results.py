@@ -12,7 +12,7 @@ from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.dispatcher import Job
 from themis_server.shard.wire import MutatePart, WriteResult
-from themis_server.statemachine.command import KeyReused, MutateResult, Outcome
+from themis_server.statemachine.command import KeyReused, MutateResult, to_outcome
 
 P = TypeVar("P")
 R = TypeVar("R")
@@ -62,7 +62,7 @@ def write_result(job: Job[MutatePart, WriteResult]) -> tuple[MutateResult | KeyR
     assert wrote is not None
     if wrote.reused:
         return KeyReused(), job.node_id
-    outcomes = tuple([Outcome(*outcome) for outcome in wrote.outcomes])
+    outcomes = tuple(map(to_outcome, wrote.outcomes))
     return MutateResult(outcomes, wrote.replayed, wrote.version, wrote.value), job.node_id
 
 

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sized
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence, Sized
+from itertools import accumulate
 from typing import Final
 
 _SLICE_BYTES: Final = 256 << 10
@@ -23,3 +25,12 @@ class Pacer:
             return False
         self._size_bytes = 0
         return True
+
+
+def paced_slices(sizes: Sequence[int]) -> Iterator[slice]:
+    """Yield the slices that a `Pacer` would make of items with these sizes."""
+    totals, start = list(accumulate([size + _ITEM_BYTES for size in sizes], initial=0)), 0
+    while start < len(sizes):
+        end = bisect_left(totals, totals[start] + _SLICE_BYTES)
+        yield slice(start, end)
+        start = end

@@ -6,7 +6,7 @@ Writes to a collection with constraints are handed to `gateway.transactions`.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple, Protocol
 
 import msgspec
@@ -24,8 +24,8 @@ from themis_server.gateway.routing.rerouting import has_moved
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import Validation, revision_of, validate_put, validate_put_inline
+from themis_server.gateway.write_waves import Wave, WriteColumns, into_waves
 from themis_server.metadata.catalog import Collection
-from themis_server.query.errors import Number
 from themis_server.statemachine.command import (
     SUCCEEDED,
     KeyReused,
@@ -39,8 +39,6 @@ from themis_server.statemachine.command import (
 
 _SHARD_LEVEL: Final = (Status.COLLECTION_DROPPED, Status.RULES_TOO_OLD)
 """Statuses that describe the shard and not the document."""
-_ENTRY_BYTES: Final = 64
-"""What a write adds to a log entry besides its document."""
 _YIELD_EVERY: Final = 100
 _NEVER: Final = ()
 """A precondition that no version meets. A check with it records that a document was invalid."""
@@ -55,6 +53,16 @@ def bound_to(collection: Collection, write: Write) -> Write:
     if write.collection == collection.id and write.emit_event == change_feed:
         return write
     return msgspec.structs.replace(write, collection=collection.id, emit_event=change_feed)
+
+
+def _all_bound_to(collection: Collection, writes: Iterable[Write]) -> list[Write]:
+    number, change_feed = collection.id, collection.record.options.change_feed
+    return [
+        write
+        if write.collection == number and write.emit_event == change_feed
+        else msgspec.structs.replace(write, collection=number, emit_event=change_feed)
+        for write in writes
+    ]
 
 
 class Applied(msgspec.Struct, frozen=True, gc=False):
@@ -95,16 +103,6 @@ class ConstrainedWrites(Protocol):
     ) -> list[Applied | ThemisServerError]:
         """Apply mutations as `WritePath.write` does. Their errors are final."""
         ...
-
-
-class _Chunk(NamedTuple):
-    """The mutations of one command."""
-
-    shard_id: str
-    positions: list[int]
-    writes: list[Write]
-    requested: list[Write]
-    """The writes without the defaults of the schema."""
 
 
 class WritePath:
@@ -211,14 +209,15 @@ class WritePath:
             positions = pending if options.idempotency_key is None else range(len(mutations))
             batch = batch_fingerprint(mutations, atomic=options.atomic) if is_keyed_batch else b""
             latest: dict[int, Applied | ThemisServerError] = {}
-            waves = await self._partition(handle.collection, mutations, positions, options, latest)
-            while table_epoch != self._router.table_epoch:  # the writes of one entity must all go to one shard
-                table_epoch = self._router.table_epoch
-                waves = await self._partition(handle.collection, mutations, positions, options, latest)
+            columns = await self._validate(handle.collection, mutations, positions, options, latest)
+            table_epoch = self._router.table_epoch  # the table may have changed during the validation
+            waves = into_waves(columns, self._router, self.commands.limits, atomic=options.atomic)
             await self._propose_waves(handle, waves, table_epoch, options, batch, latest, provenance)
             latest.update({at: _most_informative(results[at], latest[at]) for at in results.keys() & latest.keys()})
             results.update(latest)
-            rejections = {at: error for at in positions if (error := _rejection(results[at])) is not None}
+            rejections = {
+                at: error for at in positions if not isinstance(error := results[at], Applied) and is_rejection(error)
+            }
             pending = list(rejections)
             rejection = next(iter(rejections.values()), None)
             if rejection is None or all([at in rejections or _was_skipped(result) for at, result in results.items()]):
@@ -242,58 +241,41 @@ class WritePath:
         is_same_schema = revision_of(current.collection) == revision_of(handle.collection)
         return is_same_schema and not self.constrained.covers(current.collection)
 
-    async def _partition(
+    async def _validate(
         self,
         collection: Collection,
         mutations: Sequence[Write],
         positions: Sequence[int],
         options: WriteOptions,
         results: dict[int, Applied | ThemisServerError],
-    ) -> list[list[_Chunk]]:
-        """Validate mutations and group them into waves of at most one chunk a shard.
-
-        What is too large for one log entry goes in successive waves, because concurrent commands could be reordered.
-        """
-        limits = self.commands.limits
-        waves: list[list[_Chunk]] = []
-        last: dict[str, tuple[int, _Chunk, int]] = {}
+    ) -> WriteColumns:
+        """Return what to propose for the mutations at some positions; invalid ones get their error in `results`."""
         records_all = options.defers and options.idempotency_key is not None
-        is_deferred = records_all and self.constrained.covers(collection)
-        for count, position in enumerate(positions, 1):
+        if records_all and self.constrained.covers(collection):
+            checks = [Write(WriteOp.CHECK, collection.id, mutations[at].uuid, b"") for at in positions]
+            return WriteColumns(positions, checks, checks)
+        bound = _all_bound_to(collection, map(mutations.__getitem__, positions))
+        if collection.schema is None or not any([write.op == WriteOp.PUT for write in bound]):
+            return WriteColumns(positions, bound, bound)
+        requested, writes = dict(zip(positions, bound, strict=True)), {}
+        bytes_max = self.commands.limits.document_bytes_max
+        for count, at in enumerate(positions, 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
-            requested = write = bound_to(collection, mutations[position])
-            if is_deferred:
-                requested = write = Write(WriteOp.CHECK, collection.id, write.uuid, b"")
-            elif collection.schema is not None:
-                try:
-                    write = await validate_put(collection, requested, self.commands.now_ms(), limits.document_bytes_max)
-                except ThemisServerError as error:
-                    if not options.independent or error.code == ErrorCode.NOT_READY:
-                        raise
-                    results[position] = error
-                    if not records_all:
-                        continue
-                    requested = write = Write(WriteOp.CHECK, collection.id, write.uuid, b"", _NEVER)
-            shard_id, size = self._router.owner(write.placement), len(write.document) + _ENTRY_BYTES
-            wave, chunk, total = last.get(shard_id, (-1, None, 0))
-            if options.atomic and total + size > limits.atomic_bytes_max:
-                raise _too_large_for_atomic(shard_id, limits.atomic_bytes_max)
-            if chunk is None or (total + size > limits.command_bytes_max and not options.atomic):
-                wave, chunk, total = wave + 1, _Chunk(shard_id, [], [], []), 0
-                if wave == len(waves):
-                    waves.append([])
-                waves[wave].append(chunk)
-            last[shard_id] = wave, chunk, total + size
-            chunk.positions.append(position)
-            chunk.writes.append(write)
-            chunk.requested.append(requested)
-        return waves
+            try:
+                writes[at] = await validate_put(collection, requested[at], self.commands.now_ms(), bytes_max)
+            except ThemisServerError as error:
+                if not options.independent or error.code == ErrorCode.NOT_READY:
+                    raise
+                results[at] = error
+                if records_all:
+                    requested[at] = writes[at] = Write(WriteOp.CHECK, collection.id, requested[at].uuid, b"", _NEVER)
+        return WriteColumns(list(writes), list(writes.values()), [requested[at] for at in writes])
 
     async def _propose_waves(
         self,
         handle: CollectionHandle,
-        waves: list[list[_Chunk]],
+        waves: list[Wave],
         table_epoch: int,
         options: WriteOptions,
         batch: bytes,
@@ -307,9 +289,9 @@ class WritePath:
         rejected: dict[str, ThemisServerError] = {}
         stopped: ThemisServerError | None = None
         for number, wave in enumerate(waves):
-            chunks, commands = [], []
-            for chunk in wave:
-                if (error := stopped or rejected.get(chunk.shard_id)) is not None:
+            commands = []
+            for shard_id, chunk in wave.items():
+                if (error := stopped or rejected.get(shard_id)) is not None:
                     results.update(dict.fromkeys(chunk.positions, error))
                     continue
                 validation = Validation(revision_of(collection), requested=tuple(chunk.requested))
@@ -325,21 +307,21 @@ class WritePath:
                     positions=chunk.positions,
                     pool=pool_id(origin_of(options.idempotency_key), collection.namespace),
                 )
-                chunks.append(chunk)
-                commands.append((chunk.shard_id, command))
-            for chunk, proposed in zip(chunks, await self.propose(commands), strict=True):
-                error = self._record(collection, chunk, proposed, results, provenance)
-                if error is None and any(write.op != WriteOp.CHECK for write in chunk.writes):
+                commands.append((shard_id, command))
+            for (shard_id, command), proposed in zip(commands, await self.propose(commands), strict=True):
+                error = self._record(collection, shard_id, wave[shard_id], proposed, results, provenance)
+                if error is None and any(write.op != WriteOp.CHECK for write in command.writes):
                     handle.bind()
                 elif error is not None and not options.independent:
                     stopped = stopped or error
                 elif error is not None and (key is not None or is_rejection(error)):
-                    rejected[chunk.shard_id] = error
+                    rejected[shard_id] = error
 
     def _record(
         self,
         collection: Collection,
-        chunk: _Chunk,
+        shard_id: str,
+        chunk: WriteColumns,
         proposed: Proposed,
         results: dict[int, Applied | ThemisServerError],
         provenance: Provenance,
@@ -359,7 +341,7 @@ class WritePath:
             else:
                 results[position] = Applied(outcome, write, collection, mutated.replayed)
         provenance.add_write(
-            node_id, chunk.shard_id, max([mutated.version, *[outcome.version for outcome in mutated.outcomes]])
+            node_id, shard_id, max([mutated.version, *[outcome.version for outcome in mutated.outcomes]])
         )
         return failure
 
@@ -377,10 +359,6 @@ def _deferred(collection: Collection, mutation: Write) -> Applied:
     )
 
 
-def _rejection(result: Applied | ThemisServerError) -> ThemisServerError | None:
-    return result if isinstance(result, ThemisServerError) and is_rejection(result) else None
-
-
 def _most_informative(
     earlier: Applied | ThemisServerError, latest: Applied | ThemisServerError
 ) -> Applied | ThemisServerError:
@@ -394,13 +372,3 @@ def _most_informative(
 
 def _was_skipped(result: Applied | ThemisServerError) -> bool:
     return isinstance(result, Applied) and result.outcome.status not in SUCCEEDED
-
-
-def _too_large_for_atomic(shard_id: str, bytes_max: int) -> ThemisServerError:
-    return ThemisServerError(
-        ErrorCode.QUERY_LIMIT,
-        f"the writes that must be atomic in {shard_id} exceed {bytes_max} bytes (limits.batch_bytes_max); "
-        "write fewer documents in one query, or raise the limit",
-        error_num=int(Number.RESOURCE_LIMIT),
-        limit=bytes_max,
-    )

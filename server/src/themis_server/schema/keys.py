@@ -12,7 +12,7 @@ from themis_server._generated.names import NAME_BYTES_MAX, InvalidName, Key, key
 from themis_server.storage.references import UUID_CHARACTERS
 
 _SEPARATOR: Final = ","
-_NAMESPACE: Final = UUID("e58623f6-ef55-5617-8b3c-41fc1b746e35")
+UUID_NAMESPACE: Final = UUID("e58623f6-ef55-5617-8b3c-41fc1b746e35")
 _INTEGER: Final = re.compile(r"0|-?[1-9][0-9]{0,19}")
 
 
@@ -52,7 +52,7 @@ def key_of_text(text: str) -> Key:
 
 def hashed_uuid(text: str) -> str:
     """Return the UUID of a row whose `key_text` is not a valid key, such as `2026/42`."""
-    return str(uuid5(_NAMESPACE, f"row:{text}"))
+    return str(uuid5(UUID_NAMESPACE, f"row:{text}"))
 
 
 def key_text(document: Mapping[str, Any], fields: Sequence[str]) -> str:

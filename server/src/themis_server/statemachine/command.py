@@ -7,7 +7,9 @@ byte of every payload and changes only if appending is not enough.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from enum import IntEnum
+from functools import partial
 from typing import Final, NamedTuple
 
 import msgspec
@@ -198,6 +200,10 @@ class Outcome(NamedTuple):
 
     status: int
     version: int
+
+
+to_outcome: Final[Callable[[tuple[int, int]], Outcome]] = partial(tuple.__new__, Outcome)
+"""Makes an `Outcome` of a pair. The constructor of a named tuple is a Python function, and takes twice as long."""
 
 
 class WriteSet(msgspec.Struct, array_like=True, frozen=True):

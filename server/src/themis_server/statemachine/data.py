@@ -53,6 +53,7 @@ from themis_server.statemachine.command import (
     WrongShard,
     decode_entry,
     encode_descriptor,
+    to_outcome,
 )
 from themis_server.statemachine.entities import EntityWriter
 from themis_server.statemachine.events import EventWriter
@@ -72,6 +73,7 @@ from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.ownership import ShardOwnership
 from themis_server.storage.placement import PlacementKey, placement_key
+from themis_server.storage.writes import placements
 from themis_server.timeseries.rows import series_of
 
 
@@ -273,8 +275,7 @@ class DataMachine:
             if record is not None:
                 if record.fingerprint != command.fingerprint:
                     return KeyReused()
-                outcomes = tuple([Outcome(status, at) for status, at in record.outcomes])
-                return MutateResult(outcomes, True, self.state.last_version)
+                return MutateResult(tuple(map(to_outcome, record.outcomes)), True, self.state.last_version)
             if full := self._records.refusal(command.pool, now_ms):
                 return self._misrouted(command) or full
         result = self._execute(command, proposed, overlay)
@@ -293,7 +294,7 @@ class DataMachine:
             return KeyReused()
         if earlier is None and (full := self._records.refusal(command.pool, now_ms)):
             return self._misrouted(command) or full
-        known = {} if earlier is None else dict(zip(earlier.positions, earlier.outcomes, strict=True))
+        known = {} if earlier is None else dict(zip(earlier.positions, map(to_outcome, earlier.outcomes), strict=True))
         new = {at: write for at, write in zip(part.positions, command.writes, strict=True) if at not in known}
         if new:
             rest = replace(command, writes=tuple(new.values()))
@@ -304,7 +305,7 @@ class DataMachine:
             record = replace(_record_of(rest, result.outcomes), batch=part.fingerprint, positions=tuple(new))
             record = record if earlier is None else idempotency.merged(earlier, record)
             self._records.store(part.digest, record, command.pool, command.records_max, now_ms, overlay)
-        return MutateResult(tuple([Outcome(*known[at]) for at in part.positions]), not new, self.state.last_version)
+        return MutateResult(tuple([known[at] for at in part.positions]), not new, self.state.last_version)
 
     def _execute(self, command: Mutate, proposed: int, overlay: Overlay) -> _Executed | Result:
         """Apply the writes of a command, or return why it is rejected."""
@@ -376,8 +377,7 @@ class DataMachine:
         self._records.import_moved(digest, stored, version.to_unix_ms(proposed), overlay)
 
     def _apply_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
-        bytes_max = command.document_bytes_max
-        outcomes = tuple([self._entities.write(write, proposed, bytes_max, overlay) for write in command.writes])
+        outcomes = tuple(self._entities.write(command, proposed, overlay))
         self._entities.flush(overlay)
         return (*outcomes, self._append(command.points, proposed, overlay)) if command.points else outcomes
 
@@ -391,18 +391,16 @@ class DataMachine:
     def _apply_atomically(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         last_version = self.state.last_version
         attempt = Overlay(overlay)
-        outcomes: list[Outcome] = []
-        for write in command.writes:
-            outcome = self._entities.write(write, proposed, command.document_bytes_max, attempt)
-            if outcome.status not in SUCCEEDED:
-                self.state.last_version = last_version
-                self._entities.discard()
-                if outcome.version > last_version:  # that version came from a rolled-back write
-                    outcome = outcome._replace(version=self._version(write, overlay))
-                failed = [Outcome(Status.ABORTED, 0)] * len(command.writes)
-                failed[len(outcomes)] = outcome
-                return tuple(failed)
-            outcomes.append(outcome)
+        outcomes = self._entities.write(command, proposed, attempt)
+        if outcomes and outcomes[-1].status not in SUCCEEDED:
+            self.state.last_version = last_version
+            self._entities.discard()
+            at, failure = len(outcomes) - 1, outcomes[-1]
+            if failure.version > last_version:  # that version came from a rolled-back write
+                failure = failure._replace(version=self._version(command.writes[at], overlay))
+            failed = [Outcome(Status.ABORTED, 0)] * len(command.writes)
+            failed[at] = failure
+            return tuple(failed)
         self._entities.flush(attempt)
         overlay.take(attempt)
         return tuple(outcomes)
@@ -467,10 +465,10 @@ def _required_rules(command: Mutate) -> int:
 
 
 def _record_of(command: Mutate, outcomes: tuple[Outcome, ...]) -> Record:
-    placed, value = b"".join([write.placement for write in command.writes]), command.swap.value if command.swap else b""
+    placed, value = b"".join(placements(command.writes)), command.swap.value if command.swap else b""
     return Record(command.fingerprint, command.expires_ms, outcomes, placed, value)
 
 
 def _placements(command: Mutate) -> list[PlacementKey]:
     series = [placement_key(row.collection, uuid) for row in command.points for uuid in series_of(row.row)]
-    return [write.placement for write in command.writes] + series
+    return placements(command.writes) + series

@@ -7,10 +7,11 @@ from functools import cache, partial
 
 from themis_server.statemachine import patch
 from themis_server.statemachine.changes import ChangeListener, EntityChange
-from themis_server.statemachine.command import APPEND, Outcome, Status, Write, WriteOp
+from themis_server.statemachine.command import APPEND, SUCCEEDED, Mutate, Outcome, Status, Write, WriteOp, to_outcome
 from themis_server.statemachine.machine import MachineState
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
+from themis_server.storage.values import unpack_version
 
 _PUT, _PATCH, _DELETE, _CHECK = map(int, WriteOp)
 
@@ -37,41 +38,54 @@ class EntityWriter:
         state.last_version = proposed if proposed > state.last_version else state.last_version + 1
         return state.last_version
 
-    def write(self, write: Write, proposed: int, document_bytes_max: int, overlay: Overlay) -> Outcome:
-        """Evaluate a write and store its change."""
-        outcome, change = self.evaluate(write, proposed, document_bytes_max, overlay)
-        if change is not None:
-            self.store((change,), overlay)
-        return outcome
+    def write(self, command: Mutate, proposed: int, overlay: Overlay) -> list[Outcome]:
+        """Evaluate and store a command's writes in order; `flush` or `discard` must follow.
+
+        The outcomes of an atomic command end with its first failure.
+        """
+        rows = [self._prefix_of(write.collection) + write.uuid for write in command.writes]
+        outcomes = []
+        for write, key, stored in zip(command.writes, rows, overlay.get_each(rows), strict=True):
+            outcome, change = self._evaluate(write, key, stored, proposed, command.document_bytes_max)
+            outcomes.append(outcome)
+            if change is not None:
+                overlay.pending[key] = change.after
+                self._unflushed.append(change)
+            elif command.atomic and outcome.status not in SUCCEEDED:
+                break
+        return outcomes
 
     def evaluate(self, write: Write, proposed: int, document_bytes_max: int, overlay: Overlay) -> Evaluation:
         """Check a write's precondition and compute its result. A successful write takes a version."""
-        if write.collection in self._dropped:
-            return Outcome(Status.COLLECTION_DROPPED, 0), None
         key = self._prefix_of(write.collection) + write.uuid
-        op, stored = write.op, overlay.get(key)
-        current = 0 if stored is None else values.version_of(stored)
-        if write.expect is not None and not write.accepts(current):
-            return Outcome(Status.PRECONDITION_FAILED, current), None
-        if op == _CHECK:
-            return Outcome(Status.CHECKED, current), None
-        if stored is None and op not in (_PUT, APPEND):
-            return Outcome(Status.NOT_FOUND, 0), None
+        return self._evaluate(write, key, overlay.get(key), proposed, document_bytes_max)
 
-        document = write.document
+    def _evaluate(self, write: Write, key: bytes, stored: bytes | None, proposed: int, bytes_max: int) -> Evaluation:
+        if write.collection in self._dropped:
+            return to_outcome((Status.COLLECTION_DROPPED, 0)), None
+        op, current = write.op, 0 if stored is None else unpack_version(stored)[0]
+        if write.expect is not None and current not in write.expect and not write.accepts(current):
+            return to_outcome((Status.PRECONDITION_FAILED, current)), None
+        if op == _CHECK:
+            return to_outcome((Status.CHECKED, current)), None
+        if stored is None and op not in (_PUT, APPEND):
+            return to_outcome((Status.NOT_FOUND, 0)), None
+
+        document, state = write.document, self._state
         if op == _PATCH:
             assert stored is not None
-            merge = patch.merge if self._state.rules else patch.merge_reencoding
+            merge = patch.merge if state.rules else patch.merge_reencoding
             document = merge(values.document_of(stored), document)
-            if len(document) > document_bytes_max:
-                return Outcome(Status.DOCUMENT_TOO_LARGE, current), None
+            if len(document) > bytes_max:
+                return to_outcome((Status.DOCUMENT_TOO_LARGE, current)), None
 
-        new = self.next_version(proposed)
+        # This is `next_version`, without a call for each write of a batch.
+        new = state.last_version = proposed if proposed > state.last_version else state.last_version + 1
         if op == _DELETE:
-            return Outcome(Status.DELETED, new), EntityChange(write, key, stored, None, new)
-        after = values.pack(new, document, write.name or ("" if stored is None else values.name_of(stored)))
+            return to_outcome((Status.DELETED, new)), EntityChange(write, key, stored, None, new)
+        after = values.pack(new, document, write.name, stored)
         status = Status.CREATED if stored is None else Status.REPLACED
-        return Outcome(status, new), EntityChange(write, key, stored, after, new)
+        return to_outcome((status, new)), EntityChange(write, key, stored, after, new)
 
     def store(self, changes: Sequence[EntityChange], overlay: Overlay) -> None:
         """Store changes; `flush` or `discard` must follow."""
@@ -88,7 +102,7 @@ class EntityWriter:
     def flush(self, overlay: Overlay) -> None:
         """Store the data that is derived from the changes of a command."""
         changes, self._unflushed = self._unflushed, []
-        for listener in self.listeners:
+        for listener in self.listeners if changes else ():
             listener.on_changes(changes, overlay)
 
     def discard(self) -> None:

@@ -87,23 +87,28 @@ class EventWriter:
     """Writes the events of a shard."""
 
     def __init__(self, shard: int, *, names_deletes: bool) -> None:
-        self._shard = shard
+        self._key_of = keys.event_of(shard)
         self._names_deletes = names_deletes
 
     def on_changes(self, changes: Sequence[EntityChange], overlay: Overlay) -> None:
         """Record every change, even without a change feed: in-memory indexes and range moves need all of them."""
+        events: dict[bytes, bytes] = {}
+        deleted: dict[bytes, bytes] = {}
         for change in changes:
-            write, before = change.write, change.before
-            previous = 0 if before is None else values.version_of(before)
+            write, before, key = change.write, change.before, self._key_of(change.version)
+            previous = 0 if before is None else values.unpack_version(before)[0]
             flags = write.op | _IN_FEED if write.emit_event else write.op
-            event = _CHANGE.pack(_CHANGED, flags, previous, _ENTITY, write.collection, write.uuid)
-            if change.after is None and before is not None and self._names_deletes:
-                event += values.name_of(before).encode()
-            overlay.pending[keys.event(self._shard, change.version)] = event
+            events[key] = _CHANGE.pack(_CHANGED, flags, previous, _ENTITY, write.collection, write.uuid)
+            if change.after is None and before is not None:
+                deleted[key] = before
+        if deleted and self._names_deletes:
+            for key, name in zip(deleted, values.encoded_names(deleted.values()), strict=True):
+                events[key] += name
+        overlay.pending.update(events)
 
     def drop(self, collection: int, version: int, overlay: Overlay) -> None:
         """Record that a collection was dropped."""
-        overlay.put(keys.event(self._shard, version), _DROP.pack(_DROPPED, collection))
+        overlay.put(self._key_of(version), _DROP.pack(_DROPPED, collection))
 
 
 def encode_move(event: MoveEvent) -> bytes:

@@ -17,7 +17,7 @@ from themis_server.storage import keys, ownership
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.ownership import Ownership, ShardOwnership
-from themis_server.storage.placement import HASHED_IDS, PlacementKey
+from themis_server.storage.placement import HASHED_IDS, PlacementKey, placement_hashes
 
 
 def has_placement_rule(rows: Iterable[Write | PointRow]) -> bool:
@@ -92,4 +92,4 @@ class OwnedRanges:
         return self._phase == Phase.DRAINING and (placed is None or self._is_moving(placed))
 
     def _is_moving(self, placed: Sequence[PlacementKey]) -> bool:
-        return any(key in self._moving for key in placed)
+        return any(self._moving.contains_each(placement_hashes(b"".join(placed))))

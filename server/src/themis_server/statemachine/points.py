@@ -89,7 +89,7 @@ class PointWriter:
                 collection, uuid = change.write.collection, change.write.uuid
                 self._known.discard((collection, uuid))
                 self._last_known = None
-                if self._has(collection, overlay):
+                if self._has_points.get(collection, True) and self._has(collection, overlay):
                     overlay.put(keys.points(self._shard, collection, DELETED, uuid, 0), change.version.to_bytes(8))
 
     def _has(self, collection: int, overlay: Overlay) -> bool:

@@ -202,6 +202,15 @@ class Overlay:
             return None
         return self._base.get(key)
 
+    def get_each(self, keys: Sequence[bytes]) -> Iterator[bytes | None]:
+        """Like `get` for one key after another. Each value reflects the puts and deletes made before it is taken.
+
+        RocksDB's batched read is no faster, and releases the GIL: the Raft thread would wait to get it back.
+        """
+        if self.ranges:
+            return map(self.get, keys)
+        return map(self.pending.get, keys, map(self._base.get, keys))
+
     def put(self, key: bytes, value: bytes) -> None:
         """Set `key` to `value`."""
         self.pending[key] = value

@@ -63,11 +63,8 @@ class GarbageLedger:
             self._unmeasured.append((self._state.snapshot(), wanted))
             for start, end in wanted:  # it counts as large if the node stops before it is measured
                 changed[keys.garbage(start, is_range=True)] = GarbageRange(start, end, _MEASURED_BYTES_MAX)
-        by_prefix: dict[bytes, list[bytes]] = {}
-        for row, value in batch.pending.items():
-            if value is None and (prefix := keys.data_prefix(row)):
-                by_prefix.setdefault(prefix, []).append(row)
-        for prefix, rows in by_prefix.items():
+        deleted = [row for row, value in batch.pending.items() if value is None]
+        for prefix, rows in keys.by_data_prefix(deleted).items():
             sizes = [
                 len(row) + self._value_bytes(row) for row in rows[:: max(_SAMPLE_EVERY, len(rows) // _SAMPLES_ENOUGH)]
             ]

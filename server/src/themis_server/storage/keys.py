@@ -53,7 +53,9 @@ collection, keys are in uuid order, which is also the order of a listing.
 from __future__ import annotations
 
 import struct
-from collections.abc import Iterable
+from collections import defaultdict
+from collections.abc import Callable, Iterable
+from functools import partial
 
 _SHARD_COLLECTION = struct.Struct(">cHI")
 _GROUP_NUMBER = struct.Struct(">cHQ")
@@ -234,6 +236,11 @@ def event(shard: int, version: int) -> bytes:
     return _GROUP_NUMBER.pack(b"F", shard, version)
 
 
+def event_of(shard: int) -> Callable[[int], bytes]:
+    """Return `event` for one shard, as a function that needs no Python call."""
+    return partial(_GROUP_NUMBER.pack, b"F", shard)
+
+
 def ownership(shard: int) -> bytes:
     """Key of the hash ranges that a shard owns."""
     return _GROUP.pack(b"G", shard)
@@ -334,9 +341,13 @@ def garbage(prefix: bytes, *, is_range: bool) -> bytes:
     return b"%b%c%b" % (GARBAGE_RANGE[0], is_range, prefix)
 
 
-def data_prefix(key: bytes) -> bytes:
-    """The prefix that an entity, an index entry or a row of points shares with its siblings; empty for other keys."""
-    return key[: _DATA_PREFIX_BYTES.get(key[:1], 0)]
+def by_data_prefix(rows: Iterable[bytes]) -> dict[bytes, list[bytes]]:
+    """Group the keys of entities, index entries and points by their collection or index; leave out other keys."""
+    groups: dict[bytes, list[bytes]] = defaultdict(list)
+    for key in rows:
+        if size := _DATA_PREFIX_BYTES.get(key[:1]):
+            groups[key[:size]].append(key)
+    return groups
 
 
 def is_index_entry(key: bytes) -> bool:

@@ -121,13 +121,14 @@ def row_hashes(storage_keys: Sequence[bytes]) -> list[int]:
     """Return the `placement_hash` of each of some entities of one collection; much faster than one by one."""
     if storage_keys and int.from_bytes(storage_keys[0][3:7]) >= HASHED_IDS:
         return [placement_hash(row_placement(key)) for key in storage_keys]
-    return _hashes(_ROW_UUID_GROUPS, b"".join(storage_keys))
+    return list(map(xxh64_intdigest, uuid_texts(b"".join(storage_keys), _ROW_UUID_GROUPS)))
 
 
 def placement_hashes(placement_keys: bytes) -> list[int]:
     """Return the `placement_hash` of each of some concatenated keys."""
-    return _hashes(_UUID_GROUPS, placement_keys)
+    return list(map(xxh64_intdigest, uuid_texts(placement_keys)))
 
 
-def _hashes(groups: Struct, packed: bytes) -> list[int]:
-    return list(map(xxh64_intdigest, map(b"-".join, groups.iter_unpack(hexlify(packed)))))
+def uuid_texts(packed: bytes, groups: Struct = _UUID_GROUPS) -> Iterable[bytes]:
+    """Spell each of some concatenated uuids."""
+    return map(b"-".join, groups.iter_unpack(hexlify(packed)))

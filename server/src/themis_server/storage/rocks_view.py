@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable, Iterator
+from itertools import chain
 
 from themis_server.storage.binding import RdictIter
 from themis_server.storage.cursor import RocksCursor
@@ -37,13 +38,15 @@ class RocksView:
 
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
         """Yield pairs with start <= key < end in key order, at most `limit`; raises `ViewLost`."""
-        left = limit
+        return chain.from_iterable(self._slices(start, end, limit))
+
+    def _slices(self, start: bytes, end: bytes, left: int | None) -> Iterator[list[tuple[bytes, bytes]]]:
         while left is None or left > 0:
             wanted = _VIEW_SLICE_PAIRS if left is None else min(left, _VIEW_SLICE_PAIRS)
             found = self.page(start, end, wanted, _VIEW_SLICE_BYTES)
             if not found:
                 return
-            yield from found
+            yield found
             start = found[-1][0] + b"\0"
             left = None if left is None else left - len(found)
 

@@ -18,7 +18,7 @@ never reach a client as a document.
 from __future__ import annotations
 
 import struct
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Final
 
 NAMED: Final = 0x01
@@ -33,18 +33,23 @@ _SECTIONED: Final = 2
 _KNOWN: Final = NAMED | CLEAR | DEFLATED | ENCRYPTED
 HEADER_BYTES: Final = 12
 _NAME_AT: Final = HEADER_BYTES + 1
+_NO_SECTIONS: Final = bytes([_PLAIN, 0])
 _ONLY_NAMED: Final = bytes([_SECTIONED, NAMED])
 _HEADER: Final = struct.Struct(">BBHQ")
-_version = struct.Struct(">4xQ").unpack_from
+unpack_version: Final[Callable[[bytes], tuple[int]]] = struct.Struct(">4xQ").unpack_from
+"""`version_of` in a tuple, without a Python call: for loops over a batch."""
 
 
 class UnreadableValue(Exception):
     """A stored value is corrupt or in a newer format than this release reads."""
 
 
-def pack(version: int, document: bytes, name: str = "") -> bytes:
-    """Return the stored form of `document` at `version`; `name` has at most `NAME_BYTES_MAX` bytes."""
-    if not name:
+def pack(version: int, document: bytes, name: str = "", replaced: bytes | None = None) -> bytes:
+    """Return the stored form of `document` at `version`.
+
+    `name` has at most `NAME_BYTES_MAX` bytes. Without one, the entity keeps that of the `replaced` stored form.
+    """
+    if not name and (replaced is None or replaced.startswith(_NO_SECTIONS) or not (name := name_of(replaced))):
         return _HEADER.pack(_PLAIN, 0, 0, version) + document
     encoded = name.encode()
     if len(encoded) > NAME_BYTES_MAX:
@@ -54,8 +59,7 @@ def pack(version: int, document: bytes, name: str = "") -> bytes:
 
 def version_of(value: bytes) -> int:
     """Return the version in the header of a stored entity."""
-    version: int = _version(value)[0]
-    return version
+    return unpack_version(value)[0]
 
 
 def document_of(value: bytes) -> bytes:
@@ -80,29 +84,41 @@ def name_of(value: bytes) -> str:
     return name.decode()
 
 
+def encoded_names(stored: Iterable[bytes]) -> list[bytes]:
+    """Return the `name_of` each of some entities in UTF-8."""
+    names = []
+    for value in stored:
+        if value.startswith(_ONLY_NAMED) and (end := _NAME_AT + value[HEADER_BYTES]) <= len(value):
+            names.append(value[_NAME_AT:end])
+        else:
+            names.append(b"" if value.startswith(_NO_SECTIONS) else name_of(value).encode())
+    return names
+
+
 def parse_header(value: bytes) -> tuple[int, str, int]:
     """Return the version, name and document offset without copying; raises `UnreadableValue`."""
     if value[0] == _PLAIN and not value[1]:
-        return _version(value)[0], "", HEADER_BYTES
+        return unpack_version(value)[0], "", HEADER_BYTES
     if value.startswith(_ONLY_NAMED) and (end := _NAME_AT + value[HEADER_BYTES]) <= len(value):
-        return _version(value)[0], value[_NAME_AT:end].decode(), end
+        return unpack_version(value)[0], value[_NAME_AT:end].decode(), end
     flags, name, document_at = _sections(value)
     if flags & (DEFLATED | ENCRYPTED):
         raise _unreadable(flags)
-    return _version(value)[0], name.decode(), document_at
+    return unpack_version(value)[0], name.decode(), document_at
 
 
 def unpack_all(pairs: Iterable[tuple[bytes, bytes]]) -> list[tuple[bytes, str, bytes]]:
     """Return (key, name, document) for each (key, stored form); raises `UnreadableValue`."""
-    return [
-        (key, "", value[HEADER_BYTES:]) if value[0] == _PLAIN and not value[1] else _unpack(key, value)
-        for key, value in pairs
-    ]
-
-
-def _unpack(key: bytes, value: bytes) -> tuple[bytes, str, bytes]:
-    _, name, document_at = parse_header(value)
-    return key, name, value[document_at:]
+    unpacked = []
+    for key, value in pairs:
+        if value[0] == _PLAIN and not value[1]:
+            name, document_at = "", HEADER_BYTES
+        elif value.startswith(_ONLY_NAMED) and (document_at := _NAME_AT + value[HEADER_BYTES]) <= len(value):
+            name = value[_NAME_AT:document_at].decode()
+        else:
+            _, name, document_at = parse_header(value)
+        unpacked.append((key, name, value[document_at:]))
+    return unpacked
 
 
 def _unreadable(flags: int) -> UnreadableValue:

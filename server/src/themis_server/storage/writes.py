@@ -7,14 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from enum import IntEnum
-from itertools import starmap
-from operator import attrgetter
 
 import msgspec
 
-from themis_server.storage.placement import PlacementKey, placement_key
-
-_place = attrgetter("collection", "uuid")
+from themis_server.storage.placement import HASHED_IDS, PlacementKey, colocated_key, placement_key
 
 
 class WriteOp(IntEnum):
@@ -62,4 +58,9 @@ class Write(msgspec.Struct, array_like=True, frozen=True, gc=False):
 
 def placements(writes: Iterable[Write]) -> list[PlacementKey]:
     """Return the placement key of each of some writes."""
-    return list(starmap(placement_key, map(_place, writes)))
+    return [
+        PlacementKey(write.uuid)
+        if write.collection < HASHED_IDS
+        else colocated_key(write.collection) or write.placement
+        for write in writes
+    ]

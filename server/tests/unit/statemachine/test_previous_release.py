@@ -21,6 +21,7 @@ from themis_server.statemachine import rules, version
 from themis_server.statemachine.command import (
     ActivateRules,
     BackfillIndex,
+    BatchPart,
     CollectionDescriptor,
     Command,
     DropCollection,
@@ -198,7 +199,11 @@ def _log(random: Random, by_rules: int) -> list[bytes]:
         writes = tuple([write() for _ in range(random.randrange(1, 4))])
         atomic = bool(by_rules) and random.random() < 0.3
         schema = random.choice((2, 3, 3, 3)) if by_rules >= rules.SCHEMAS else 0
-        return Mutate(writes, 100, digest, b"f", now_ms + random.randrange(9000), 20, atomic, schema=schema)
+        part = None
+        if by_rules >= rules.BATCH_RECORDS and digest and random.random() < 0.3:
+            writes = tuple([write() for _ in range(30)])
+            part = BatchPart(digest, b"b", tuple(sorted(random.sample(range(40), len(writes)))))
+        return Mutate(writes, 100, digest, b"f", now_ms + random.randrange(9000), 20, atomic, schema=schema, part=part)
 
     payloads = []
     now_ms = NOW_MS

@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Mapping, Sequence
 from typing import Final
 
 import msgspec
 
-from themis_server._generated.models import BatchDeleteRequest, BatchGetRequest, BatchPutRequest, PutItem
+from themis_server._generated.models import BatchDeleteRequest, BatchGetRequest, BatchPutRequest
+from themis_server.api.batch_items import parse_deletes, parse_puts
 from themis_server.api.call import Call
-from themis_server.api.codec import DocumentRules, check_document, check_size, decode_body
+from themis_server.api.codec import DocumentRules, decode_body
 from themis_server.api.consistency import consistency_of, multi_shard_headers
-from themis_server.api.names import validate_name
 from themis_server.api.problems import item_error
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
@@ -20,7 +19,6 @@ from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
 from themis_server.gateway.batch import ItemResult, WriteItem
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.transactions.tokens import decode_snapshot
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -86,12 +84,7 @@ class BatchHandlers:
         request = decode_body(_put_decoder, await call.body(), strict=self._rules.strict, by_item=True)
         self._check_count(request.items)
         call.use_urns([item.urn for item in request.items])
-        writes: list[WriteItem] = []
-        pacer = Pacer()
-        for item in request.items:
-            writes.append(self._put_item(item))
-            if pacer.is_due(item.doc):
-                await asyncio.sleep(0)
+        writes = await parse_puts(request.items, self._rules, self._document_bytes_max)
         return await self._write(call, WriteOp.PUT, writes, key)
 
     async def delete(self, call: Call) -> Response:
@@ -110,7 +103,7 @@ class BatchHandlers:
         else:
             assert not isinstance(items, msgspec.UnsetType)
             self._check_count(items)
-            writes = [WriteItem(item.urn, b"", _expected_versions(item.if_match)) for item in items]
+            writes = parse_deletes(items)
         call.use_urns([item.urn for item in writes], deletes=True)
         return await self._write(call, WriteOp.DELETE, writes, key)
 
@@ -118,26 +111,13 @@ class BatchHandlers:
         if len(items) > self._items_max:
             raise too_many_items(len(items), self._items_max)
 
-    def _put_item(self, item: PutItem) -> WriteItem:
-        document = bytes(item.doc)
-        try:
-            check_size(document, self._document_bytes_max)
-            check_document(document, self._rules)
-            name = "" if isinstance(item.name, msgspec.UnsetType) else item.name
-            if name:
-                name = validate_name(name, item.urn[-36:].lower())
-        except ThemisServerError as error:
-            return WriteItem(item.urn, error=error)
-        return WriteItem(item.urn, document, _expected_versions(item.if_match), name=name)
-
     async def _write(self, call: Call, op: WriteOp, items: list[WriteItem], key: str | None) -> Response:
         context = self._context(principal=call.principal)
         results, replayed, sources = await self._batches.write(context, op, items, key)
         refusals = (one.error for one in results if one.error is not None and "quota" in one.error.fields)
         if (refusal := next(refusals, None)) is not None:
             call.count_refusal(refusal)
-        with_key = key is not None
-        body = b",".join([self._encode_result(result, with_key) for result in results])
+        body = b",".join(self._encode_results(results, with_key=key is not None))
         head = multi_shard_headers(sources, read=False)
         if replayed:
             head += "Idempotency-Replayed: true\r\n"
@@ -145,16 +125,15 @@ class BatchHandlers:
             head += "Themis-Ordered: true\r\n"
         return Response(200, b'{"items":[%b]}' % body, head)
 
-    def _encode_result(self, result: ItemResult, with_key: bool) -> bytes:
-        if result.error is not None:
-            return self._encode_error(result.urn, result.error, with_key=with_key)
-        return b'{"urn":"%b","version":%d}' % (result.urn.encode(), result.version)
+    def _encode_results(self, results: Sequence[ItemResult], *, with_key: bool) -> list[bytes]:
+        return [
+            b'{"urn":"%b","version":%d}' % (result.urn.encode(), result.version)
+            if result.error is None
+            else self._encode_error(result.urn, result.error, with_key=with_key)
+            for result in results
+        ]
 
     @staticmethod
     def _encode_error(urn: str, error: ThemisServerError, *, with_key: bool) -> bytes:
         # The URN is untrusted input, so it goes through the encoder.
         return b'{"urn":%b,"error":%b}' % (_encode(urn), _encode(item_error(error, with_key=with_key)))
-
-
-def _expected_versions(if_match: int | msgspec.UnsetType) -> tuple[int, ...] | None:
-    return None if isinstance(if_match, msgspec.UnsetType) else (if_match,)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
+from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final
 
@@ -12,7 +13,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway import features
 from themis_server.gateway.features import Feature
 from themis_server.metadata.topology import TopologyView
-from themis_server.storage.placement import PlacementKey, PlacementText, slot_key
+from themis_server.storage.placement import PlacementKey, PlacementText, placement_hashes, slot_key
 
 _SLOT_PREFIX: Final = uuid_from_bytes(slot_key(0))[:-4]
 _MOVES_S: Final = 3.0
@@ -57,6 +58,17 @@ class Router:
     def owner(self, key: PlacementKey, entities: int = 1) -> str:
         """Return the shard that owns the placement key of a number of entities."""
         return self.shard_of(PlacementText(uuid_from_bytes(key)), entities)
+
+    def by_owner(self, keys: Sequence[PlacementKey]) -> dict[str, list[int]]:
+        """Return the indexes of the placement keys of one collection's entities, by the shard that owns them."""
+        if keys and keys.count(keys[0]) == len(keys):  # so that the load of a slot is counted for the slot
+            return {self.owner(keys[0], len(keys)): list(range(len(keys)))}
+        owned: dict[str, list[int]] = defaultdict(list)
+        for at, shard_id in enumerate(self._topology.table.shards_for_hashes(placement_hashes(b"".join(keys)))):
+            owned[shard_id].append(at)
+        for shard_id, indexes in owned.items():
+            self.routed[shard_id] += len(indexes)
+        return owned
 
     def shard_of(self, key: PlacementText, entities: int = 1) -> str:
         """Like `owner`, for a key as text."""
