@@ -29,6 +29,7 @@ _SLACK_BYTES = 20 * _MIB
 _SMALL = {
     "peer.queue_bytes_max": str(_MIB),
     "raft.log_compact_bytes": str(_MIB),
+    "raft.snapshot_chunk_bytes": str(_MIB // 8),  # a transfer has about ten copies of a chunk
     "storage.block_cache_bytes": str(_MIB),
     "storage.entity_cache_bytes": str(_MIB),
     "storage.write_buffer_bytes": str(_MIB),
