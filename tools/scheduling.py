@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import IntEnum
 from typing import Final, TypeVar
 
@@ -44,6 +44,12 @@ class Part:
     timing: Timing = Timing.TOLERANT
     rebuilds: bool = False
     """Whether it rebuilds its SDKs in place, which excludes other parts that use them."""
+    saturates: bool = False
+    """Whether its unsampled tests keep all cores busy, so that the processes of another part would time out."""
+
+    def unsampled(self) -> Part:
+        """Return the part as a full run schedules it."""
+        return replace(self, timing=Timing.STRICT) if self.saturates else self
 
 
 def may_start(part: Part, running: Sequence[Part]) -> bool:

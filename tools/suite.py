@@ -49,6 +49,7 @@ PARTS = (
         "real nodes in clusters: joining, snapshots, upgrades, etcd, faults, all SDKs' samples",
         _BOTH,  # their samples write while a leader is killed
         programs=("etcd", "faketime", "ip", "nft", "strace"),
+        saturates=True,
     ),
     Part("unit", "unit tests", programs=_TOOLS),
     Part("integration", "real server processes: HTTP, SDK, crashes, fuzzing, the demo", programs=_TOOLS),
@@ -134,7 +135,7 @@ def run_suite(names: Sequence[str], passed_on: Sequence[str], *, full: bool = Fa
     Returns:
         0 if everything passed, else 1.
     """
-    chosen = [part for part in PARTS if part.name in names]
+    chosen = [part.unsampled() if full else part for part in PARTS if part.name in names]
     if passed_on:  # they may select or alter tests, so the results say nothing about a whole part
         return _run_parts(chosen, Invocation(passed_on, full))
     if full:
