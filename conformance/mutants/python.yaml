@@ -391,7 +391,7 @@
 
 - name: patience-of-items-ignored
   about: A batch item's retry delay is ignored.
-  file: themis/batch.py
+  file: themis/batch_items.py
   find: "return float(max(delays)) if delays else None"
   replace: "return None"
   cases:

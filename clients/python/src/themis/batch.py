@@ -17,8 +17,8 @@ Each request reads its own snapshot, so a snapshot read is never split, and none
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, Final, TypeAlias
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, Final, Never, TypeAlias
 from uuid import UUID
 
 import msgspec
@@ -26,19 +26,27 @@ from xxhash import xxh64_hexdigest
 
 from themis._generated.models import BatchItem, BatchResponse, ItemError
 from themis._generated.operations import Operation
+from themis.batch_items import (
+    Item,
+    ItemEncoder,
+    Outcome,
+    OutcomeTracker,
+    are_distinct,
+    code_of,
+    delete_item,
+    encode_items,
+    put_item,
+)
 from themis.batch_result import BatchFailure, BatchGetResult, BatchResult
 from themis.calls import key_header, timeout_of, with_query
 from themis.core import OPERATION, Call, Core, Reply, perform
 from themis.documents import encode_for
-from themis.entities import VERSION_MAX, Entity, WriteResult, parse_etag
+from themis.entities import WriteResult
 from themis.errors import (
     ClientClosed,
-    ConfigurationError,
-    EncodingError,
     ThemisError,
     TimeoutError,
     TooLarge,
-    api_error,
 )
 from themis.flow import FetchToken, Flow, Gather, LoadTopology, Sleep
 from themis.json_codec import Document, json_decoder
@@ -46,7 +54,7 @@ from themis.keys import Address, CollectionKeys, EntityKey, address_resolver
 from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash
 from themis.transport.message import Endpoint
-from themis.urn import InvalidUrn, Urn
+from themis.urn import parse_prefix
 
 __all__ = ["BATCH_BYTES_MAX", "BATCH_ITEMS_MAX", "PutItems"]
 
@@ -55,10 +63,7 @@ BATCH_BYTES_MAX: Final = 8 * 1024 * 1024
 
 # `{"items":[` and `]}`, and a little: what a request has beyond its items.
 _ENVELOPE_BYTES: Final = 32
-_UUID_CHARACTERS: Final = 36
 _TOPOLOGY_TIMEOUT_S: Final = 5.0
-# As in get(), a missing collection or namespace means a missing entity.
-_ABSENT_CODES: Final = frozenset({"entity_not_found", "collection_not_found", "namespace_not_found"})
 _UNKNOWN: Final = "outcome_unknown"
 _RESPONSE_FULL: Final = "batch_response_limit"
 # Item errors that suggest the cached leaders are stale.
@@ -72,22 +77,6 @@ PutItems: TypeAlias = (
     | Iterable[tuple[EntityKey, Document] | tuple[EntityKey, Document, int | str | None]]
 )
 """{key: document}, or (key, document) pairs, or (key, document, if_match): a version, or 0 for "must not exist"."""
-
-
-class _Item(msgspec.Struct, frozen=True, gc=False):
-    """One item of a batch: its input index, its address, and its encoded JSON."""
-
-    index: int
-    urn: Urn
-    text: str
-    hash: int
-    encoded: bytes
-    name: str
-
-
-_Outcome: TypeAlias = BatchItem | BatchFailure
-_Encode: TypeAlias = Callable[[int, bytes, Address], bytes]
-"""Encodes one request item from its index, URN and optional name."""
 
 
 class _Job(msgspec.Struct, frozen=True):
@@ -104,7 +93,7 @@ class _Job(msgspec.Struct, frozen=True):
     headers: dict[str, str]
     repeatable: bool
     read: ReadOptions
-    independent: bool
+    independent: bool = False
     to_leader: bool = False
     has_callers_key: bool = False
     ordered: bool = True
@@ -113,7 +102,7 @@ class _Job(msgspec.Struct, frozen=True):
 class _Request(msgspec.Struct, frozen=True):
     """The items of one request. `part` goes into its idempotency key; with None it has the batch's own."""
 
-    items: list[_Item]
+    items: list[Item]
     part: str | None = None
     node: Endpoint | None = None
     is_resent: bool = False
@@ -123,57 +112,10 @@ class _RequestResult(msgspec.Struct, frozen=True):
     """The result of one request: an outcome per item, or an error shared by all of them."""
 
     request: _Request
-    outcomes: list[_Outcome]
+    outcomes: list[Outcome]
     error: ThemisError | None = None
     reply: Reply | None = None
     ordered: bool = True
-
-
-class _OutcomeTracker:
-    """The latest outcome of each item, and the response that reported it."""
-
-    __slots__ = ("errors", "has_response", "keys", "outcomes", "replies", "unordered")
-
-    def __init__(self, keys: Sequence[Any]) -> None:
-        self.keys = keys
-        self.outcomes: list[_Outcome | None] = [None] * len(keys)
-        self.replies: list[Reply | None] = [None] * len(keys)
-        self.errors: list[ThemisError] = []
-        """Of whole requests."""
-        self.has_response = False
-        self.unordered: set[str] = set()
-        """The collections that, by the latest response, can be written in any order."""
-
-    def code(self, item: _Item) -> str:
-        return _code(self.outcomes[item.index])
-
-    def retry_after_s(self, items: list[_Item]) -> float | None:
-        delays = [
-            outcome.error.retry_after_s
-            for outcome in (self.outcomes[item.index] for item in items)
-            if isinstance(outcome, BatchItem) and outcome.error is not None and outcome.error.retry_after_s is not None
-        ]
-        return float(max(delays)) if delays else None
-
-    def failure(self, index: int, urn: Urn | None) -> BatchFailure:
-        return msgspec.structs.replace(self._failure(index, urn), key=str(self.keys[index]))
-
-    def _failure(self, index: int, urn: Urn | None) -> BatchFailure:
-        outcome, reply = self.outcomes[index], self.replies[index]
-        if isinstance(outcome, BatchFailure):
-            return outcome
-        # Any other outcome comes from a sent item, which has a URN.
-        name = str(urn)
-        attempts, request_id = (reply.attempts, reply.request_id) if reply is not None else (0, "-")
-        if outcome is None or outcome.error is None:
-            problem: dict[str, Any] = {
-                "title": "Malformed item",
-                "detail": "the item has neither a result nor an error",
-            }
-            return BatchFailure(index, name, api_error(200, problem, attempts=attempts, request_id=request_id))
-        problem = msgspec.to_builtins(outcome.error)
-        error = api_error(outcome.error.status, problem, attempts=attempts, request_id=request_id)
-        return BatchFailure(index, name, error)
 
 
 # The three operations. `within` parses keys of one collection; without it, keys are URNs or IDs of any collection.
@@ -205,20 +147,10 @@ def batch_get(
         read=read,
         independent=not read.is_snapshot,
     )
-    tracker = _OutcomeTracker(keys)
-    items = _collect(keys, address, lambda _, urn, __: b'"%b"' % urn, tracker)
-    urn_at = {item.index: item.urn for item in items}
+    tracker = OutcomeTracker(keys)
+    items, addresses = encode_items(address, lambda _, urn, __: b'"%b"' % urn.encode(), tracker)
     yield from _run(core, job, items, tracker)
-    slots: list[Entity | Urn | BatchFailure] = []
-    for index, outcome in enumerate(tracker.outcomes):
-        if isinstance(outcome, BatchItem) and outcome.version is not None and outcome.doc is not None:
-            slots.append(Entity(urn_at[index], outcome.version, outcome.doc, name=outcome.name))
-        elif _code(outcome) in _ABSENT_CODES:
-            slots.append(urn_at[index])
-        else:
-            slots.append(tracker.failure(index, urn_at.get(index)))
-    absent = [item for item in items if isinstance(slots[item.index], Urn)]
-    return BatchGetResult(slots, [item.name or item.urn.uuid for item in absent])
+    return tracker.read_result(addresses)
 
 
 def batch_put(
@@ -232,13 +164,18 @@ def batch_put(
 ) -> Flow[BatchResult[WriteResult]]:
     """Write many; each entry is (key, document, if_match)."""
 
-    def encode(index: int, urn: bytes, where: Address) -> bytes:
+    def encode(index: int, urn: str, where: Address) -> bytes:
         _, document, if_match = entries[index]
-        named = b',"name":%b' % msgspec.json.encode(where.name) if where.name else b""
-        encoded = encode_for(document, where, core.options.formats)
-        return b'{"urn":"%b","doc":%b%b%b}' % (urn, encoded, named, _condition(if_match))
+        return put_item(urn, where.name, encode_for(document, where, core.options.formats), if_match)
 
     return _write(core, "batchPut", within, [entry[0] for entry in entries], encode, key, timeout_s, ordered=ordered)
+
+
+def put_encoded(core: Core, items: list[Item], timeout_s: float | None, *, ordered: bool) -> Flow[BatchResult[Never]]:
+    """Write items that are already encoded. The result lists only the failures."""
+    tracker = OutcomeTracker([item.uuid for item in items])
+    yield from _run_writes(core, _write_job(core, "batchPut", None, timeout_s, ordered), items, tracker)
+    return tracker.failures(items)
 
 
 def batch_delete(
@@ -250,8 +187,8 @@ def batch_delete(
 ) -> Flow[BatchResult[WriteResult]]:
     """Delete many; each entry is (key, if_match)."""
 
-    def encode(index: int, urn: bytes, _: Address) -> bytes:
-        return b'{"urn":"%b"%b}' % (urn, _condition(entries[index][1]))
+    def encode(index: int, urn: str, _: Address) -> bytes:
+        return delete_item(urn, entries[index][1])
 
     return _write(core, "batchDelete", within, [entry[0] for entry in entries], encode, key, timeout_s)
 
@@ -261,71 +198,45 @@ def _write(
     operation_id: str,
     within: CollectionKeys | None,
     keys: Sequence[Any],
-    encode: _Encode,
+    encode: ItemEncoder,
     key: IdempotencyKey,
     timeout_s: float | None,
     *,
     ordered: bool = True,
 ) -> Flow[BatchResult[WriteResult]]:
-    deadline = core.clock() + timeout_of(core, timeout_s)
-    headers = key_header(core, key)
-    repeatable = bool(headers)
-    headers["Content-Type"] = "application/json"
+    job = _write_job(core, operation_id, key, timeout_s, ordered)
     address = yield from (address_resolver if within is None else within.resolver)(core, keys, timeout_s)
-    tracker = _OutcomeTracker(keys)
-    items = _collect(keys, address, encode, tracker)
-    operation = OPERATION[operation_id]
-    job = _Job(
+    tracker = OutcomeTracker(keys)
+    items, addresses = encode_items(address, encode, tracker)
+    yield from _run_writes(core, job, items, tracker)
+    return tracker.write_result(addresses, may_be_missing=operation_id == "batchDelete")
+
+
+def _write_job(core: Core, operation_id: str, key: IdempotencyKey, timeout_s: float | None, ordered: bool) -> _Job:
+    deadline = core.clock() + timeout_of(core, timeout_s)
+    operation, headers = OPERATION[operation_id], key_header(core, key)
+    return _Job(
         operation,
         b'{"items":[',
         operation.path,
         deadline,
-        headers,
-        repeatable=repeatable,
+        headers | {"Content-Type": "application/json"},
+        repeatable=bool(headers),
         read=STRONG,
-        # An item sent again could overtake another one with the same URN.
-        independent=len({item.text for item in items}) == len(items),
         has_callers_key=isinstance(key, str),
         ordered=ordered,
     )
-    urn_at = {item.index: item.urn for item in items}
-    yield from _run(core, job, items, tracker)
-    ok: list[WriteResult] = []
-    names = {item.index: item.name for item in items}
-    missing: list[Urn] = []
-    missing_keys: list[str] = []
-    failed: list[BatchFailure] = []
-    for index, outcome in enumerate(tracker.outcomes):
-        if isinstance(outcome, BatchItem) and outcome.version is not None and outcome.error is None:
-            ok.append(WriteResult(urn_at[index], outcome.version, name=names[index] or None))
-        elif operation_id == "batchDelete" and _code(outcome) in _ABSENT_CODES:
-            missing.append(urn_at[index])
-            missing_keys.append(names[index] or urn_at[index].uuid)
-        else:
-            failed.append(tracker.failure(index, urn_at.get(index)))
-    return BatchResult(ok, missing, failed, len(keys), missing_keys, ordered=not tracker.unordered)
 
 
-def _collect(
-    keys: Sequence[Any], read: Callable[[Any], Address], encode: _Encode, tracker: _OutcomeTracker
-) -> list[_Item]:
-    """Resolve and encode each item, recording a failure for those that are invalid."""
-    items: list[_Item] = []
-    for index, key in enumerate(keys):
-        text = ""
-        try:
-            urn, name = where = read(key)
-            text = str(urn)
-            items.append(_Item(index, urn, text, key_hash(urn.uuid), encode(index, text.encode(), where), name))
-        except (InvalidUrn, EncodingError, ConfigurationError) as error:
-            tracker.outcomes[index] = BatchFailure(index, text or str(key), error)
-    return items
+def _run_writes(core: Core, job: _Job, items: list[Item], tracker: OutcomeTracker) -> Flow[None]:
+    # An item sent again could overtake another one with the same URN.
+    return _run(core, msgspec.structs.replace(job, independent=are_distinct(items)), items, tracker)
 
 
 # Rounds: send everything once, then retry what may be retried
 
 
-def _run(core: Core, job: _Job, items: list[_Item], tracker: _OutcomeTracker) -> Flow[None]:
+def _run(core: Core, job: _Job, items: list[Item], tracker: OutcomeTracker) -> Flow[None]:
     if items and core.router.wants_topology:
         if core.token_is_fetched and core.token is None:
             # Loading the topology needs the token too. If the fetch times out, each request reports that.
@@ -345,7 +256,7 @@ def _run(core: Core, job: _Job, items: list[_Item], tracker: _OutcomeTracker) ->
         raise _representative_error(tracker.errors)
 
 
-def _run_rounds(core: Core, job: _Job, requests: list[_Request], tracker: _OutcomeTracker) -> Flow[None]:
+def _run_rounds(core: Core, job: _Job, requests: list[_Request], tracker: OutcomeTracker) -> Flow[None]:
     policy = core.options.retry
     retries = round_number = 0
     wait_s = 0.0
@@ -404,21 +315,21 @@ def _unpack(results: list[list[_RequestResult] | BaseException]) -> list[_Reques
     return sent
 
 
-def _record_outcomes(job: _Job, result: _RequestResult, tracker: _OutcomeTracker) -> list[_Item]:
+def _record_outcomes(job: _Job, result: _RequestResult, tracker: OutcomeTracker) -> list[Item]:
     """Record each item's outcome and return the items to retry."""
-    request, retry, succeeded = result.request, list[_Item](), list[_Item]()
+    request, retry, succeeded = result.request, list[Item](), list[Item]()
     may_retry_unknown = job.operation.idempotent or _keeps_key(job, result)
     for item, outcome in zip(request.items, result.outcomes, strict=True):
         if request.is_resent and not _is_transient(tracker.outcomes[item.index]):
             continue
-        is_final = isinstance(outcome, BatchItem) and (outcome.error is None or not outcome.error.retryable)
+        is_final = outcome.error is None or (isinstance(outcome, BatchItem) and not outcome.error.retryable)
         # That a retry failed does not resolve an unknown outcome.
         if is_final or tracker.code(item) != _UNKNOWN:
             tracker.outcomes[item.index] = outcome
             tracker.replies[item.index] = result.reply
         if outcome.error is None:
             succeeded.append(item)
-        elif _is_transient(outcome) and job.independent and (may_retry_unknown or _code(outcome) != _UNKNOWN):
+        elif _is_transient(outcome) and job.independent and (may_retry_unknown or code_of(outcome) != _UNKNOWN):
             retry.append(item)
     if result.error is None:
         tracker.has_response = True
@@ -428,7 +339,7 @@ def _record_outcomes(job: _Job, result: _RequestResult, tracker: _OutcomeTracker
     return retry
 
 
-def _is_transient(outcome: _Outcome | None) -> bool:
+def _is_transient(outcome: Outcome | None) -> bool:
     return outcome is not None and isinstance(outcome.error, ItemError) and outcome.error.retryable
 
 
@@ -438,28 +349,30 @@ def _keeps_key(job: _Job, result: _RequestResult) -> bool:
     return job.has_callers_key or (job.repeatable and was_repeated)
 
 
-def _collections(items: list[_Item]) -> set[str]:
-    return {item.text[:-_UUID_CHARACTERS] for item in items}
+def _collections(items: list[Item]) -> set[str]:
+    return {item.prefix for item in items}
 
 
-def _by_node(core: Core, items: list[_Item], *, near: bool) -> dict[Endpoint | None, list[_Item]]:
+def _by_node(core: Core, items: list[Item], *, near: bool) -> dict[Endpoint | None, list[Item]]:
     """Group items by node; one request covers all shards of a node."""
-    router = core.router
-    if router.view is None:
+    router, view = core.router, core.router.view
+    if view is None or not router.is_cluster:
         return {None: items}
-    groups: dict[Endpoint | None, list[_Item]] = {}
-    at: dict[str, Endpoint | None] = {}
+    placements = {prefix: core.placements.get(parse_prefix(prefix).namespace) for prefix in _collections(items)}
+    groups: dict[Endpoint | None, list[Item]] = {}
+    by_shard: dict[str, list[Item]] = {}
     for item in items:
-        placement = core.placements.get(item.urn.namespace)
-        item_hash = item.hash if placement is None else placement.hash
-        shard_id = router.view.shard_of(item_hash)
-        if shard_id not in at:
-            at[shard_id] = _nearby_replica(core, item_hash, groups) if near else router.leader(item_hash)
-        groups.setdefault(at[shard_id], []).append(item)
+        placement = placements[item.prefix]
+        item_hash = key_hash(item.uuid) if placement is None else placement.hash
+        shard_id = view.shard_of(item_hash)
+        if shard_id not in by_shard:
+            node = _nearby_replica(core, item_hash, groups) if near else router.leader(item_hash)
+            by_shard[shard_id] = groups.setdefault(node, [])
+        by_shard[shard_id].append(item)
     return groups
 
 
-def _nearby_replica(core: Core, item_hash: int, chosen: dict[Endpoint | None, list[_Item]]) -> Endpoint | None:
+def _nearby_replica(core: Core, item_hash: int, chosen: dict[Endpoint | None, list[Item]]) -> Endpoint | None:
     """Choose a nearby replica for an item, preferring a node already in use to minimize requests."""
     nearest = core.router.nearest(item_hash)
     for endpoint in nearest:
@@ -468,14 +381,14 @@ def _nearby_replica(core: Core, item_hash: int, chosen: dict[Endpoint | None, li
     return nearest[int(core.uniform() * len(nearest))] if nearest else core.router.leader(item_hash)
 
 
-def _requests_by_node(core: Core, job: _Job, items: list[_Item]) -> list[_Request]:
+def _requests_by_node(core: Core, job: _Job, items: list[Item]) -> list[_Request]:
     if job.read.is_snapshot:
         return [_Request(items)]
     groups = _by_node(core, items, near=job.read.any_replica and not job.to_leader)
     return [_Request(chunk, "0", node) for node, group in groups.items() for chunk in _chunks(group)]
 
 
-def _requests_in_order(items: list[_Item]) -> list[_Request]:
+def _requests_in_order(items: list[Item]) -> list[_Request]:
     chunks = _chunks(items)
     return [_Request(chunk, "0" if len(chunks) > 1 else None) for chunk in chunks]
 
@@ -491,12 +404,12 @@ def _send_sequentially(core: Core, job: _Job, requests: list[_Request]) -> Flow[
 
 
 def _failed(request: _Request, error: ThemisError) -> _RequestResult:
-    return _RequestResult(request, [BatchFailure(item.index, item.text, error) for item in request.items], error)
+    return _RequestResult(request, [BatchFailure(item.index, item.urn, error) for item in request.items], error)
 
 
-def _chunks(items: list[_Item]) -> list[list[_Item]]:
+def _chunks(items: list[Item]) -> list[list[Item]]:
     """Split at 10,000 items and at 8 MiB. An oversized item is sent alone, so that only it is rejected."""
-    chunks: list[list[_Item]] = []
+    chunks: list[list[Item]] = []
     size = BATCH_BYTES_MAX
     for item in items:
         item_bytes = len(item.encoded) + 1
@@ -510,7 +423,7 @@ def _chunks(items: list[_Item]) -> list[list[_Item]]:
 
 def _send(core: Core, job: _Job, request: _Request) -> Flow[list[_RequestResult]]:
     chunk, part = request.items, request.part
-    body = job.opening + b",".join([item.encoded for item in chunk]) + b"]}"
+    body = b"".join((job.opening, b",".join([item.encoded for item in chunk]), b"]}"))
     timeout_s = job.deadline - core.clock()
     if timeout_s <= 0:
         raise TimeoutError(f"{job.operation.operation_id} was not sent in time", attempts=0, request_id="-")
@@ -520,12 +433,12 @@ def _send(core: Core, job: _Job, request: _Request) -> Flow[list[_RequestResult]
         timeout_s,
         job.headers if part is None else _with_part_key(job.headers, part, body),
         body,
-        chunk[0].hash,
+        key_hash(chunk[0].uuid),
         repeatable=job.repeatable,
         read=job.read,
         first=request.node,
         to_leader=job.to_leader,
-        namespace=chunk[0].urn.namespace,
+        namespace=parse_prefix(chunk[0].prefix).namespace,
     )
     try:
         reply = yield from perform(core, call)
@@ -564,16 +477,3 @@ def _decode(core: Core, reply: Reply, expected: int) -> BatchResponse:
     if len(response.items) != expected:
         raise reply.malformed(f"it has {len(response.items)} items instead of {expected}")
     return response
-
-
-def _code(outcome: _Outcome | None) -> str:
-    return outcome.error.code if isinstance(outcome, BatchItem) and outcome.error is not None else ""
-
-
-def _condition(if_match: int | str | None) -> bytes:
-    if if_match is None:
-        return b""
-    version = parse_etag(f'"{if_match}"') if isinstance(if_match, str) else if_match
-    if version is None or not 0 <= version <= VERSION_MAX:
-        raise ConfigurationError(f"if_match must be a version, or 0 for 'must not exist', not {if_match!r}")
-    return b',"if_match":%d' % version

@@ -14,6 +14,7 @@ from themis._generated.async_filter_methods import AsyncFilterMethods
 from themis._generated.async_handle_operations import AsyncHandleOperations
 from themis._generated.handle_operations import HandleOperations
 from themis._generated.models import ChangeType
+from themis.batch import put_encoded
 from themis.batch_result import PutManyResult
 from themis.changes import AsyncChangeFeed, ChangeFeed, ChangeReader
 from themis.collection_methods import CollectionMethods
@@ -62,7 +63,9 @@ class CollectionHandle(CollectionMethods[DocumentT], FilterMethods[DocumentT], H
 
         def send(batch: Batch) -> Outcome:
             try:
-                return self.batch_put(batch.entries(), timeout=timeout, ordered=loader.is_ordered)
+                return self._run(
+                    lambda keys: put_encoded(self._core, batch.items(keys), timeout, ordered=loader.is_ordered)
+                )
             except ThemisError as error:
                 return error
 
@@ -194,7 +197,9 @@ class AsyncCollectionHandle(AsyncCollectionMethods[DocumentT], AsyncFilterMethod
 
         async def send(batch: Batch) -> Outcome:
             try:
-                return await self.batch_put(batch.entries(), timeout=timeout, ordered=loader.is_ordered)
+                return await self._run(
+                    lambda keys: put_encoded(self._core, batch.items(keys), timeout, ordered=loader.is_ordered)
+                )
             except ThemisError as error:
                 return error
 

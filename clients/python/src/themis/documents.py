@@ -19,19 +19,27 @@ from themis.fetched_keys import fetched_key
 from themis.formats import ValueFormats
 from themis.json_codec import Document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey, keys_in
+from themis.names import Key
 from themis.typed_decoding import SYSTEM_ATTRIBUTES
 
-__all__ = ["encode_for", "has_only_revision", "split_address", "stored_fields", "strip_system_attributes"]
+__all__ = ["encode_for", "has_only_revision", "split_address", "split_key", "stored_fields", "strip_system_attributes"]
 
 _SYSTEM_NAME: Final = re.compile(rb'"_(?:key|id|rev)"')
 # Concrete types come first: the check of an abstract class is ten times slower.
 _MAPPING: Final = (dict, Mapping)
 _UNTYPED: Final = (dict, msgspec.Raw, Mapping)
+_KEY_TYPES: Final = (str, UUID)
 _raw_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 
 
 def split_address(document: Document, keys: CollectionKeys, formats: ValueFormats) -> tuple[Address | None, Document]:
-    """Return the address in a document's system attributes (None if absent), and the document without them.
+    """Like `split_key`, with the key's address."""
+    key, rest = split_key(document, keys, formats)
+    return None if key is None else keys.locate(key), rest
+
+
+def split_key(document: Document, keys: CollectionKeys, formats: ValueFormats) -> tuple[Key | None, Document]:
+    """Return the key in a document's system attributes (None if absent), and the document without them.
 
     Raises ConfigurationError or InvalidUrn if the key is invalid or belongs to another collection.
     """
@@ -45,20 +53,22 @@ def split_address(document: Document, keys: CollectionKeys, formats: ValueFormat
         members = _raw_members(rest)
     if "_key" not in members and "_id" not in members and "_rev" not in members:
         return None, rest
-    rest = {name: value for name, value in members.items() if name not in SYSTEM_ATTRIBUTES}
-    key, its_id = members.get("_key"), members.get("_id")
+    # A subclass of dict may override `items`, which a plain copy would bypass.
+    rest = fields = dict(members if members.__class__ is dict else members.items())
+    key, its_id = fields.pop("_key", None), fields.pop("_id", None)
+    fields.pop("_rev", None)
     if members is not document:
         rest = msgspec.Raw(msgspec.json.encode(rest))
         key, its_id = (None if raw is None else msgspec.json.decode(raw) for raw in (key, its_id))
         if key == "":  # the default of a field that `get` fills
             key = None
     if key is None:
-        return (None if its_id is None else _address(its_id, keys, "_id")), rest
-    where = _address(key, keys, "_key")
+        return (None if its_id is None else _parse_attribute(its_id, keys, "_id")), rest
+    own = _parse_attribute(key, keys, "_key")
     # An _id of another collection only records where the document was copied from.
     if isinstance(its_id, str) and its_id.startswith(f"{keys.collection}/"):
-        _check_same_key(keys.address(its_id), where)
-    return where, rest
+        _check_same_key(keys.parse(its_id), own)
+    return own, rest
 
 
 def strip_system_attributes(
@@ -67,9 +77,9 @@ def strip_system_attributes(
     """Strip the system attributes of a document to be written under `key`. Raises ConfigurationError on a conflict."""
     if _is_typed(document):
         return msgspec.Raw(stored_fields(encode_document(document, formats=formats)))
-    own, rest = split_address(document, keys, formats)
+    own, rest = split_key(document, keys, formats)
     if own is not None:
-        _check_same_key(own, keys.row_address(key))
+        _check_same_key(own, keys.parse(keys.row_address(key)))
     return rest
 
 
@@ -109,16 +119,18 @@ def _is_typed(document: Document) -> bool:
     return not isinstance(document, _UNTYPED) or fetched_key(document) is not None
 
 
-def _check_same_key(own: Address, key: Address) -> None:
+def _check_same_key(own: Key, key: Key) -> None:
     """Raise ConfigurationError if a document's own key differs from the key it is written under."""
-    if own.urn != key.urn:
-        raise ConfigurationError(f"the document's own key is {own.key:.80}, but it is written as {key.key:.80}")
+    if own.uuid != key.uuid:
+        raise ConfigurationError(
+            f"the document's own key is {own.name or own.uuid:.80}, but it is written as {key.name or key.uuid:.80}"
+        )
 
 
-def _address(value: Any, keys: CollectionKeys, member: str) -> Address:
-    if not isinstance(value, str | UUID):
+def _parse_attribute(value: Any, keys: CollectionKeys, member: str) -> Key:
+    if not isinstance(value, _KEY_TYPES):
         raise ConfigurationError(f"{member} must be a string or a UUID, not {value!r:.80}")
     text = str(value)
     if member == "_id" and "/" in text and not text.startswith(f"{keys.collection}/"):
         raise ConfigurationError(f"_id {text!r:.80} does not belong to the collection {keys.collection}")
-    return keys.address(text)
+    return keys.parse(text)

@@ -65,7 +65,9 @@ def mark_fetched(document: Any) -> None:
 
 def fetched_key(document: Any) -> object | None:
     """Return the key of a document if a read has filled it in. All copies of one result share that object."""
-    key = _optional_field(document)[1] if _registry.entries else None
+    if not _registry.entries:
+        return None
+    key = _optional_field(document)[1]
     entry = _registry.entries.get(id(key))
     return key if entry is not None and document.__class__ in (entry[1], dict) else None
 

@@ -27,6 +27,8 @@ _ADVICE: Final = (
     "Pass datetimes='milliseconds' to the client, or datetimes='original' to keep matching values stored this way"
 )
 _FRACTION_DIGITS: Final[dict[str | None, int]] = {"milliseconds": 3, "sortable": 9}
+_FRACTION_START: Final = len("2000-01-01T00:00:00.")
+_MICROSECOND_DIGITS: Final = 6
 _INTERNAL: Final = ("themis", "asyncio", "concurrent")
 
 
@@ -62,10 +64,12 @@ class ValueFormats(msgspec.Struct, frozen=True):
 def sortable_text(moment: datetime, digits: int, nanosecond: int = 0) -> str:
     """Format a datetime with `digits` fractional digits, identically in every SDK. A naive datetime stays naive."""
     zone = ""
-    if moment.utcoffset() is not None:
-        moment, zone = moment.astimezone(UTC).replace(tzinfo=None), "Z"
-    fraction = f"{moment.microsecond:06}{nanosecond:03}"
-    return f"{moment.isoformat(timespec='seconds')}.{fraction[:digits]}{zone}"
+    if moment.tzinfo is UTC or moment.utcoffset() is not None:
+        moment, zone = moment.astimezone(UTC), "Z"
+    text = moment.isoformat("T", "microseconds")
+    if digits > _MICROSECOND_DIGITS:
+        text = f"{text[: _FRACTION_START + _MICROSECOND_DIGITS]}{nanosecond:03}"
+    return text[: _FRACTION_START + digits] + zone
 
 
 def sorts_wrongly(moment: datetime) -> bool:

@@ -8,12 +8,12 @@ datetimes and decimals follow the client's `ValueFormats`.
 from __future__ import annotations
 
 import dataclasses
-import math
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
 from decimal import Decimal
 from functools import cache, partial
+from math import isfinite
 from typing import Any, ClassVar, Final, Protocol, TypeAlias, TypeVar
 
 import msgspec
@@ -96,39 +96,110 @@ def _encoder_of(formats: ValueFormats) -> msgspec.json.Encoder:
 
 
 _ORIGINAL: Final = ValueFormats("original")
-# Cheap pre-checks on the encoded JSON; most documents match neither and skip the slow path.
+_ENCODING_ERRORS: Final = (NotImplementedError, TypeError, ValueError, OverflowError, RecursionError)
+_VERBATIM: Final[frozenset[type]] = frozenset({str, int, bool, type(None), msgspec.Raw})
+_FLOATS: Final[frozenset[type]] = frozenset({float})
+_LONG_LIST_ITEMS: Final = 16
 _ANY_TIME: Final = re.compile(rb"T\d\d:\d\d:\d\d")
 _UNSORTABLE_TIME: Final = re.compile(rb"T\d\d:\d\d:\d\d(?:Z|[.\d]*[+-])")
-_LONG_INTEGER: Final = re.compile(rb"[:,\[]-?\d{19}")
+# A regular expression that begins with a character class is several times slower than a translation and a search.
+_NUMBER_SHAPE: Final = bytes.maketrans(b"123456789,[-", b"000000000:::")
+_LONG_INTEGER: Final = b":" + b"0" * 19
 _PARTS_OF_URN: Final = b'{"model":"'
 """The start of a Urn as msgspec encodes it; a cheap pre-check that most documents fail."""
+
+
+class _Normalizer(msgspec.Struct, gc=False):
+    """One pass over a document, which applies the formats and notes what its JSON would not show."""
+
+    formats: ValueFormats
+    has_objects: bool = False
+    has_non_finite: bool = False
+    has_unsortable_time: bool = False
+
+    def normalize(self, value: Any) -> Any:
+        """Return what to encode for a value. A container is copied only if one of its members changes."""
+        container: object = type(value)  # pyright: ignore[reportUnknownVariableType]
+        if container is dict:
+            members = value.items()
+        elif container is list or container is tuple:
+            if len(value) >= _LONG_LIST_ITEMS and _is_verbatim_list(value):
+                return value
+            members = enumerate(value)
+        else:
+            return self._convert(value)
+        result = value
+        for at, member in members:
+            kind: object = type(member)  # pyright: ignore[reportUnknownVariableType]
+            if kind in _VERBATIM or (kind is float and isfinite(member)):
+                continue
+            normal = self.normalize(member)
+            if normal is not member:
+                if result is value:
+                    result = value.copy() if container is dict else list(value)
+                result[at] = normal
+        return result
+
+    def _convert(self, value: Any) -> Any:
+        kind: object = type(value)  # pyright: ignore[reportUnknownVariableType]
+        formats = self.formats
+        if kind is RealDateTypes.DATETIME:
+            if digits := formats.fraction_digits:
+                return sortable_text(value, digits)
+            self.has_unsortable_time |= formats.datetimes is None and sorts_wrongly(value)
+        elif kind is Decimal:
+            if formats.decimals != "text":
+                return self._as_number(value)
+        elif kind is float:
+            self.has_non_finite |= not isfinite(value)
+        elif kind not in _VERBATIM:
+            self.has_objects = True
+            return self.normalize(_builtins(value, formats))
+        return value
+
+    def _as_number(self, value: Decimal) -> Decimal | msgspec.Raw:
+        if not value.is_finite():
+            self.has_non_finite = True
+        elif not -(2**63) <= value < 2**64 and value.as_tuple().exponent == 0:
+            # The server rejects integer literals beyond 64 bits.
+            return msgspec.Raw(f"{value}e0")
+        return value
+
+
+def _is_verbatim_list(members: Sequence[Any]) -> bool:
+    """Check a list of scalars, such as a vector, without a loop in Python. A sum is finite only if all terms are."""
+    return _VERBATIM.issuperset(map(type, members)) or (
+        _FLOATS.issuperset(map(type, members)) and isfinite(sum(members))
+    )
+
+
+def _may_need_normalizing(encoded: bytes, formats: ValueFormats) -> bool:
+    """Search the JSON, which is cheaper than a pass. msgspec writes a float's NaN as null, and a Decimal's by name."""
+    times = _UNSORTABLE_TIME if formats.datetimes is None else _ANY_TIME
+    if b"null" in encoded or (formats.datetimes != "original" and times.search(encoded)) or _PARTS_OF_URN in encoded:
+        return True
+    return formats.decimals != "text" and (
+        b"NaN" in encoded or b"Infinity" in encoded or _LONG_INTEGER in encoded.translate(_NUMBER_SHAPE)
+    )
 
 
 def encode_document(document: Document, what: str = "the document", *, formats: ValueFormats = _ORIGINAL) -> bytes:
     """The JSON of a document; raises EncodingError, which says `what` it is about."""
     if isinstance(document, msgspec.Raw):
         return _require_object(bytes(document).strip(), document, what)
-    encode, value = _encoder_of(formats).encode, document
+    encoder, normalizer = _encoder_of(formats), _Normalizer(formats)
     try:
-        encoded = encode(value)
-        if _PARTS_OF_URN in encoded:
-            value = _with_urns_as_strings(value)
-            encoded = encode(value)
-        if (formats.fraction_digits and _ANY_TIME.search(encoded)) or (
-            formats.decimals != "text" and _LONG_INTEGER.search(encoded)
-        ):
-            encoded = encode(_formatted(_builtins(value, formats), formats))
-    except (NotImplementedError, TypeError, ValueError, OverflowError, RecursionError) as error:
+        encoded = encoder.encode(document)
+        if _may_need_normalizing(encoded, formats) and (value := normalizer.normalize(document)) is not document:
+            encoded = encoder.encode(value)
+        if normalizer.has_objects and _PARTS_OF_URN in encoded:
+            encoded = encoder.encode(normalizer.normalize(_with_urns_as_strings(document)))
+    except _ENCODING_ERRORS as error:
         raise EncodingError(f"{what} cannot be encoded: {error}") from error
     _require_object(encoded, document, what)
-    # msgspec writes a float that is NaN as null, and such a Decimal by its name.
-    by_name = formats.decimals != "text" and (b"NaN" in encoded or b"Infinity" in encoded)
-    if by_name or b"null" in encoded:
-        kinds = (float, Decimal) if by_name else (float,)
-        if _contains(_builtins(value, formats), kinds, _is_not_finite):
-            raise EncodingError(f"{what} cannot be encoded: it holds NaN or an infinity, which JSON cannot express")
-    may_sort_wrongly = formats.datetimes is None and _UNSORTABLE_TIME.search(encoded)
-    if may_sort_wrongly and _contains(_builtins(value, formats), (RealDateTypes.DATETIME,), sorts_wrongly):
+    if normalizer.has_non_finite:
+        raise EncodingError(f"{what} cannot be encoded: it holds NaN or an infinity, which JSON cannot express")
+    if normalizer.has_unsortable_time:
         warn_of_order()
     return encoded
 
@@ -137,7 +208,7 @@ def encode_request(body: msgspec.Struct) -> bytes:
     """The JSON of a request of the API; raises EncodingError."""
     try:
         return _encoder_of(_ORIGINAL).encode(body)
-    except (NotImplementedError, TypeError, ValueError, OverflowError, RecursionError) as error:
+    except _ENCODING_ERRORS as error:
         raise EncodingError(f"an argument cannot be encoded: {error}") from error
 
 
@@ -195,36 +266,3 @@ def _builtins(value: Any, formats: ValueFormats) -> Any:
     return msgspec.to_builtins(
         value, builtin_types=(RealDateTypes.DATETIME, Decimal, msgspec.Raw), enc_hook=partial(_encode_other, formats)
     )
-
-
-def _formatted(value: Any, formats: ValueFormats) -> Any:
-    """Give the datetimes in builtins their fixed width, and long whole decimals an exponent."""
-    kind = value.__class__
-    if kind is dict:
-        return {name: _formatted(member, formats) for name, member in value.items()}
-    if kind is list or kind is tuple:
-        return [_formatted(member, formats) for member in value]
-    if kind is RealDateTypes.DATETIME and (digits := formats.fraction_digits):
-        return sortable_text(value, digits)
-    # The server rejects integer literals beyond 64 bits.
-    is_integer_literal = kind is Decimal and formats.decimals != "text" and value.as_tuple().exponent == 0
-    return msgspec.Raw(f"{value}e0") if is_integer_literal and not -(2**63) <= value < 2**64 else value
-
-
-def _contains(value: Any, kinds: tuple[type, ...], test: Callable[[Any], bool]) -> bool:
-    """Whether builtins have, at any depth, a value of one of these types that passes a test."""
-    stack = [value]
-    while stack:
-        member = stack.pop()
-        kind = member.__class__
-        if kind is dict:
-            stack += member.values()
-        elif kind is list or kind is tuple:
-            stack += member
-        elif kind in kinds and test(member):
-            return True
-    return False
-
-
-def _is_not_finite(number: float | Decimal) -> bool:
-    return not (number.is_finite() if isinstance(number, Decimal) else math.isfinite(number))

@@ -19,7 +19,7 @@ from themis.calls import call_operation, timeout_of
 from themis.core import Core
 from themis.errors import CollectionNotFound, NamespaceNotFound
 from themis.flow import Flow
-from themis.names import InvalidName, key_of, looks_like_uuid
+from themis.names import InvalidName, Key, key_of, looks_like_uuid
 from themis.primary_keys import find_schema, row_key
 from themis.urn import InvalidUrn, Urn, UrnPrefix, check_texts, parse_prefix
 
@@ -77,6 +77,22 @@ class CollectionKeys:
         """The collection's name."""
         return self._prefix.collection
 
+    @property
+    def prefix(self) -> str:
+        """What precedes the UUID in its URNs."""
+        return self._text
+
+    def parse(self, key: Any) -> Key:
+        """Like `address`, for a caller that needs no `Urn`, which is costly to create."""
+        if isinstance(key, str) and (":" not in key or not is_urn(key)):
+            return self._parse_text(key)
+        urn, name = self._read(key)
+        return Key(urn.uuid, name)
+
+    def locate(self, key: Key) -> Address:
+        """The address of a parsed key."""
+        return Address(Urn.parse(self._text + key.uuid), key.name)
+
     def address(self, key: Any) -> Address:
         """Resolve a key. Raises InvalidUrn, or InvalidName for a name. None is rejected, not read as "None"."""
         if not isinstance(key, str):
@@ -87,7 +103,7 @@ class CollectionKeys:
                 return Address(Urn.parse(self._text + key))
             except InvalidUrn:
                 return self._read(key)
-        return self._read(key) if is_urn(key) else self._read_text(key)
+        return self._read(key) if is_urn(key) else self.locate(self._parse_text(key))
 
     def reference(self, key: Any) -> Address | PrimaryKeyValue:
         """Resolve a key as far as that is possible without a request. Raises InvalidUrn."""
@@ -118,7 +134,7 @@ class CollectionKeys:
 
     def _read(self, key: Any) -> Address:
         if isinstance(key, Address):
-            # Already resolved by `put_many`, possibly before its handle knew the model.
+            # Already resolved, possibly before its handle knew the model.
             return (
                 key if key.urn.model == self._prefix.model else Address(Urn.parse(self._text + key.urn.uuid), key.name)
             )
@@ -133,18 +149,17 @@ class CollectionKeys:
             key = str(int(key))
         if not isinstance(key, str):
             raise InvalidName(f"a key must be a string, an integer, a UUID or a URN, not {type(key).__name__}")
-        return self._read_text(key)
+        return self.locate(self._parse_text(key))
 
-    def _read_text(self, key: str) -> Address:
+    def _parse_text(self, key: str) -> Key:
         text = key.removeprefix(self._id_prefix)
         try:
-            uuid, name = key_of(text)
+            return key_of(text)
         except InvalidName:
             if looks_like_uuid(text):
                 # A malformed UUID: raise the error that gives the position.
                 Urn.parse(f"{self._text}{text}")
             raise
-        return Address(Urn.parse(f"{self._text}{uuid}"), name)
 
 
 @lru_cache(maxsize=1024)

@@ -2,7 +2,7 @@
 
 A handle feeds documents to `add`, sends the batches that `add` and `flush` return, a few at a time, and reports each
 outcome to `record`. Only those few batches are in memory. They are sent one at a time until a response shows that no
-constraint makes their order matter.
+constraint makes their order matter. Each document is encoded when it is read, so a generator may reuse one object.
 
 Documents without a key get a UUID. If the collection's primary key rejects that, its schema is fetched, keys are
 derived locally from then on, and the rejected documents are resent. Outcomes are recorded in input order, so the later
@@ -14,16 +14,17 @@ several documents from one read are copies, and a single one is refused.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping
-from typing import Any, Final, TypeAlias
-from uuid import UUID, uuid4
+import os
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from typing import Any, Final, Never, TypeAlias
+from uuid import UUID
 
 import msgspec
 
 from themis._generated.models import CollectionSchema
+from themis.batch_items import Item, put_item
 from themis.batch_result import BatchFailure, BatchResult, PutManyResult
-from themis.documents import split_address, strip_system_attributes
-from themis.entities import WriteResult
+from themis.documents import split_key, strip_system_attributes
 from themis.errors import (
     ConfigurationError,
     EncodingError,
@@ -36,7 +37,8 @@ from themis.fetched_keys import AMBIGUOUS_WRITE, fetched_key
 from themis.formats import ValueFormats
 from themis.frame_documents import Frame
 from themis.json_codec import Document, encode_document
-from themis.keys import Address, CollectionKeys, EntityKey
+from themis.keys import CollectionKeys, EntityKey
+from themis.names import Key
 from themis.primary_keys import primary_key_of
 from themis.urn import InvalidUrn
 
@@ -47,7 +49,7 @@ Documents: TypeAlias = (
 )
 """Documents, {key: document}, or (key, document) pairs; any iterable, also one without an end. Or a data frame."""
 
-Outcome: TypeAlias = BatchResult[WriteResult] | ThemisError
+Outcome: TypeAlias = BatchResult[Never] | ThemisError
 """The result of a batch, or the error that failed it as a whole."""
 
 KEYS_MAX: Final = 100_000
@@ -57,42 +59,54 @@ FAILURES_MAX: Final = 10_000
 _ITEMS: Final = 1_000
 _BYTES: Final = 2 * 1024 * 1024
 
+_RANDOM_UUIDS: Final = 128
+_VERSION_4: Final = bytes(byte & 0x0F | 0x40 for byte in range(256))
+_VARIANT: Final = bytes(byte & 0x3F | 0x80 for byte in range(256))
+
+
+class _Entry(msgspec.Struct, frozen=True, gc=False):
+    """An encoded document with its 0-based input position. It has no URN yet, since the model may be unknown."""
+
+    position: int
+    uuid: str
+    name: str
+    document: bytes
+    is_generated: bool = False
+    fetched: object | None = None
+
+    @property
+    def given_key(self) -> str:
+        return "" if self.is_generated else self.name or self.uuid
+
 
 class Batch:
     """Documents that are sent in one call.
 
     Attributes:
-        items: The addresses and documents.
-        fetched: The fetched keys, by index.
-        keys: The key of each; empty if it was generated.
-        indexes: The 0-based input position of each.
+        entries: The documents.
         keyed_uuids: The UUIDs of the documents with explicit keys, which may recur in other batches.
         is_repeat: Whether this is the second, and last, attempt.
     """
 
-    __slots__ = ("fetched", "indexes", "is_repeat", "items", "keyed_uuids", "keys", "size")
+    __slots__ = ("entries", "is_repeat", "keyed_uuids")
 
-    def __init__(self, *, is_repeat: bool = False) -> None:
+    def __init__(self, entries: list[_Entry], *, is_repeat: bool = False) -> None:
+        self.entries = entries
         self.is_repeat = is_repeat
-        self.items: list[tuple[Any, msgspec.Raw]] = []
-        self.keys: list[str] = []
-        self.indexes: list[int] = []
-        self.keyed_uuids: set[str] = set()
-        self.fetched: dict[int, object] = {}
-        self.size = 0
+        self.keyed_uuids = {entry.uuid for entry in entries if not entry.is_generated}
 
-    def entries(self) -> list[tuple[Any, Document, int | None]]:
-        """The items as `batch_put` takes them."""
-        return [(where, document, 0 if at in self.fetched else None) for at, (where, document) in enumerate(self.items)]
-
-    def add(self, where: Address, document: msgspec.Raw, given_key: str, position: int) -> None:
-        """Take a document."""
-        self.items.append((where, document))
-        self.keys.append(given_key)
-        self.indexes.append(position)
-        self.size += len(document)
-        if given_key:
-            self.keyed_uuids.add(where.urn.uuid)
+    def items(self, keys: CollectionKeys) -> list[Item]:
+        """The request items that write the documents into a collection."""
+        prefix = keys.prefix
+        return [
+            Item(
+                index,
+                prefix,
+                entry.uuid,
+                put_item(prefix + entry.uuid, entry.name, entry.document, None if entry.fetched is None else 0),
+            )
+            for index, entry in enumerate(self.entries)
+        ]
 
     def may_overtake(self, others: Iterable[Batch]) -> bool:
         """Whether any of these in-flight batches shares a key with this one, whose write must come later."""
@@ -124,9 +138,12 @@ class BulkLoader:
         self._copied: set[int] = set()
         self.schema: CollectionSchema | None = None
         self._max_failures = max_failures
-        self._batch = Batch()
+        self._pending: list[_Entry] = []
+        self._pending_bytes = 0
+        self._uuids = _random_uuids()
         self.is_ordered = True
-        self._first_unkeyed: int | None = None
+        self._first_unkeyed: list[_Entry] | None = None
+        """The entries of the batch that took the first document without a key."""
         self._consumed = 0
         self._written = 0
         self._names: dict[int, str] = {}
@@ -143,77 +160,83 @@ class BulkLoader:
         """Take a document, or a key and a document; returns a batch when one is full."""
         position = self._consumed
         self._consumed += 1
-        given_key = ""
+        key = None
         try:
-            where, document = self._read(item)
-            fetched = None if where is None else fetched_key(item)
+            if isinstance(item, tuple):
+                key, document = self._split_pair(item)
+            else:
+                key, document = split_key(item, self._keys(), self._formats)
+            fetched = None if key is None else fetched_key(item)
             if fetched is not None and id(fetched) in self._fetched:
                 self._copied.add(id(fetched))
-                where = fetched = None
-            if where is not None:
-                given_key = where.key
-            encoded = msgspec.Raw(encode_document(document, formats=self._formats))
-            if where is None and (where := self._derive_address(encoded)) is not None:
-                given_key = where.key
+                key = fetched = None
+            encoded = encode_document(document, formats=self._formats)
         except (InvalidUrn, EncodingError, ConfigurationError) as error:
-            self._fail(position, given_key, error)
+            self._fail(position, "" if key is None else key.name or key.uuid, error)
             return None
-        if where is None and self._first_unkeyed is None:
-            self._first_unkeyed = position
-        # A primary key may reject the first generated UUIDs, and this document must not overtake theirs.
-        full = self.flush() if where is not None and self._holds_first_unkeyed() else None
-        batch = self._batch
         if fetched is not None:
-            self._fetched[id(fetched)] = batch.fetched[len(batch.items)] = fetched
-        # Generate the UUID here, so that a retry writes nothing twice.
-        batch.add(where or self._keys().address(str(uuid4())), encoded, given_key, position)
-        return full or (self.flush() if len(batch.items) >= _ITEMS or batch.size >= _BYTES else None)
+            self._fetched[id(fetched)] = fetched
+        if key is None:
+            entry = self._under_primary_key(position, encoded) or self._under_new_uuid(position, encoded)
+        else:
+            entry = _Entry(position, key.uuid, key.name, encoded, fetched=fetched)
+        return self._append(entry)
 
-    def _holds_first_unkeyed(self) -> bool:
-        indexes = self._batch.indexes
-        return self._first_unkeyed is not None and bool(indexes) and indexes[0] <= self._first_unkeyed
+    def _append(self, entry: _Entry) -> Batch | None:
+        full = None
+        if entry.is_generated:
+            if self._first_unkeyed is None:
+                self._first_unkeyed = self._pending
+        elif self._pending is self._first_unkeyed:
+            # A primary key may reject the first generated UUIDs, and this document must not overtake theirs.
+            full = self.flush()
+        self._pending.append(entry)
+        self._pending_bytes += len(entry.document)
+        return full or (self.flush() if len(self._pending) >= _ITEMS or self._pending_bytes >= _BYTES else None)
 
     def must_wait(self, batch: Batch, in_flight: Collection[Batch]) -> bool:
         """Whether a batch has to wait for one in flight. Derives its keys if the schema has arrived meanwhile."""
         if self.schema is not None:
-            for index, (_, document) in enumerate(batch.items):
-                if not batch.keys[index] and (own := self._derive_address(document)) is not None:
-                    batch.items[index], batch.keys[index] = (own, document), own.key
-                    batch.keyed_uuids.add(own.urn.uuid)
+            for index, entry in enumerate(batch.entries):
+                if entry.is_generated and (own := self._under_primary_key(entry.position, entry.document)):
+                    batch.entries[index] = own
+                    batch.keyed_uuids.add(own.uuid)
         return bool(in_flight) and (self.is_ordered or batch.may_overtake(in_flight))
 
-    def _read(self, item: Any) -> tuple[Address | None, Document]:
-        """Return an item's address (None if it has no key) and its document."""
-        pair: Any = item
-        if not isinstance(item, tuple):
-            return split_address(pair, self._keys(), self._formats)
+    def _split_pair(self, pair: Any) -> tuple[Key, Document]:
         if len(pair) != 2:
             raise ConfigurationError("each item must be a document or a (key, document) tuple")
-        keys = self._keys(pair[0])
-        where = keys.address(pair[0])
-        return where, strip_system_attributes(pair[1], where, keys, self._formats)
+        key, document = pair
+        keys = self._keys(key)
+        return keys.parse(key), strip_system_attributes(document, key, keys, self._formats)
 
-    def _derive_address(self, document: msgspec.Raw) -> Address | None:
-        key = None if self.schema is None or not self.schema.primary_key else primary_key_of(document, self.schema)
+    def _under_new_uuid(self, position: int, document: bytes) -> _Entry:
+        # The client generates the UUID, so that a retry writes nothing twice.
+        return _Entry(position, next(self._uuids), "", document, is_generated=True)
+
+    def _under_primary_key(self, position: int, document: bytes) -> _Entry | None:
+        if self.schema is None or not self.schema.primary_key:
+            return None
+        key = primary_key_of(msgspec.Raw(document), self.schema)
         try:
-            return None if key is None else self._keys().address(key)
+            return None if key is None else _Entry(position, *self._keys().parse(key), document)
         except InvalidUrn:
             # Send it under a UUID; the server's rejection names the offending column.
             return None
 
     def flush(self) -> Batch | None:
         """Return the pending batch and start a new one; None if it is empty."""
-        batch, self._batch = self._batch, Batch()
-        return batch if batch.items else None
+        entries, self._pending, self._pending_bytes = self._pending, [], 0
+        return Batch(entries) if entries else None
 
     def needs_schema(self, batch: Batch, outcome: Outcome) -> bool:
         """Whether `schema` must be set before recording this batch: a primary key may determine a rejected key."""
         if self.schema is not None or self.cause is not None or isinstance(outcome, ThemisError):
             return False
-        return any(failure.index in batch.fetched for failure in outcome.failed) or any(
+        return any(batch.entries[failure.index].fetched is not None for failure in outcome.failed) or any(
             violation.rule == "primary_key"
             for failure in outcome.failed
-            if isinstance(failure.error, SchemaViolation) and not batch.keys[failure.index]
+            if isinstance(failure.error, SchemaViolation) and batch.entries[failure.index].is_generated
             for violation in failure.error.violations
         )
 
@@ -224,33 +247,37 @@ class BulkLoader:
         """
         if isinstance(outcome, ThemisError):
             self.cause = self.cause or outcome
-            for position, given_key in zip(batch.indexes, batch.keys, strict=True):
-                self._fail(position, given_key, outcome)
+            for entry in batch.entries:
+                self._fail(entry.position, entry.given_key, outcome)
             return None
         self.is_ordered = outcome.ordered
         errors = {failure.index: failure.error for failure in outcome.failed}
-        retry = Batch(is_repeat=True)
-        for index, (where, document) in enumerate(batch.items):
-            position, given_key, error = batch.indexes[index], batch.keys[index], errors.get(index)
-            is_tentative = not given_key or index in batch.fetched
-            if error is not None and is_tentative and (own := self._derive_address(document)) is not None:
-                self._repeated.add(own.urn.uuid)
-                retry.add(own, document, own.key, position)
-            elif index in batch.fetched and isinstance(error, PreconditionFailed):
-                if id(batch.fetched[index]) in self._copied:
-                    retry.add(self._keys().address(str(uuid4())), document, "", position)
-                else:
-                    self._fail(position, given_key, ConfigurationError(AMBIGUOUS_WRITE))
-            elif error is not None:
-                self._fail(position, given_key, error)
-            elif not batch.is_repeat and where.urn.uuid in self._repeated:
+        retries: list[_Entry] = []
+        for index, entry in enumerate(batch.entries):
+            if index in errors:
+                if (retry := self._retry_or_fail(entry, errors[index])) is not None:
+                    retries.append(retry)
+            elif entry.uuid in self._repeated and not batch.is_repeat:
                 # An earlier document with its key may have been written after it.
-                retry.add(where, document, given_key, position)
+                retries.append(msgspec.structs.replace(entry, fetched=None))
             else:
                 self._written += 1
-                if position < KEYS_MAX:
-                    self._names[position] = where.key
-        return retry if retry.items else None
+                if entry.position < KEYS_MAX:
+                    self._names[entry.position] = entry.name or entry.uuid
+        return Batch(retries, is_repeat=True) if retries else None
+
+    def _retry_or_fail(self, entry: _Entry, error: ThemisError) -> _Entry | None:
+        """Return a rejected document under another key, or record its failure."""
+        is_tentative = entry.is_generated or entry.fetched is not None
+        if is_tentative and (own := self._under_primary_key(entry.position, entry.document)):
+            self._repeated.add(own.uuid)
+            return own
+        if entry.fetched is not None and isinstance(error, PreconditionFailed):
+            if id(entry.fetched) in self._copied:
+                return self._under_new_uuid(entry.position, entry.document)
+            error = ConfigurationError(AMBIGUOUS_WRITE)
+        self._fail(entry.position, entry.given_key, error)
+        return None
 
     def result(self) -> PutManyResult:
         """What was written; raises PutManyError if anything was not."""
@@ -278,3 +305,13 @@ class BulkLoader:
             return str(self._keys().address(key).urn)
         except InvalidUrn:
             return key
+
+
+def _random_uuids() -> Iterator[str]:
+    """Yield version 4 UUIDs (RFC 9562). `uuid4` would make a system call for each, which releases the GIL."""
+    while True:
+        raw = bytearray(os.urandom(16 * _RANDOM_UUIDS))
+        raw[6::16] = raw[6::16].translate(_VERSION_4)
+        raw[8::16] = raw[8::16].translate(_VARIANT)
+        for digits in raw.hex(" ", 16).split():
+            yield f"{digits[:8]}-{digits[8:12]}-{digits[12:16]}-{digits[16:20]}-{digits[20:]}"

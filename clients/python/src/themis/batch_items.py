@@ -1,0 +1,179 @@
+"""The items of a batch: encodes them, tracks their outcomes, and assembles the result in input order."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any, Final, Never, TypeAlias
+
+import msgspec
+
+from themis._generated.models import BatchItem
+from themis.batch_result import BatchFailure, BatchGetResult, BatchResult
+from themis.core import Reply
+from themis.entities import VERSION_MAX, Entity, WriteResult, parse_etag
+from themis.errors import ConfigurationError, EncodingError, ThemisError, api_error
+from themis.keys import Address
+from themis.urn import InvalidUrn, Urn
+
+__all__: list[str] = []
+
+# As in get(), a missing collection or namespace means a missing entity.
+_ABSENT_CODES: Final = frozenset({"entity_not_found", "collection_not_found", "namespace_not_found"})
+
+Outcome: TypeAlias = BatchItem | BatchFailure
+ItemEncoder: TypeAlias = Callable[[int, str, Address], bytes]
+"""Encodes one request item from its index, its URN and its address."""
+
+
+class Item(msgspec.Struct, frozen=True, gc=False):
+    """One item of a batch: its input index, the two parts of its URN, and its JSON."""
+
+    index: int
+    prefix: str
+    uuid: str
+    encoded: bytes
+
+    @property
+    def urn(self) -> str:
+        """Its URN."""
+        return self.prefix + self.uuid
+
+
+class OutcomeTracker:
+    """The latest outcome of each item, and the response that reported it."""
+
+    __slots__ = ("errors", "has_response", "keys", "outcomes", "replies", "unordered")
+
+    def __init__(self, keys: Sequence[Any]) -> None:
+        self.keys = keys
+        self.outcomes: list[Outcome | None] = [None] * len(keys)
+        self.replies: list[Reply | None] = [None] * len(keys)
+        self.errors: list[ThemisError] = []
+        """Of whole requests."""
+        self.has_response = False
+        self.unordered: set[str] = set()
+        """The collections that, by the latest response, can be written in any order."""
+
+    def code(self, item: Item) -> str:
+        """The error code of an item; empty if the server has reported none."""
+        return code_of(self.outcomes[item.index])
+
+    def retry_after_s(self, items: list[Item]) -> float | None:
+        """The longest retry delay that the server has requested for these items."""
+        delays = [
+            outcome.error.retry_after_s
+            for outcome in (self.outcomes[item.index] for item in items)
+            if isinstance(outcome, BatchItem) and outcome.error is not None and outcome.error.retry_after_s is not None
+        ]
+        return float(max(delays)) if delays else None
+
+    def read_result(self, addresses: Sequence[Address | None]) -> BatchGetResult:
+        """The result of a read, given the address of each item that was sent."""
+        slots: list[Entity | Urn | BatchFailure] = []
+        missing_keys: list[str] = []
+        for index, (where, outcome) in enumerate(zip(addresses, self.outcomes, strict=True)):
+            if where is None:
+                slots.append(self._keyed_failure(index, None))
+            elif isinstance(outcome, BatchItem) and outcome.version is not None and outcome.doc is not None:
+                slots.append(Entity(where.urn, outcome.version, outcome.doc, name=outcome.name))
+            elif code_of(outcome) in _ABSENT_CODES:
+                slots.append(where.urn)
+                missing_keys.append(where.key)
+            else:
+                slots.append(self._keyed_failure(index, where.urn))
+        return BatchGetResult(slots, missing_keys)
+
+    def write_result(self, addresses: Sequence[Address | None], *, may_be_missing: bool) -> BatchResult[WriteResult]:
+        """The result of a write, given the address of each item that was sent."""
+        result: BatchResult[WriteResult] = BatchResult([], [], [], len(addresses), ordered=not self.unordered)
+        for index, (where, version) in enumerate(zip(addresses, self._written_versions(), strict=True)):
+            if where is None:
+                result.failed.append(self._keyed_failure(index, None))
+            elif version is not None:
+                result.ok.append(WriteResult(where.urn, version, name=where.name or None))
+            elif may_be_missing and code_of(self.outcomes[index]) in _ABSENT_CODES:
+                result.missing.append(where.urn)
+                result.missing_keys.append(where.key)
+            else:
+                result.failed.append(self._keyed_failure(index, where.urn))
+        return result
+
+    def failures(self, items: list[Item]) -> BatchResult[Never]:
+        """The result of a write, without the items that succeeded."""
+        versions = self._written_versions()
+        failed = [self._keyed_failure(item.index, item.urn) for item in items if versions[item.index] is None]
+        return BatchResult([], [], failed, len(items), ordered=not self.unordered)
+
+    def _written_versions(self) -> list[int | None]:
+        return [
+            outcome.version if isinstance(outcome, BatchItem) and outcome.error is None else None
+            for outcome in self.outcomes
+        ]
+
+    def _keyed_failure(self, index: int, urn: Urn | str | None) -> BatchFailure:
+        return msgspec.structs.replace(self._failure(index, urn), key=str(self.keys[index]))
+
+    def _failure(self, index: int, urn: Urn | str | None) -> BatchFailure:
+        outcome, reply = self.outcomes[index], self.replies[index]
+        if isinstance(outcome, BatchFailure):
+            return outcome
+        # Any other outcome comes from a sent item, which has a URN.
+        name = str(urn)
+        attempts, request_id = (reply.attempts, reply.request_id) if reply is not None else (0, "-")
+        if outcome is None or outcome.error is None:
+            problem: dict[str, Any] = {
+                "title": "Malformed item",
+                "detail": "the item has neither a result nor an error",
+            }
+            return BatchFailure(index, name, api_error(200, problem, attempts=attempts, request_id=request_id))
+        problem = msgspec.to_builtins(outcome.error)
+        error = api_error(outcome.error.status, problem, attempts=attempts, request_id=request_id)
+        return BatchFailure(index, name, error)
+
+
+def encode_items(
+    resolve: Callable[[Any], Address], encode: ItemEncoder, tracker: OutcomeTracker
+) -> tuple[list[Item], list[Address | None]]:
+    """Return the valid items, and the address of each key. An invalid item gets a failure and no address."""
+    items: list[Item] = []
+    addresses: list[Address | None] = [None] * len(tracker.keys)
+    for index, key in enumerate(tracker.keys):
+        urn = ""
+        try:
+            where = resolve(key)
+            urn, uuid = str(where.urn), where.urn.uuid
+            items.append(Item(index, urn.removesuffix(uuid), uuid, encode(index, urn, where)))
+            addresses[index] = where
+        except (InvalidUrn, EncodingError, ConfigurationError) as error:
+            tracker.outcomes[index] = BatchFailure(index, urn or str(key), error)
+    return items, addresses
+
+
+def put_item(urn: str, name: str, document: bytes, if_match: int | str | None) -> bytes:
+    """The JSON of a put. Raises ConfigurationError."""
+    named = b',"name":' + msgspec.json.encode(name) if name else b""
+    return b"".join((b'{"urn":"', urn.encode(), b'","doc":', document, named, _condition(if_match), b"}"))
+
+
+def delete_item(urn: str, if_match: int | str | None) -> bytes:
+    """The JSON of a delete. Raises ConfigurationError."""
+    return b'{"urn":"%b"%b}' % (urn.encode(), _condition(if_match))
+
+
+def are_distinct(items: list[Item]) -> bool:
+    """Whether no URN occurs twice. The UUIDs alone usually decide."""
+    return len({item.uuid for item in items}) == len(items) or len({item.urn for item in items}) == len(items)
+
+
+def code_of(outcome: Outcome | None) -> str:
+    """The error code that the server has reported; empty if none."""
+    return outcome.error.code if isinstance(outcome, BatchItem) and outcome.error is not None else ""
+
+
+def _condition(if_match: int | str | None) -> bytes:
+    if if_match is None:
+        return b""
+    version = parse_etag(f'"{if_match}"') if isinstance(if_match, str) else if_match
+    if version is None or not 0 <= version <= VERSION_MAX:
+        raise ConfigurationError(f"if_match must be a version, or 0 for 'must not exist', not {if_match!r}")
+    return b',"if_match":%d' % version
