@@ -40,16 +40,14 @@ import {
 } from "./errors.js";
 import { STRONG } from "./consistency.js";
 import type { DecimalDecoding } from "./exact_json_reader.js";
-import { encodeDocument, utf8Length } from "./json.js";
+import { encodeDocument } from "./json.js";
 import type { BatchPutOptions, ReadOptions, WriteOptions } from "./options.js";
-import { keyHalves } from "./placement.js";
-import { withKey, withoutOwnKey } from "./system_attributes.js";
+import { keyText, withKey, withoutOwnKey } from "./system_attributes.js";
 import type { Urn } from "./urn.js";
 import { invalidArgument } from "./validation.js";
 
 const TOPOLOGY_TIMEOUT_MS = 5000;
 const MOVED_CODES: ReadonlySet<string> = new Set(["wrong_shard", "no_leader", "node_unreachable", "stale_epoch"]);
-const UUID_CHARS = 36;
 const OUTCOME_UNKNOWN_CODE = "outcome_unknown";
 const RESPONSE_LIMIT_CODE = "batch_response_limit";
 
@@ -66,6 +64,9 @@ export type DeleteItem<N = string> = N | readonly [name: N, ifMatch: Version | u
 /** Returns the resolver for the keys of a batch. */
 export type ResolverFactory = (names: readonly DocumentKey[]) => KeyResolver | Promise<KeyResolver>;
 
+/** The settings of a write that do not depend on its items. */
+type WriteJob = Omit<BatchJob, "independent">;
+
 /** One input item. */
 interface Entry {
   readonly name: DocumentKey;
@@ -73,8 +74,16 @@ interface Entry {
   readonly ifMatch?: Version | undefined;
 }
 
+/** An item whose key has been resolved and whose document has been encoded. */
+export interface EncodedPut {
+  readonly address: Address;
+  readonly json: string;
+  readonly ifMatch: Version | undefined;
+}
+
 /** The latest outcome of each item, and the response that reported it. */
 class BatchState {
+  readonly keys: readonly DocumentKey[];
   readonly outcomes: (ItemOutcome | undefined)[];
   /** The errors of whole requests. */
   readonly errors: ThemisError[] = [];
@@ -83,9 +92,10 @@ class BatchState {
   unordered = new Set<string>();
   readonly #replies: (CallReply | undefined)[];
 
-  constructor(requested: number) {
-    this.outcomes = new Array<undefined>(requested);
-    this.#replies = new Array<undefined>(requested);
+  constructor(keys: readonly DocumentKey[]) {
+    this.keys = keys;
+    this.outcomes = new Array<undefined>(keys.length);
+    this.#replies = new Array<undefined>(keys.length);
   }
 
   record(index: number, outcome: ItemOutcome, reply: CallReply | undefined): void {
@@ -104,9 +114,9 @@ class BatchState {
   }
 
   /** Builds the failure of an item. */
-  failure(index: number, name: DocumentKey, urn = String(name)): BatchFailure {
+  failure(index: number, urn = String(this.keys[index])): BatchFailure {
     const outcome = this.outcomes[index];
-    const key = String(name);
+    const key = String(this.keys[index]);
     if (outcome instanceof BatchFailure) {
       return new BatchFailure(index, outcome.urn, outcome.error, key);
     }
@@ -135,7 +145,8 @@ export async function batchGet(
   const { timeoutMs, signal } = limitsOf(core, options);
   const read = core.options.read.withOverrides(options);
   const deadline = core.runtime.clock() + timeoutMs;
-  const locate = await resolverFor(entries.map(({ name }) => name));
+  const state = new BatchState(entries.map(({ name }) => name));
+  const locate = await resolverFor(state.keys);
   const job: BatchJob = {
     operation,
     opening: '{"urns":[',
@@ -152,8 +163,7 @@ export async function batchGet(
     // An item sent again would be read from another snapshot.
     independent: !read.isSnapshot,
   };
-  const state = new BatchState(entries.length);
-  const items = encodeItems(locate, entries, ({ urn }) => `"${String(urn)}"`, state);
+  const items = encodeItems(locate, entries, ({ urn }) => `"${urn.toString()}"`, state);
   const sent = byIndex(items, entries.length);
   await run(core, job, items, state);
   const absent = items.filter((item) => isNotFoundCode(state.code(item)));
@@ -175,7 +185,7 @@ export async function batchGet(
       }
       // As in get(), a missing collection or namespace counts as a missing entity.
       const isAbsent = urn !== undefined && isNotFoundCode(codeOf(outcome));
-      return isAbsent ? urn : state.failure(index, (entries[index] as Entry).name, urn?.toString());
+      return isAbsent ? urn : state.failure(index, urn?.toString());
     }),
     absent.map(({ name, urn }) => name ?? urn.uuid),
   );
@@ -188,12 +198,30 @@ export async function batchPut(
   items: PutItems<DocumentKey>,
   options: BatchPutOptions,
 ): Promise<BatchResult<WriteResult>> {
-  const encode = ({ urn, name }: Address, { document, ifMatch }: Entry): string => {
-    const nameField = name === null ? "" : `,"name":${JSON.stringify(name)}`;
-    const doc = encodeDocument(withoutOwnKey(document, { urn, name }), core.options.formats);
-    return `{"urn":"${String(urn)}"${nameField},"doc":${doc}${condition(ifMatch)}}`;
-  };
-  return write(core, OPERATIONS.batchPut, resolverFor, putEntries(items), options, encode);
+  return write(core, OPERATIONS.batchPut, resolverFor, putEntries(items), options, (address, { document, ifMatch }) =>
+    putItem({ address, json: encodeDocument(withoutOwnKey(document, address), core.options.formats), ifMatch }),
+  );
+}
+
+/** Writes a batch that is already encoded. */
+export async function putEncoded(
+  core: ClientCore,
+  puts: readonly EncodedPut[],
+  options: BatchPutOptions,
+): Promise<BatchResult<WriteResult>> {
+  const job = writeJob(core, OPERATIONS.batchPut, options);
+  const items = puts.map((put, index) => ({
+    index,
+    urn: put.address.urn,
+    name: put.address.name,
+    encoded: putItem(put),
+  }));
+  return runWrites(core, job, items, new BatchState(items.map(keyText)));
+}
+
+function putItem({ address: { urn, name }, json, ifMatch }: EncodedPut): string {
+  const nameField = name === null ? "" : `,"name":${JSON.stringify(name)}`;
+  return `{"urn":"${urn.toString()}"${nameField},"doc":${json}${condition(ifMatch)}}`;
 }
 
 /** Deletes a batch. */
@@ -209,7 +237,7 @@ export async function batchDelete(
     return { name, ifMatch };
   });
   return write(core, OPERATIONS.batchDelete, resolverFor, entries, options, ({ urn }, { ifMatch }) => {
-    return `{"urn":"${String(urn)}"${condition(ifMatch)}}`;
+    return `{"urn":"${urn.toString()}"${condition(ifMatch)}}`;
   });
 }
 
@@ -221,13 +249,17 @@ async function write(
   options: BatchPutOptions,
   encode: (address: Address, entry: Entry) => string,
 ): Promise<BatchResult<WriteResult>> {
+  const job = writeJob(core, operation, options);
+  const state = new BatchState(entries.map(({ name }) => name));
+  const locate = await resolverFor(state.keys);
+  return runWrites(core, job, encodeItems(locate, entries, encode, state), state);
+}
+
+function writeJob(core: ClientCore, operation: Operation, options: BatchPutOptions): WriteJob {
   const { timeoutMs, signal } = limitsOf(core, options);
   const deadline = core.runtime.clock() + timeoutMs;
   const key = keyHeader(core, options.idempotencyKey);
-  const state = new BatchState(entries.length);
-  const locate = await resolverFor(entries.map(({ name }) => name));
-  const items = encodeItems(locate, entries, encode, state);
-  const job: BatchJob = {
+  return {
     operation,
     opening: '{"items":[',
     target: operation.path,
@@ -236,13 +268,20 @@ async function write(
     headers: { ...key, "Content-Type": "application/json" },
     repeatable: "Idempotency-Key" in key,
     read: STRONG,
-    // An item sent again could overtake another one with the same URN.
-    independent: new Set(items.map((item) => item.text)).size === items.length,
     hasCallersKey: typeof options.idempotencyKey === "string",
     ordered: options.ordered !== false,
   };
-  const sent = byIndex(items, entries.length);
-  await run(core, job, items, state);
+}
+
+async function runWrites(
+  core: ClientCore,
+  job: WriteJob,
+  items: readonly EncodedItem[],
+  state: BatchState,
+): Promise<BatchResult<WriteResult>> {
+  const sent = byIndex(items, state.keys.length);
+  // An item sent again could overtake another one with the same URN.
+  await run(core, { ...job, independent: areDistinct(items) }, items, state);
   const ok: WriteResult[] = [];
   const missing: Urn[] = [];
   const missingKeys: string[] = [];
@@ -252,15 +291,20 @@ async function write(
     const urn = sent[index]?.urn;
     const name = sent[index]?.name ?? null;
     if (urn !== undefined && found?.version !== undefined && found.error === undefined) {
-      ok.push({ urn, version: found.version, created: null, replayed: false, ...(name !== null && { name }) });
-    } else if (urn !== undefined && operation === OPERATIONS.batchDelete && isNotFoundCode(codeOf(outcome))) {
+      const { version } = found;
+      ok.push(
+        name === null
+          ? { urn, version, created: null, replayed: false }
+          : { urn, version, created: null, replayed: false, name },
+      );
+    } else if (urn !== undefined && job.operation === OPERATIONS.batchDelete && isNotFoundCode(codeOf(outcome))) {
       missing.push(urn);
       missingKeys.push(name ?? urn.uuid);
     } else {
-      failed.push(state.failure(index, (entries[index] as Entry).name, urn?.toString()));
+      failed.push(state.failure(index, urn?.toString()));
     }
   }
-  return new BatchResult(ok, missing, failed, entries.length, missingKeys, state.unordered.size === 0);
+  return new BatchResult(ok, missing, failed, state.keys.length, missingKeys, state.unordered.size === 0);
 }
 
 /** Resolves and encodes the items. An invalid item fails without affecting the others. */
@@ -272,20 +316,17 @@ function encodeItems(
 ): EncodedItem[] {
   const items: EncodedItem[] = [];
   for (const [index, entry] of entries.entries()) {
-    let text = String(entry.name);
+    let address: Address | undefined;
     try {
-      const address = locate(entry.name);
-      const { urn, name } = address;
-      text = urn.toString();
-      const encoded = encode(address, entry);
-      items.push({ index, urn, name, text, hash: keyHalves(urn.uuid), encoded, bytes: utf8Length(encoded) });
+      address = locate(entry.name);
+      items.push({ index, urn: address.urn, name: address.name, encoded: encode(address, entry) });
     } catch (error) {
       const isItemError =
         error instanceof InvalidUrnError || error instanceof EncodingError || error instanceof ConfigurationError;
       if (!isItemError) {
         throw error;
       }
-      state.record(index, new BatchFailure(index, text, error), undefined);
+      state.record(index, new BatchFailure(index, String(address?.urn ?? entry.name), error), undefined);
     }
   }
   return items;
@@ -308,7 +349,7 @@ async function run(core: ClientCore, job: BatchJob, items: readonly EncodedItem[
     await runRounds(core, job, requests.splice(0, isConcurrent ? requests.length : 1), state);
     isConcurrent =
       job.independent &&
-      requests.every((request) => request.items.every((item) => state.unordered.has(collectionOf(item))));
+      requests.every((request) => collectionsOf(request.items).every((name) => state.unordered.has(name)));
   }
   const [first] = state.errors;
   if (!state.hasResponse && first !== undefined) {
@@ -398,7 +439,7 @@ function recordOutcomes(job: BatchJob, sent: RequestOutcome, state: BatchState):
   const retryable: EncodedItem[] = [];
   const isUnordered = sent.ordered === false && !job.operation.idempotent;
   const mayRetryUnknown = job.operation.idempotent || keepsKey(job, sent);
-  state.unordered = new Set();
+  const succeeded: EncodedItem[] = [];
   for (const [index, item] of request.items.entries()) {
     const outcome = outcomes[index] as ItemOutcome;
     if (request.isResent === true && !isTransient(state.outcomes[item.index])) {
@@ -408,13 +449,14 @@ function recordOutcomes(job: BatchJob, sent: RequestOutcome, state: BatchState):
     if ((error === undefined && !isTransient(outcome)) || state.code(item) !== OUTCOME_UNKNOWN_CODE) {
       state.record(item.index, outcome, reply);
     }
-    if (isUnordered && outcome.error === undefined) {
-      state.unordered.add(collectionOf(item));
+    if (outcome.error === undefined) {
+      succeeded.push(item);
     }
     if (isTransient(outcome) && job.independent && (mayRetryUnknown || codeOf(outcome) !== OUTCOME_UNKNOWN_CODE)) {
       retryable.push(item);
     }
   }
+  state.unordered = new Set(isUnordered ? collectionsOf(succeeded) : []);
   if (error === undefined) {
     state.hasResponse = true;
   } else {
@@ -433,8 +475,25 @@ function isTransient(outcome: ItemOutcome | undefined): boolean {
   return itemOf(outcome)?.error?.retryable === true;
 }
 
-function collectionOf(item: EncodedItem): string {
-  return item.text.slice(0, -UUID_CHARS);
+/** The collections of the items, once for each run of neighbours. */
+function collectionsOf(items: readonly EncodedItem[]): string[] {
+  const names: string[] = [];
+  let last: Urn | undefined;
+  for (const { urn } of items) {
+    if (urn.collection !== last?.collection || urn.namespace !== last.namespace || urn.model !== last.model) {
+      names.push(`${urn.model}:${urn.namespace}:${urn.collection}`);
+    }
+    last = urn;
+  }
+  return names;
+}
+
+/** Whether no URN occurs twice. The UUIDs alone usually decide. */
+function areDistinct(items: readonly EncodedItem[]): boolean {
+  return (
+    new Set(items.map(({ urn }) => urn.uuid)).size === items.length ||
+    new Set(items.map(({ urn }) => urn.toString())).size === items.length
+  );
 }
 
 function itemOf(outcome: ItemOutcome | undefined): BatchItem | undefined {

@@ -9,14 +9,17 @@ import { type CallReply, type ClientCore, perform } from "./core.js";
 import { ThemisError, TimeoutError, TooLargeError } from "./errors.js";
 import type { ReadConsistency } from "./consistency.js";
 import type { DecimalDecoding } from "./exact_json_reader.js";
+import { utf8Length } from "./json.js";
+import { keyHalves } from "./placement.js";
 import type { Endpoint } from "./transport/message.js";
 import type { Urn } from "./urn.js";
-import { type Hash64, hashText, xxh64Halves } from "./xxh64.js";
+import { hashText, xxh64Halves } from "./xxh64.js";
 
 const BATCH_ITEMS_MAX = 10_000;
 const BATCH_BYTES_MAX = 8 * 1024 * 1024;
 // Room for the JSON around the items: `{"items":[` and `]}`.
 const ENVELOPE_BYTES = 32;
+const UTF8_BYTES_PER_UNIT_MAX = 3;
 const KEY_CHARS_MAX = 255;
 
 /** An encoded batch item with its input index. */
@@ -24,11 +27,7 @@ export interface EncodedItem {
   readonly index: number;
   readonly urn: Urn;
   readonly name: string | null;
-  readonly text: string;
-  readonly hash: Hash64;
   readonly encoded: string;
-  /** The length of `encoded` in UTF-8. */
-  readonly bytes: number;
 }
 
 /** The server's result for an item, or a client-side failure. */
@@ -106,7 +105,7 @@ export async function sendSequentially(
       if (!(error instanceof ThemisError)) {
         throw error;
       }
-      const outcomes = request.items.map((item) => new BatchFailure(item.index, item.text, error));
+      const outcomes = request.items.map((item) => new BatchFailure(item.index, item.urn.toString(), error));
       results.push({ request, outcomes, error });
     }
   }
@@ -122,13 +121,13 @@ interface Group {
 /** Groups items by node rather than by shard, since one request can cover all shards of a node. */
 function groupByNode(core: ClientCore, items: readonly EncodedItem[], isNear: boolean): Group[] {
   const { view } = core.router;
-  if (view === null) {
+  if (view === null || !core.router.isCluster) {
     return [{ node: null, items: [...items] }];
   }
   const byUrl = new Map<string, Group>();
   const byShard = new Map<string, Group>();
   for (const item of items) {
-    const shardId = view.shardOf(core.placements.get(item.urn.namespace)?.hash ?? item.hash);
+    const shardId = view.shardOf(core.placements.get(item.urn.namespace)?.hash ?? keyHalves(item.urn.uuid));
     let group = byShard.get(shardId);
     if (group === undefined) {
       const node = (isNear ? nearbyReplica(core, shardId, byUrl) : null) ?? core.router.leaderOf(shardId);
@@ -150,18 +149,23 @@ function nearbyReplica(core: ClientCore, shardId: string, inUse: ReadonlyMap<str
 }
 
 /** Splits at 10,000 items or 8 MiB. An oversized item gets its own request, so that only it is rejected. */
-function splitBySize(items: readonly EncodedItem[]): EncodedItem[][] {
+function splitBySize(items: readonly EncodedItem[]): (readonly EncodedItem[])[] {
+  const units = items.reduce((sum, { encoded }) => sum + encoded.length + 1, ENVELOPE_BYTES);
+  if (items.length <= BATCH_ITEMS_MAX && units * UTF8_BYTES_PER_UNIT_MAX <= BATCH_BYTES_MAX) {
+    return [items];
+  }
   const chunks: EncodedItem[][] = [];
   let chunk: EncodedItem[] = [];
   let bytes = BATCH_BYTES_MAX;
   for (const item of items) {
-    if (bytes + item.bytes + 1 > BATCH_BYTES_MAX || chunk.length >= BATCH_ITEMS_MAX) {
+    const itemBytes = utf8Length(item.encoded) + 1;
+    if (bytes + itemBytes > BATCH_BYTES_MAX || chunk.length >= BATCH_ITEMS_MAX) {
       chunk = [];
       chunks.push(chunk);
       bytes = ENVELOPE_BYTES;
     }
     chunk.push(item);
-    bytes += item.bytes + 1;
+    bytes += itemBytes;
   }
   return chunks;
 }
@@ -174,6 +178,9 @@ async function send(core: ClientCore, job: BatchJob, request: BatchRequest): Pro
     const summary = `${job.operation.operationId} timed out before it was sent`;
     throw new TimeoutError(summary, { attempts: 0, requestId: "-" });
   }
+  const first = chunk[0] as EncodedItem;
+  // A generated key belongs to this call alone, so positions identify a request without hashing its body.
+  const identity = job.hasCallersKey === true ? body : `${String(first.index)}+${String(chunk.length)}`;
   let reply: CallReply;
   try {
     reply = await perform(core, {
@@ -181,10 +188,10 @@ async function send(core: ClientCore, job: BatchJob, request: BatchRequest): Pro
       target: job.target,
       timeoutMs,
       signal: job.signal,
-      headers: part === null ? job.headers : withPartKey(job.headers, part, body),
+      headers: part === null ? job.headers : withPartKey(job.headers, part, identity),
       body,
-      hash: (chunk[0] as EncodedItem).hash,
-      namespace: (chunk[0] as EncodedItem).urn.namespace,
+      hash: keyHalves(first.urn.uuid),
+      namespace: first.urn.namespace,
       repeatable: job.repeatable,
       read: job.read,
       first: node ?? undefined,
@@ -211,17 +218,17 @@ async function send(core: ClientCore, job: BatchJob, request: BatchRequest): Pro
   return [{ request, outcomes: items, reply, ordered: reply.response.headers["themis-ordered"] === "true" }];
 }
 
-/** Derive the idempotency key of a partial request from the batch's key, the round and a digest of the body. */
+/** Derive the idempotency key of a partial request from the batch's key, the round and a digest of its identity. */
 function withPartKey(
   headers: Readonly<Record<string, string>>,
   part: string,
-  body: string,
+  identity: string,
 ): Readonly<Record<string, string>> {
   const key = headers["Idempotency-Key"];
   if (key === undefined) {
     return headers;
   }
-  const suffix = `.${part}.${digest(body)}`;
+  const suffix = `.${part}.${digest(identity)}`;
   const whole = key + suffix;
   return { ...headers, "Idempotency-Key": whole.length > KEY_CHARS_MAX ? digest(key) + suffix : whole };
 }

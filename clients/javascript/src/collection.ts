@@ -10,7 +10,16 @@ import {
   type KeyResolver,
   keyResolver,
 } from "./addresses.js";
-import { batchDelete, batchGet, batchPut, type DeleteItem, type PutItems, type ResolverFactory } from "./batch.js";
+import {
+  batchDelete,
+  batchGet,
+  batchPut,
+  type DeleteItem,
+  type EncodedPut,
+  putEncoded,
+  type PutItems,
+  type ResolverFactory,
+} from "./batch.js";
 import { BatchGetResult, BatchResult, type PutManyResult } from "./batch_result.js";
 import { ChangeFeed, type ChangeFeedOptions } from "./changes.js";
 import type { ThemisClient } from "./client.js";
@@ -304,7 +313,14 @@ export class CollectionHandle<
       keys: this.#keys,
       parallel: this.client.parallel,
       maxFailures,
-      write: (items, ordered) => this.batchPut(items as PutItems<string, T>, { ...limits, ordered }),
+      write: (puts, ordered) =>
+        this.#run(limits, null, () =>
+          putEncoded(
+            this.#core,
+            puts.map((put) => this.#inModel(put)),
+            { ...limits, ordered },
+          ),
+        ),
       schema: () => this.getSchema(limits),
     });
   }
@@ -482,6 +498,12 @@ export class CollectionHandle<
         this.#setModel(known);
       }
     }
+  }
+
+  /** Corrects the URN of a put that was resolved before the model was known. */
+  #inModel(put: EncodedPut): EncodedPut {
+    const { urn, name } = put.address;
+    return urn.model === this.#model ? put : { ...put, address: { urn: this.#locate(urn.uuid).urn, name } };
   }
 
   #setModel(model: Model): void {

@@ -19,6 +19,7 @@ export type DecimalFormat = "text" | "number";
 
 // RFC 3339, plus Temporal's variants: optional seconds and a time zone in brackets.
 const DATETIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d)(:\d\d)?(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?(?:\[[^\]]+\])*$/;
+const UTC_MILLISECONDS = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/;
 const DECIMAL = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?$/i;
 const DATETIME_ADVICE =
   "a datetime was written with its own offset or precision, so queries will not compare it in time order. " +
@@ -52,6 +53,11 @@ export class ValueFormats {
       return false;
     }
     return DECIMAL.test(text) || /^(?:NaN|-?Infinity)$/.test(text);
+  }
+
+  /** Like `datetime`, for the `toJSON` of a valid Date, which needs no parsing unless it was overridden. */
+  date(text: string): string {
+    return this.#datetimes !== "sortable" && UTC_MILLISECONDS.test(text) ? text : this.datetime(text);
   }
 
   /** Reformats the result of `toJSON` if it is a datetime, as from Date, Temporal or Luxon. */

@@ -13,18 +13,17 @@ import { type DecimalDecoding, ExactJsonReader } from "./exact_json_reader.js";
 import { ValueFormats } from "./formats.js";
 import { typeTag } from "./validation.js";
 
+export { utf8Length } from "./platform.js";
+
 /** How integers beyond ±(2^53-1) in documents are read: rounded to a `number`, or exactly, as `bigint`. */
 export type Integers = "number" | "bigint";
 
 /** A value that is already encoded as JSON. */
 export class RawJson {
   readonly text: string;
-  /** Its length in UTF-8. */
-  readonly bytes: number;
 
   constructor(text: string) {
     this.text = text;
-    this.bytes = utf8Length(text);
   }
 }
 
@@ -35,6 +34,9 @@ const ORIGINAL = new ValueFormats("original", "text", "original");
 // The server rejects integer literals outside [INTEGER_MIN, INTEGER_END), so such numbers need an exponent.
 const INTEGER_MIN = -(2 ** 63);
 const INTEGER_END = 2 ** 64;
+const NOT_PLAIN = /* @__PURE__ */ Symbol("not plain");
+// How JSON.stringify begins a lone surrogate. A backslash before "ud" matches too, which only costs time.
+const ESCAPED_SURROGATE = "\\ud";
 
 /** Encodes a document, omitting undefined fields. Throws EncodingError. */
 export function encodeDocument(document: unknown, formats: ValueFormats = ORIGINAL): string {
@@ -58,7 +60,9 @@ class JsonEncoder {
   encode(document: unknown): string {
     let text: string;
     try {
-      text = this.#isPlain(document, 0) ? JSON.stringify(document) : this.#stringify(document, "", 0);
+      const plain = this.#toPlain(document, "", 0);
+      const native = plain === NOT_PLAIN ? null : JSON.stringify(plain);
+      text = native === null || native.includes(ESCAPED_SURROGATE) ? this.#stringify(document, "", 0) : native;
     } catch (error) {
       if (error instanceof EncodingError) {
         throw new EncodingError(`${error.message}${this.#errorLocation(document)}`);
@@ -73,34 +77,61 @@ class JsonEncoder {
     return text;
   }
 
-  /** Whether JSON.stringify encodes a value correctly. */
-  #isPlain(value: unknown, depth: number): boolean {
-    if (typeof value === "string") {
-      return isWellFormed(value);
+  /** An equivalent that JSON.stringify encodes correctly, or NOT_PLAIN. Only the containers of a Date are copied. */
+  #toPlain(value: unknown, key: string | number, depth: number): unknown {
+    if (typeof value === "string" || typeof value === "boolean" || value === null) {
+      return value;
     }
     if (typeof value === "number") {
-      return value > INTEGER_MIN && value < INTEGER_END;
+      return value > INTEGER_MIN && value < INTEGER_END ? value : NOT_PLAIN;
     }
-    if (typeof value !== "object" || value === null) {
-      return typeof value === "boolean" || value === null;
+    if (typeof value !== "object" || depth > DEPTH_MAX || value instanceof RawJson) {
+      return NOT_PLAIN;
     }
-    if (depth > DEPTH_MAX || hasToJson(value) || value instanceof RawJson) {
-      return false;
+    if (hasToJson(value)) {
+      const text = value instanceof Date && !Number.isNaN(value.getTime()) ? value.toJSON(String(key)) : null;
+      return typeof text === "string" ? this.#formats.date(text) : NOT_PLAIN;
     }
     if (Array.isArray(value)) {
-      // Not every(): it skips holes, which JSON.stringify writes as null.
-      return value.findIndex((item) => !this.#isPlain(item, depth + 1)) < 0;
+      return this.#toPlainArray(value, depth);
     }
-    if (typeTag(value) !== "Object") {
-      return false;
-    }
-    for (const key of Object.keys(value)) {
-      const field = (value as Record<string, unknown>)[key];
-      if (!isWellFormed(key) || !(field === undefined ? this.#omitsUndefined : this.#isPlain(field, depth + 1))) {
-        return false;
+    return typeTag(value) === "Object" ? this.#toPlainObject(value as Record<string, unknown>, depth) : NOT_PLAIN;
+  }
+
+  #toPlainArray(items: readonly unknown[], depth: number): unknown {
+    let copy: unknown[] | undefined;
+    for (let index = 0; index < items.length; index++) {
+      const item = items[index];
+      const plain = this.#toPlain(item, index, depth + 1);
+      if (plain === NOT_PLAIN) {
+        return NOT_PLAIN;
+      }
+      if (plain !== item) {
+        copy ??= [...items];
+        copy[index] = plain;
       }
     }
-    return true;
+    return copy ?? items;
+  }
+
+  #toPlainObject(fields: Record<string, unknown>, depth: number): unknown {
+    let copy: Record<string, unknown> | undefined;
+    // V8 compiles this form of the loop to direct loads, unlike one over Object.keys.
+    for (const name in fields) {
+      if (!Object.prototype.hasOwnProperty.call(fields, name)) {
+        continue;
+      }
+      const field = fields[name];
+      const plain = field === undefined && this.#omitsUndefined ? field : this.#toPlain(field, name, depth + 1);
+      if (plain === NOT_PLAIN) {
+        return NOT_PLAIN;
+      }
+      if (plain !== field) {
+        copy ??= { ...fields };
+        copy[name] = plain;
+      }
+    }
+    return copy ?? fields;
   }
 
   /** The slow path, which also reports errors. */
@@ -261,17 +292,4 @@ const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
  */
 export function decodeUtf8(bytes: Uint8Array): string {
   return utf8.decode(bytes);
-}
-
-/** The UTF-8 length of a well-formed string. */
-export function utf8Length(text: string): number {
-  let bytes = text.length;
-  for (let index = 0; index < text.length; index++) {
-    const unit = text.charCodeAt(index);
-    if (unit > 0x7f) {
-      // Two bytes up to U+07FF, three beyond; each half of a pair has two of the four.
-      bytes += unit > 0x7ff && (unit < 0xd800 || unit > 0xdfff) ? 2 : 1;
-    }
-  }
-  return bytes;
 }

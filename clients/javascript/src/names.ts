@@ -6,7 +6,7 @@
  */
 
 import { InvalidNameError } from "./errors.js";
-import { asUuid } from "./ids.js";
+import { formatUuid } from "./ids.js";
 import { utf8Length } from "./json.js";
 import { sha1 } from "./sha1.js";
 import { NIL_UUID } from "./urn.js";
@@ -33,6 +33,9 @@ const PLAIN = /^[\w:@-][\w:@.-]{0,32}$/;
 const DECOMPOSED_CHARS_MAX = 4 * NAME_BYTES_MAX;
 const SHOWN_CHARS = 64;
 const encoder = new TextEncoder();
+// Reused for the input of SHA-1, since allocating a buffer costs more than hashing a name.
+const scratch = new Uint8Array(1024);
+const scratchText = scratch.subarray(NAMESPACE.length);
 
 /**
  * Parse a key as a UUID or a name. Names are normalized to NFC, so that canonically equivalent strings are the same
@@ -41,6 +44,9 @@ const encoder = new TextEncoder();
  * @throws InvalidNameError if it is neither.
  */
 export function keyOf(text: string): Key {
+  if (PLAIN.test(text)) {
+    return { uuid: uuid5(NAMESPACE, `["${text}"]`), name: text };
+  }
   if (!UUID.test(text)) {
     const name = normalize(text);
     checkEntityName(name);
@@ -63,6 +69,9 @@ function uuidOfName(name: string): string {
 
 /** The key for a primary key value: the value itself, or a UUID derived from it if it is not a valid key. */
 export function rowKey(value: string): string {
+  if (PLAIN.test(value)) {
+    return value;
+  }
   // A lone surrogate cannot be stored, so it is left for `keyOf` to reject.
   const isValid = UUID.test(value) ? value !== NIL_UUID : value !== "" && nameError(normalize(value)) === null;
   return isValid || /\p{Surrogate}/u.test(value) ? value : uuid5(NAMESPACE, `row:${value}`);
@@ -78,18 +87,12 @@ export function uuidOfKey(idempotencyKey: string): string {
 }
 
 function uuid5(namespace: Uint8Array, text: string): string {
-  const encoded = encoder.encode(text);
-  const bytes = new Uint8Array(namespace.length + encoded.length);
-  bytes.set(namespace);
-  bytes.set(encoded, namespace.length);
-  const hash = sha1(bytes);
-  hash[1] = ((hash[1] as number) & 0xffff0fff) | 0x5000;
-  hash[2] = ((hash[2] as number) & 0x3fffffff) | 0x80000000;
-  let digits = "";
-  for (let index = 0; index < 4; index++) {
-    digits += (hash[index] as number).toString(16).padStart(8, "0");
+  const { read, written } = encoder.encodeInto(text, scratchText);
+  if (read < text.length) {
+    return formatUuid(5, sha1(Uint8Array.from([...namespace, ...encoder.encode(text)])));
   }
-  return asUuid(digits);
+  scratch.set(namespace);
+  return formatUuid(5, sha1(scratch, namespace.length + written));
 }
 
 /** Throws InvalidNameError if a string is not a valid entity name. */
@@ -105,9 +108,6 @@ function checkEntityName(name: string): void {
 }
 
 function nameError(name: string): string | null {
-  if (PLAIN.test(name)) {
-    return null;
-  }
   if (/\p{Surrogate}/u.test(name)) {
     return "it must not contain a lone surrogate";
   }

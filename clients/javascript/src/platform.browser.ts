@@ -45,3 +45,16 @@ export async function unhandledRejections(): Promise<ReadonlySet<unknown>> {
   target.removeEventListener?.("unhandledrejection", record);
   return reasons;
 }
+
+/** The UTF-8 length of a well-formed string. */
+export function utf8Length(text: string): number {
+  let bytes = text.length;
+  for (let index = 0; index < text.length; index++) {
+    const unit = text.charCodeAt(index);
+    if (unit > 0x7f) {
+      // Two bytes up to U+07FF, three beyond; each half of a pair has two of the four.
+      bytes += unit > 0x7ff && (unit < 0xd800 || unit > 0xdfff) ? 2 : 1;
+    }
+  }
+  return bytes;
+}

@@ -38,3 +38,8 @@ export function unhandledRejections(): Promise<ReadonlySet<unknown>> {
     });
   }));
 }
+
+/** The UTF-8 length of a well-formed string. */
+export function utf8Length(text: string): number {
+  return Buffer.byteLength(text);
+}

@@ -11,11 +11,11 @@
  */
 
 import type { CollectionSchema } from "./_generated/models.js";
-import type { DocumentKey } from "./addresses.js";
-import type { PutItem } from "./batch.js";
+import type { Address, DocumentKey } from "./addresses.js";
+import type { EncodedPut } from "./batch.js";
 import { BatchFailure, type BatchResult, PutManyError, PutManyResult } from "./batch_result.js";
 import { primaryKeyOf } from "./primary_keys.js";
-import { type KeyContext, keyText, splitKey, stripSystemAttributes } from "./system_attributes.js";
+import { type KeyContext, type KeyedDocument, keyText, splitKey, stripSystemAttributes } from "./system_attributes.js";
 import type { WriteResult } from "./entities.js";
 import {
   CallError,
@@ -30,7 +30,7 @@ import {
 } from "./errors.js";
 import { AMBIGUOUS_WRITE, type FetchedKey, fetchedKey } from "./fetched_keys.js";
 import { newUuid } from "./ids.js";
-import { encodeDocument, RawJson } from "./json.js";
+import { encodeDocument, RawJson, utf8Length } from "./json.js";
 import { invalidArgument } from "./validation.js";
 
 const KEYS_MAX = 100_000;
@@ -54,7 +54,7 @@ export interface BulkLoadOptions {
   /** Input is not read further after more than this many failures. */
   readonly maxFailures: number;
   /** Writes a batch. */
-  readonly write: (items: readonly PutItem[], ordered: boolean) => Promise<BatchResult<WriteResult>>;
+  readonly write: (puts: readonly EncodedPut[], ordered: boolean) => Promise<BatchResult<WriteResult>>;
   /** Fetches the schema of the collection. */
   readonly schema: () => Promise<CollectionSchema>;
 }
@@ -67,12 +67,8 @@ export async function putMany(documents: Documents<object>, options: BulkLoadOpt
   }
   const load = new BulkLoad(options);
   try {
-    for await (const input of toIterable(documents)) {
-      await load.add(input);
-      if (load.isStopped) {
-        break;
-      }
-    }
+    const inputs = toIterable(documents);
+    await (Symbol.asyncIterator in inputs ? readAsync(inputs, load) : readSync(inputs, load));
     await load.flush();
   } finally {
     await load.settle();
@@ -80,16 +76,41 @@ export async function putMany(documents: Documents<object>, options: BulkLoadOpt
   return load.result();
 }
 
+async function readAsync(inputs: AsyncIterable<unknown>, load: BulkLoad): Promise<void> {
+  for await (const input of inputs) {
+    await load.add(input);
+    if (load.isStopped) {
+      break;
+    }
+  }
+}
+
+/** Like `for await`, this awaits a promise among the inputs, but it creates none for a document. */
+async function readSync(inputs: Iterable<unknown>, load: BulkLoad): Promise<void> {
+  for (const input of inputs) {
+    const isPromise = typeof (input as Partial<PromiseLike<unknown>> | null | undefined)?.then === "function";
+    const flushing = load.add(isPromise ? await input : input);
+    if (flushing !== undefined) {
+      await flushing;
+    }
+    if (load.isStopped) {
+      break;
+    }
+  }
+}
+
 /** An encoded document waiting to be written. */
-interface Entry {
+interface Entry extends EncodedPut {
   /** The index in the input. */
   readonly position: number;
-  readonly key: string;
-  /** The UUID of its key; null if the key was generated. */
-  readonly uuid: string | null;
-  readonly document: RawJson;
+  /** Whether its key is a new UUID. */
+  readonly isGenerated: boolean;
   /** Set if `get` filled in the key. Then the document is only created. */
-  readonly fetched?: FetchedKey | undefined;
+  readonly fetched: FetchedKey | undefined;
+}
+
+function keyedEntry(position: number, address: Address, json: string, fetched?: FetchedKey): Entry {
+  return { position, address, json, isGenerated: false, fetched, ifMatch: fetched === undefined ? undefined : 0 };
 }
 
 /** The documents of one request. */
@@ -109,7 +130,8 @@ class DocumentBatch {
 class BulkLoad {
   readonly #options: BulkLoadOptions;
   readonly #inFlight = new Map<DocumentBatch, Promise<void>>();
-  readonly #written = new Map<number, string>();
+  /** The keys that were written, by position. */
+  readonly #written: (string | undefined)[] = [];
   readonly #failures: BatchFailure[] = [];
   /** The UUIDs of documents that were sent again under their primary keys. */
   readonly #repeated = new Set<string>();
@@ -138,36 +160,46 @@ class BulkLoad {
     return this.#cause !== undefined || this.#fatal !== undefined || this.#failed > this.#options.maxFailures;
   }
 
-  /** Adds a document, waiting if too many batches are in flight. */
-  async add(input: unknown): Promise<void> {
-    const position = this.#total++;
-    let batch = this.#batch;
+  /** Adds a document. If that completes a batch, returns a promise to await before the next one. */
+  add(input: unknown): Promise<void> | undefined {
+    const entry = this.#encode(input, this.#total++);
+    if (entry === null) {
+      return undefined;
+    }
+    if (!entry.isGenerated && this.#batch === this.#firstUnkeyed) {
+      // A primary key may reject the first generated UUIDs, and this document must not overtake theirs.
+      return this.flush().then(() => this.#append(entry));
+    }
+    return this.#append(entry);
+  }
+
+  #append(entry: Entry): Promise<void> | undefined {
+    const batch = this.#batch;
+    if (entry.isGenerated) {
+      this.#firstUnkeyed ??= batch;
+    } else {
+      batch.explicitUuids.add(entry.address.urn.uuid);
+    }
+    batch.entries.push(entry);
+    batch.bytes += utf8Length(entry.json);
+    return batch.entries.length >= BATCH_ITEMS || batch.bytes >= BATCH_BYTES ? this.flush() : undefined;
+  }
+
+  /** The entry of an input item; null if it is invalid, which is recorded as its failure. */
+  #encode(input: unknown, position: number): Entry | null {
     let key = "";
     try {
-      const [named, document] = this.#splitInput(input);
-      key = named ?? "";
-      const encoded = new RawJson(encodeDocument(document, this.#options.keys.formats));
+      const { key: given, address, document } = this.#splitInput(input);
+      key = given ?? "";
+      const json = encodeDocument(document, this.#options.keys.formats);
       const fetched = fetchedKey(input);
       const isCopy = fetched !== undefined && this.#isCopied.has(fetched);
       if (fetched !== undefined) {
         this.#isCopied.set(fetched, isCopy);
       }
-      const entry =
-        named === null || isCopy
-          ? (this.#primaryKeyEntry(position, encoded) ?? { position, key: newUuid(), uuid: null, document: encoded })
-          : this.#entry(position, named, encoded, fetched);
-      if (entry.uuid === null) {
-        this.#firstUnkeyed ??= batch;
-      } else {
-        if (batch === this.#firstUnkeyed) {
-          // A primary key may reject the first generated UUIDs, and this document must not overtake theirs.
-          await this.flush();
-          batch = this.#batch;
-        }
-        batch.explicitUuids.add(entry.uuid);
-      }
-      batch.entries.push(entry);
-      batch.bytes += encoded.bytes;
+      return address === null || isCopy
+        ? (this.#primaryKeyEntry(position, json) ?? this.#generatedEntry(position, json))
+        : keyedEntry(position, address, json, fetched);
     } catch (error) {
       if (!(
         error instanceof InvalidUrnError ||
@@ -177,10 +209,7 @@ class BulkLoad {
         throw error;
       }
       this.#fail(position, key, error);
-      return;
-    }
-    if (batch.entries.length >= BATCH_ITEMS || batch.bytes >= BATCH_BYTES) {
-      await this.flush();
+      return null;
     }
   }
 
@@ -200,11 +229,11 @@ class BulkLoad {
 
   /** Whether a batch has to wait for one in flight. Derives its keys if the schema has arrived meanwhile. */
   #mustWait(batch: DocumentBatch): boolean {
-    for (const [index, { position, uuid, document }] of batch.entries.entries()) {
-      const keyed = uuid === null ? this.#primaryKeyEntry(position, document) : null;
+    for (const [index, { position, isGenerated, json }] of batch.entries.entries()) {
+      const keyed = isGenerated ? this.#primaryKeyEntry(position, json) : null;
       if (keyed !== null) {
         batch.entries[index] = keyed;
-        batch.explicitUuids.add(keyed.uuid as string);
+        batch.explicitUuids.add(keyed.address.urn.uuid);
       }
     }
     return [...this.#inFlight.keys()].some((other) => this.#isOrdered || batch.overlaps(other));
@@ -219,8 +248,7 @@ class BulkLoad {
     if (this.#fatal !== undefined) {
       throw this.#fatal.error;
     }
-    const positions = [...this.#written.keys()].sort((a, b) => a - b);
-    const keys = positions.map((position) => this.#written.get(position) as string);
+    const keys = this.#written.filter((key) => key !== undefined);
     const written = new PutManyResult(this.#total - this.#failed, keys);
     if (this.#failed > 0) {
       const failures = this.#failures.sort((a, b) => a.index - b.index);
@@ -230,31 +258,32 @@ class BulkLoad {
   }
 
   /** Splits an input item into its key, if any, and its document. */
-  #splitInput(input: unknown): [key: string | null, document: object] {
+  #splitInput(input: unknown): KeyedDocument {
     const { keys } = this.#options;
     if (!Array.isArray(input)) {
-      const { key, document } = splitKey(input as object, keys);
-      return [key, document];
+      return splitKey(input as object, keys);
     }
     if (input.length !== 2) {
       throw new ConfigurationError("each putMany item must be a document or a [key, document] pair");
     }
     const [key, document] = input as [DocumentKey, object];
     // An undefined key in a pair is an error, not a request for a generated key.
-    return [keyText(key, keys), stripSystemAttributes(document, key, keys)];
+    const address = keys.locate(key);
+    return { key: keyText(address), address, document: stripSystemAttributes(document, key, keys) };
   }
 
-  #entry(position: number, key: string, document: RawJson, fetched?: FetchedKey): Entry {
-    const { urn, name } = this.#options.keys.locate(key);
-    return { position, key: name ?? urn.uuid, uuid: urn.uuid, document, fetched };
+  #generatedEntry(position: number, json: string): Entry {
+    const address = this.#options.keys.locate(newUuid());
+    return { position, address, json, isGenerated: true, fetched: undefined, ifMatch: undefined };
   }
 
   /** The entry under the document's primary key; null if that is missing or invalid, which the server reports. */
-  #primaryKeyEntry(position: number, document: RawJson): Entry | null {
+  #primaryKeyEntry(position: number, json: string): Entry | null {
     const schema = this.#schema;
-    const key = schema === undefined || schema.primary_key.length === 0 ? null : primaryKeyOf(document, schema);
+    const key =
+      schema === undefined || schema.primary_key.length === 0 ? null : primaryKeyOf(new RawJson(json), schema);
     try {
-      return key === null ? null : this.#entry(position, key, document);
+      return key === null ? null : keyedEntry(position, this.#options.keys.locate(key), json);
     } catch (error) {
       if (error instanceof InvalidUrnError) {
         return null;
@@ -269,9 +298,7 @@ class BulkLoad {
     if (
       this.#schema === undefined &&
       entries.some((entry) =>
-        entry.fetched === undefined
-          ? entry.uuid === null && isPrimaryKeyMismatch(errors.get(entry))
-          : errors.has(entry),
+        entry.fetched === undefined ? entry.isGenerated && isPrimaryKeyMismatch(errors.get(entry)) : errors.has(entry),
       )
     ) {
       await this.#options.schema().then(
@@ -284,21 +311,21 @@ class BulkLoad {
     for (const entry of entries) {
       const error = errors.get(entry);
       const keyed =
-        error !== undefined && (entry.uuid === null || entry.fetched !== undefined)
-          ? this.#primaryKeyEntry(entry.position, entry.document)
+        error !== undefined && (entry.isGenerated || entry.fetched !== undefined)
+          ? this.#primaryKeyEntry(entry.position, entry.json)
           : null;
       if (keyed !== null) {
-        this.#repeated.add(keyed.uuid as string);
+        this.#repeated.add(keyed.address.urn.uuid);
         retries.push(keyed);
       } else if (entry.fetched !== undefined && error instanceof PreconditionFailedError) {
         if (this.#isCopied.get(entry.fetched) === true) {
-          retries.push(this.#entry(entry.position, newUuid(), entry.document));
+          retries.push(this.#generatedEntry(entry.position, entry.json));
         } else {
           this.#recordOutcome(entry, new ConfigurationError(AMBIGUOUS_WRITE));
         }
-      } else if (error === undefined && this.#repeated.has(entry.uuid ?? "")) {
+      } else if (error === undefined && this.#repeated.has(entry.address.urn.uuid)) {
         // An earlier document with its key may have been written after it.
-        retries.push({ ...entry, fetched: undefined });
+        retries.push(keyedEntry(entry.position, entry.address, entry.json));
       } else {
         this.#recordOutcome(entry, error);
       }
@@ -316,10 +343,7 @@ class BulkLoad {
     let cause = this.#cause;
     if (cause === undefined) {
       try {
-        const { failed, ordered } = await this.#options.write(
-          entries.map(({ key, document, fetched }) => (fetched === undefined ? [key, document] : [key, document, 0])),
-          this.#isOrdered,
-        );
+        const { failed, ordered } = await this.#options.write(entries, this.#isOrdered);
         this.#isOrdered = ordered;
         return new Map(failed.map(({ index, error }) => [entries[index] as Entry, error]));
       } catch (error) {
@@ -340,11 +364,12 @@ class BulkLoad {
     return undefined;
   }
 
-  #recordOutcome({ position, key }: Entry, error: ThemisError | undefined): void {
+  #recordOutcome({ position, address }: Entry, error: ThemisError | undefined): void {
+    const key = keyText(address);
     if (error !== undefined) {
       this.#fail(position, key, error);
     } else if (position < KEYS_MAX) {
-      this.#written.set(position, key);
+      this.#written[position] = key;
     }
   }
 

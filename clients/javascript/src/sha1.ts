@@ -6,31 +6,33 @@
 
 const BLOCK_BYTES = 64;
 const LENGTH_BYTES = 8;
+const INITIAL_HASH = Uint32Array.of(0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476, 0xc3d2e1f0);
 const words = new Int32Array(80);
 
+const word = (index: number): number => words[index] as number;
 const rotateLeft = (word: number, bits: number): number => (word << bits) | (word >>> (32 - bits));
 
-/** The SHA-1 digest, as five unsigned 32-bit words. */
-export function sha1(bytes: Uint8Array): Uint32Array {
+/** The SHA-1 digest of the first `length` bytes, as five unsigned 32-bit words. */
+export function sha1(bytes: Uint8Array, length = bytes.length): Uint32Array {
+  const hash = new Uint32Array(INITIAL_HASH);
   // Padding: a single 1 bit, then zeros, then the message length in bits.
-  const blocks = Math.ceil((bytes.length + 1 + LENGTH_BYTES) / BLOCK_BYTES);
-  const padded = new Uint8Array(blocks * BLOCK_BYTES);
-  padded.set(bytes);
-  padded[bytes.length] = 0x80;
-  const view = new DataView(padded.buffer);
-  view.setUint32(padded.length - 4, bytes.length * 8);
-  const hash = Uint32Array.of(0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476, 0xc3d2e1f0);
-  for (let start = 0; start < padded.length; start += BLOCK_BYTES) {
-    compress(hash, view, start);
+  const end = length + 1 + LENGTH_BYTES;
+  for (let start = 0; start < end; start += BLOCK_BYTES) {
+    words.fill(0, 0, 16);
+    for (let at = 0; at < BLOCK_BYTES && start + at <= length; at++) {
+      const byte = start + at < length ? (bytes[start + at] as number) : 0x80;
+      words[at >> 2] = word(at >> 2) | (byte << (24 - 8 * (at & 3)));
+    }
+    if (start + BLOCK_BYTES >= end) {
+      words[15] = length * 8;
+    }
+    compress(hash);
   }
   return hash;
 }
 
-function compress(hash: Uint32Array, view: DataView, start: number): void {
-  const word = (index: number): number => words[index] as number;
-  for (let step = 0; step < 16; step++) {
-    words[step] = view.getInt32(start + step * 4);
-  }
+/** Mixes the block in the first 16 `words` into the hash. */
+function compress(hash: Uint32Array): void {
   for (let step = 16; step < 80; step++) {
     words[step] = rotateLeft(word(step - 3) ^ word(step - 8) ^ word(step - 14) ^ word(step - 16), 1);
   }

@@ -46,6 +46,7 @@ export interface KeyContext {
 export interface KeyedDocument {
   /** The key from `_key` or `_id`; null if it has neither. */
   readonly key: string | null;
+  readonly address: Address | null;
   readonly document: object;
 }
 
@@ -60,20 +61,25 @@ export function splitKey(document: object, keys: KeyContext): KeyedDocument {
     isObject(document) && (hasToJson(document) || typeTag(document) === "Map")
       ? decodeJson(encodeDocument(document, keys.formats), "bigint", RAW_DECIMALS)
       : document;
-  if (!isObject(members) || ![...SYSTEM_ATTRIBUTES].some((name) => isVisible(members, name))) {
-    return { key: null, document };
+  if (!isObject(members) || !(isVisible(members, "_key") || isVisible(members, "_id") || isVisible(members, "_rev"))) {
+    return { key: null, address: null, document };
   }
-  const [key = null, id = null] = ["_key", "_id"].map((name) => (isVisible(members, name) ? members[name] : null));
-  const rest = storedFields(members);
+  const address = ownAddress(members, keys);
+  return { key: address === null ? null : keyText(address), address, document: storedFields(members) };
+}
+
+function ownAddress(members: Record<string, unknown>, keys: KeyContext): Address | null {
+  const key = isVisible(members, "_key") ? (members["_key"] ?? null) : null;
+  const id = isVisible(members, "_id") ? (members["_id"] ?? null) : null;
   if (key === null) {
-    return { key: id === null ? null : checkedKey(id, "_id", keys), document: rest };
+    return id === null ? null : checkedAddress(id, "_id", keys);
   }
-  const checked = checkedKey(key, "_key", keys);
+  const address = checkedAddress(key, "_key", keys);
   // An _id of another collection is ignored: the document is a copy.
   if (typeof id === "string" && id.startsWith(`${keys.collection}/`)) {
-    checkSame(id, checked, keys);
+    checkSame(id, keyText(address), keys);
   }
-  return { key: checked, document: rest };
+  return address;
 }
 
 /** Removes the system attributes. Throws ConfigurationError if they contradict `key`. */
@@ -86,8 +92,7 @@ export function stripSystemAttributes(document: object, key: DocumentKey, keys: 
 }
 
 /** The display form of a key: its name, or else its UUID. */
-export function keyText(key: DocumentKey, { locate }: KeyContext): string {
-  const { urn, name } = locate(key);
+export function keyText({ urn, name }: Address): string {
   return name ?? urn.uuid;
 }
 
@@ -135,7 +140,17 @@ export function hasFilledAttributes(document: unknown): boolean {
 
 /** A copy of a document without its system attributes. */
 export function storedFields(document: object): object {
-  return Object.fromEntries(Object.entries(document).filter(([name]) => !SYSTEM_ATTRIBUTES.has(name)));
+  const fields: Record<string, unknown> = {};
+  for (const name of Object.keys(document)) {
+    const value = (document as Record<string, unknown>)[name];
+    if (name in Object.prototype) {
+      // Assignment would change the prototype for `__proto__`, and throw if Object.prototype is frozen.
+      Object.defineProperty(fields, name, { value, configurable: true, enumerable: true, writable: true });
+    } else if (!SYSTEM_ATTRIBUTES.has(name)) {
+      fields[name] = value;
+    }
+  }
+  return fields;
 }
 
 /** Whether a document has an attribute, as a field or a getter, other than the hidden one of `withKey`. */
@@ -143,7 +158,7 @@ function isVisible(document: object, name: string): boolean {
   return name in document && Object.getOwnPropertyDescriptor(document, name)?.enumerable !== false;
 }
 
-function checkedKey(value: unknown, member: string, keys: KeyContext): string {
+function checkedAddress(value: unknown, member: string, keys: KeyContext): Address {
   if (typeof value !== "string") {
     throw new ConfigurationError(`${member} must be a string, got ${typeof value}`);
   }
@@ -151,7 +166,7 @@ function checkedKey(value: unknown, member: string, keys: KeyContext): string {
     const shown = JSON.stringify(value.slice(0, 80));
     throw new ConfigurationError(`_id must belong to the collection ${keys.collection}, got ${shown}`);
   }
-  return keyText(value, keys);
+  return keys.locate(value);
 }
 
 function checkSame(key: string, other: DocumentKey, { locate }: KeyContext): void {

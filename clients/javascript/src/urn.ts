@@ -36,6 +36,8 @@ interface Prefix {
 // The cache of parsed prefixes is cleared when full, so that untrusted input cannot grow it.
 const PREFIXES_MAX = 4096;
 const prefixes = new Map<string, Prefix>();
+// The URNs of a batch share their prefix, and comparing its parts is cheaper than a lookup by its text.
+let lastPrefix: Prefix | undefined;
 
 /** The identifier of an entity. Create one with `new Urn(...)` or `Urn.parse(text)`. */
 export class Urn {
@@ -59,10 +61,13 @@ export class Urn {
    */
   constructor(model: string, namespace: string, collection: string, uuid: string) {
     checkStrings(model, namespace, collection, uuid);
-    const prefixText = `${PREFIX_START}${model}:${namespace}:${collection}:`;
-    const prefix = prefixes.get(prefixText) ?? cachePrefix(prefixText + uuid, prefixText.length);
+    let prefix = lastPrefix;
+    if (prefix?.collection !== collection || prefix.namespace !== namespace || prefix.model !== model) {
+      const prefixText = `${PREFIX_START}${model}:${namespace}:${collection}:`;
+      prefix = lastPrefix = prefixes.get(prefixText) ?? cachePrefix(prefixText + uuid, prefixText.length);
+    }
     if (!UUID.test(uuid) || uuid === NIL_UUID) {
-      throwInvalidUrn(prefixText + uuid);
+      throwInvalidUrn(`${PREFIX_START}${model}:${namespace}:${collection}:${uuid}`);
     }
     this.model = prefix.model;
     this.namespace = prefix.namespace;

@@ -18,7 +18,9 @@ export function invalidArgument(name: string, requirement: string, value: unknow
 
 /** The built-in type of a value, such as "Map". Unlike `instanceof`, it works across realms. */
 export function typeTag(value: unknown): string {
-  return Object.prototype.toString.call(value).slice(8, -1);
+  const text = Object.prototype.toString.call(value);
+  // Encoding asks for the tag of every object, and slicing allocates.
+  return text === "[object Object]" ? "Object" : text.slice(8, -1);
 }
 
 function describe(value: unknown): string {

@@ -30,6 +30,8 @@ const HEADER_BYTES_MAX = 64 * 1024;
 const RESPONSE_BYTES_MAX = 256 * 1024 * 1024;
 // Must stay below the server's keep-alive timeout.
 const IDLE_MS_MAX = 30_000;
+const LARGE_BODY_CHARS = 64 * 1024;
+const UTF8_BYTES_PER_UNIT_MAX = 3;
 const METHODS_WITH_BODY: ReadonlySet<string> = new Set(["PUT", "POST", "PATCH"]);
 
 /** Options of `NodeTransport`. */
@@ -151,7 +153,8 @@ class Exchange {
       this.#reject(reasonOf(signal));
       return;
     }
-    const { method, endpoint, target, body } = this.#request;
+    const { method, endpoint, target } = this.#request;
+    const body = encodeBody(this.#request.body);
     let client: http.ClientRequest;
     try {
       client = this.#pool.request({
@@ -159,7 +162,7 @@ class Exchange {
         agent: this.#pool.agent,
         method,
         path: endpoint.basePath + target,
-        headers: headerList(this.#request),
+        headers: headerList(this.#request, body),
       });
     } catch (error) {
       // Node rejects invalid headers and paths. Its message does not include the header's value.
@@ -300,7 +303,16 @@ class Exchange {
   }
 }
 
-function headerList({ endpoint, headers, method, body }: TransportRequest): string[] {
+/** Encodes a large body in one pass; as a string it would be measured twice first. A small one shares the head's write. */
+function encodeBody(body: string): string | Buffer {
+  if (body.length < LARGE_BODY_CHARS) {
+    return body;
+  }
+  const buffer = Buffer.allocUnsafe(body.length * UTF8_BYTES_PER_UNIT_MAX);
+  return buffer.subarray(0, buffer.write(body));
+}
+
+function headerList({ endpoint, headers, method }: TransportRequest, body: string | Buffer): string[] {
   const list = ["Host", endpoint.hostHeader];
   for (const name in headers) {
     list.push(name, headers[name] as string);
