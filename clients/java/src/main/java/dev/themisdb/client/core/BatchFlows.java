@@ -18,6 +18,7 @@ import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.InvalidUrnException;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.placement.TokenTable;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -78,7 +79,9 @@ public final class BatchFlows {
     BatchItems results = new BatchItems(names.size());
     @Nullable Address[] addresses = new Address[names.size()];
     Operation operation = Operation.BATCH_GET;
-    List<Item> items = collect(operation, names, find, (index, address) -> "", addresses, results);
+    List<Item> items =
+        collect(
+            names, find, (index, address) -> utf8("\"" + address.urn() + "\""), addresses, results);
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put(Headers.CONTENT_TYPE, Headers.JSON);
     if (snapshot != null) {
@@ -152,9 +155,11 @@ public final class BatchFlows {
         (index, address) -> {
           PutEntry entry = entries.get(index);
           byte[] document = SystemAttributes.encodeForKey(json, entry.document()).json();
-          return ",\"doc\":"
-              + new String(document, StandardCharsets.UTF_8)
-              + condition(entry.ifMatch());
+          String named = address.name() == null ? "" : ",\"name\":" + Json.text(address.name());
+          byte[] head = utf8(opening(address) + named + ",\"doc\":");
+          byte[] tail = utf8(condition(entry.ifMatch()) + "}");
+          ByteBuffer item = ByteBuffer.allocate(head.length + document.length + tail.length);
+          return item.put(head).put(document).put(tail).array();
         },
         options,
         ordered);
@@ -176,7 +181,7 @@ public final class BatchFlows {
         Operation.BATCH_DELETE,
         addressing,
         entries.stream().map(DeleteEntry::name).toList(),
-        (index, address) -> condition(entries.get(index).ifMatch()),
+        (index, address) -> utf8(opening(address) + condition(entries.get(index).ifMatch()) + "}"),
         options,
         true);
   }
@@ -186,7 +191,7 @@ public final class BatchFlows {
       Operation operation,
       BatchAddressing addressing,
       List<CharSequence> names,
-      BiFunction<Integer, Address, String> rest,
+      BiFunction<Integer, Address, byte[]> encode,
       CallOptions options,
       boolean ordered) {
     EntityLocator.CallScope scope =
@@ -201,7 +206,7 @@ public final class BatchFlows {
         find -> {
           BatchItems results = new BatchItems(names.size());
           @Nullable Address[] addresses = new Address[names.size()];
-          List<Item> items = collect(operation, names, find, rest, addresses, results);
+          List<Item> items = collect(names, find, encode, addresses, results);
           BatchRun run =
               new BatchRun(
                   core,
@@ -247,10 +252,9 @@ public final class BatchFlows {
 
   /** Resolves and encodes the items. An invalid item fails individually. */
   private static List<Item> collect(
-      Operation operation,
       List<? extends CharSequence> names,
       Function<CharSequence, Address> find,
-      BiFunction<Integer, Address, String> rest,
+      BiFunction<Integer, Address, byte[]> encode,
       @Nullable Address[] addresses,
       BatchItems results) {
     List<Item> items = new ArrayList<>(names.size());
@@ -259,15 +263,7 @@ public final class BatchFlows {
         Address address = find.apply(names.get(i));
         Urn urn = address.urn();
         addresses[i] = address;
-        String encoded = "\"" + urn + "\"";
-        if (operation != Operation.BATCH_GET) {
-          // Only puts send a name.
-          String name = operation == Operation.BATCH_PUT ? address.name() : null;
-          String named = name == null ? "" : ",\"name\":" + Json.text(name);
-          encoded = "{\"urn\":" + encoded + named + rest.apply(i, address) + "}";
-        }
-        byte[] bytes = encoded.getBytes(StandardCharsets.UTF_8);
-        items.add(new Item(i, urn, TokenTable.keyHash(urn.uuid()), bytes));
+        items.add(new Item(i, urn, TokenTable.keyHash(urn.uuid()), encode.apply(i, address)));
       } catch (InvalidUrnException | EncodingException | ConfigurationException e) {
         results.setOutcome(i, new BatchItems.Failure(e), null);
       }
@@ -283,6 +279,14 @@ public final class BatchFlows {
     String key = names.get(index).toString();
     Address address = addresses[index];
     return results.failure(index, address == null ? key : address.urn().toString(), key);
+  }
+
+  private static String opening(Address address) {
+    return "{\"urn\":\"" + address.urn() + "\"";
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   private static String condition(@Nullable Long ifMatch) {

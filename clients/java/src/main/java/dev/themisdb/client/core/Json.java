@@ -28,7 +28,6 @@ import java.time.temporal.Temporal;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,27 +123,10 @@ public final class Json {
     return encoded;
   }
 
-  /** Moves top-level fields into a map, and copies the others with their numbers verbatim. */
-  static Encoded extract(Encoded document, Set<String> names, Map<String, JsonNode> extracted) {
-    try (JsonParser in = EXACT.createParser(new String(document.json, StandardCharsets.UTF_8));
-        ByteArrayBuilder bytes = new ByteArrayBuilder();
-        JsonGenerator out = GENERATORS.createGenerator(bytes)) {
-      for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
-        if (token == JsonToken.FIELD_NAME
-            && in.getParsingContext().getParent().inRoot()
-            && names.contains(in.currentName())) {
-          String name = in.currentName();
-          in.nextToken();
-          extracted.put(
-              name, READER.without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(in));
-        } else if (token.isNumeric()) {
-          out.writeNumber(in.getText());
-        } else {
-          out.copyCurrentEvent(in);
-        }
-      }
-      out.flush();
-      return new Encoded(SurrogatePairs.unescape(bytes.toByteArray()));
+  /** Parses one field of an encoded document: its name, a colon and its value. */
+  static Map.Entry<String, JsonNode> field(String text) {
+    try {
+      return members(READER.readTree("{" + text + "}")).iterator().next();
     } catch (IOException e) {
       throw new IllegalStateException("cannot parse an encoded document", e);
     }

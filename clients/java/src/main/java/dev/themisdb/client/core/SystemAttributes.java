@@ -56,7 +56,7 @@ record SystemAttributes(@Nullable Address address, Json.Encoded document) {
   static Json.Encoded encodeWithKey(Json json, Object document) {
     Json.Encoded encoded = new Json.Encoded(json.encodeDocument(document));
     return json.fetchedKeys.hasFetchedId(document)
-        ? Json.extract(encoded, Set.of(ID), new HashMap<>())
+        ? EncodedFields.extract(encoded, Set.of(ID), new HashMap<>())
         : encoded;
   }
 
@@ -108,7 +108,7 @@ record SystemAttributes(@Nullable Address address, Json.Encoded document) {
   private static Json.Encoded extract(Json.Encoded encoded, Map<String, JsonNode> attributes) {
     // Most documents have no such attribute and need not be parsed.
     return new String(encoded.json(), StandardCharsets.ISO_8859_1).contains("\"_")
-        ? Json.extract(encoded, Set.of(KEY, ID, REV), attributes)
+        ? EncodedFields.extract(encoded, Set.of(KEY, ID, REV), attributes)
         : encoded;
   }
 
