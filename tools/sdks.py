@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 import shutil
+import subprocess
 from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 from typing import Literal
@@ -157,6 +158,14 @@ COPY_LIBRARIES = (
 def java_libraries() -> tuple[Path, ...]:
     """List the dependencies that the themis-java build copied."""
     return tuple(sorted((tree.JAVA / LIBRARIES).glob("*.jar")))
+
+
+def bundle_javascript(root: Path, module: Path) -> Path:
+    """Compile the themis-js of this tree, or of an unpacked release, into one module for Node, and return its path."""
+    options = ["--bundle", "--format=esm", "--platform=node", "--target=node20", "--log-level=warning"]
+    esbuild, entry = tree.JAVASCRIPT / "node_modules/.bin/esbuild", root / "clients/javascript/src/index.ts"
+    subprocess.run([esbuild, entry, *options, f"--outfile={module}"], check=True)
+    return module
 
 
 def _sources(folder: Path, inside: Iterable[str], beside: tuple[str, ...]) -> tuple[Path, ...]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -16,7 +17,7 @@ from benchmarks.peers.database import Client, client
 from benchmarks.peers.peer import PeerContext
 from tools import ports
 
-_PACKAGES = ("mongodb=8.3", "pymongo=4")
+_PACKAGES = ("mongodb=8.3",)
 _CLIENT = Path(__file__).with_name("mongodb_client.py")
 
 
@@ -33,20 +34,22 @@ class MongoDb:
 
 
 @contextlib.contextmanager
-def mongodb(setting: PeerContext, tables: list[Rows], index: tuple[str, str]) -> Iterator[MongoDb]:
-    """Install it from conda-forge, once, and run it with its default settings; raises `PeerMissingError`.
-
-    `index` is a collection with one of its attributes.
-    """
-    programs = installed(setting.programs, "mongodb", _PACKAGES)
-    home, port = setting.scratch / "mongodb", ports.single()
+def running(programs: Path, scratch: Path) -> Iterator[servers.RunningServer]:
+    """Install it from conda-forge, once, and run it with its default settings; raises `PeerMissingError`."""
+    program = installed(programs, "mongodb", _PACKAGES) / "mongod"
+    home, port = scratch / "mongodb", ports.single()
     home.mkdir()
-    command = [str(programs / "mongod"), "--dbpath", str(home), "--port", str(port), "--bind_ip", servers.HOST]
+    command = [str(program), "--dbpath", str(home), "--port", str(port), "--bind_ip", servers.HOST, "--nounixsocket"]
+    with servers.running(command, port, servers.listens, log=scratch / "mongodb.log", cwd=home) as server:
+        yield server
+
+
+@contextlib.contextmanager
+def mongodb(setting: PeerContext, tables: list[Rows], index: tuple[str, str]) -> Iterator[MongoDb]:
+    """Run it with these tables. `index` is a collection with one of its attributes."""
     with (
-        servers.running(
-            [*command, "--nounixsocket"], port, servers.listens, log=setting.scratch / "mongodb.log", cwd=home
-        ) as server,
-        client([str(programs / "python"), str(_CLIENT), str(port)], setting.scratch / "mongodb-client.log") as session,
+        running(setting.programs, setting.scratch) as server,
+        client([sys.executable, str(_CLIENT), str(server.port)], setting.scratch / "mongodb-client.log") as session,
     ):
         for rows in tables:
             session.ask(_line(collection=rows.name, file=str(rows.file)))

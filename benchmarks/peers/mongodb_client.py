@@ -1,7 +1,6 @@
 """Queries MongoDB: `python mongodb_client.py PORT`, with commands as JSON lines on standard input.
 
-Each response is JSON rows and a terminator line (`database.END`). It runs under the interpreter that has pymongo, so it
-imports nothing from this repository.
+Each response is JSON rows and a terminator line (`database.END`).
 """
 
 from __future__ import annotations
