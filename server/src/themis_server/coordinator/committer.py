@@ -84,8 +84,11 @@ class Committer:
         check_document: DocumentCheck,
         context: RequestContext,
         unlocked: UnlockedReadValidator | None = None,
+        *,
+        is_serializable: bool = True,
     ) -> None:
         """An inline query makes no `unlocked` reads."""
+        self._is_serializable = is_serializable
         self._unlocked = unlocked
         self._gateway = gateway
         self._service = gateway.transaction_service
@@ -174,6 +177,8 @@ class Committer:
     async def _read_set(self, reads: StatementReads) -> ReadSet:
         read_set = ReadSet(self._gateway.resolver, self._context)
         await read_set.add([reads])
+        if not self._is_serializable:  # its only index ranges are the searches of UPSERTs
+            read_set.forgo_locks()
         if reads.listings or reads.points:
             assert self._unlocked is not None
             read_set.repeat_unlocked = partial(self._unlocked.changed, reads)

@@ -198,7 +198,9 @@ class QueryDataService:
         """What its progress has added to its time limit."""
         self._writing = asyncio.Lock()
         unlocked = UnlockedReadValidator(services.gateway.resolver, services.series, reads.context)
-        self.transaction = Committer(services.gateway, services.check_document, reads.context, unlocked)
+        self.transaction = Committer(
+            services.gateway, services.check_document, reads.context, unlocked, is_serializable=request.validates_reads
+        )
         self.transaction.on_cascade = self._earn_time
         self._held: HeldLocks | None = None
         self._is_closed = False

@@ -87,7 +87,7 @@ class InlineCommitter:
         if not self._may_write():
             raise NeedsWorker
         context = msgspec.structs.replace(self._reads.context, deadline_s=gateway.deadline_in(request.runtime_s))
-        return Committer(gateway, self._check_document, context)
+        return Committer(gateway, self._check_document, context, is_serializable=request.validates_reads)
 
     def _may_write(self) -> bool:
         return self._gateway.access.allows(self._request.principal, "writer", self._request.namespace)
@@ -132,11 +132,16 @@ class InlineCommitter:
         return Uncommitted.CONFLICTED if may_repeat else Uncommitted.NEEDS_WORKER
 
     async def _reserve(self, commit: Commit, changed: Sequence[int]) -> None:
-        """Reserve what a commit wrote, the reads that have changed, and after further conflicts all of them."""
+        """Reserve what a commit replaced or found changed, and after further conflicts all its reads.
+
+        Its other inserts may get new keys each time, which would look as if it had moved on to other documents.
+        """
+        with_reads = self._conflicts > _RESERVE_AFTER
         keys = [
             write.entity_key
             for at, write in enumerate(commit.writes)
-            if write.collection > 0 and (write.op != WriteOp.CHECK or at in changed or self._conflicts > _RESERVE_AFTER)
+            if write.collection > 0
+            if at in changed or (with_reads if write.op == WriteOp.CHECK else write.expect != (0,))
         ]
         await self.transaction.reserve(keys, commit.reads, self._conflicts, 0)
         self.allows_direct = False

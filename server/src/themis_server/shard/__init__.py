@@ -10,6 +10,7 @@ or rejects a peer's request itself and never forwards it. Reads and writes here 
     pending                in-flight proposals and their limits
     snapshot_views         this node's part of a snapshot; with `write_hold`, `snapshot_intents`, `snapshot_wire`
     lock_queue             where commands wait for the locks of transactions
+    read_only_vote         validates the ranges of a transaction without a log entry
     apply_notifier         wakes requests when a replica has applied entries
     command_checks         validates the commands that peers send
     wire, host, errors     the shard RPC messages, interface and errors

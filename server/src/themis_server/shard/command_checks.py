@@ -114,6 +114,7 @@ def checked_step(command: bytes, bytes_max: int) -> TransactionCommand:
         is_valid &= len({write.entity_key for write in writes}) == len(writes)
         if isinstance(step, Prepare):
             is_valid &= 1 <= step.home <= _GROUP_MAX
+            is_valid &= step.needs_locks or (step.write_set.reads is not None and not writes)
         elif step.receipt is not None:
             is_valid &= _is_valid_receipt(step.receipt, len(writes))
     if not is_valid:

@@ -30,6 +30,7 @@ from themis_server.shard.read_guard import (
     lag_between,
     role_of,
 )
+from themis_server.shard.read_only_vote import ReadOnlyVoter
 from themis_server.shard.wire import ENTITY_KEY_BYTES, ReferenceReport, SchemaReport
 from themis_server.statemachine import collection_stats
 from themis_server.statemachine.collection_stats import CollectionStats
@@ -45,6 +46,7 @@ from themis_server.statemachine.command import (
     StaleSchema,
     Status,
     StepResult,
+    StepStatus,
     TransactionCommand,
     TransactionResult,
     WrongShard,
@@ -125,6 +127,7 @@ class Replica:
         self.raft_id = raft_id
         self._pinned: ShardOwnership | None = None
         self._lock_queue = LockQueue(shard_id, view, pending.applied, clock)
+        self._voter = ReadOnlyVoter(group, engine, view)
         self._prefixes: dict[int, bytes] = {}
         self._reports = ValidationReports(0, {}, {})
         self._before_collection = keys.entity_prefix(group, 0)[:-_COLLECTION_BYTES]
@@ -153,6 +156,8 @@ class Replica:
 
     async def transact(self, command: TransactionCommand, encoded: bytes = b"") -> StepResult:
         """Propose a transaction command; raises as `mutate` does, and idempotency_key_reused."""
+        if isinstance(command, Prepare) and not command.needs_locks and (vote := await self._vote_read_only(command)):
+            return vote
         propose = partial(self.propose, encoded or encode_command(command))
         must_queue = isinstance(command, Prepare) and self._lock_queue.must_queue(command)
         result: Result | None = Locked() if must_queue else await propose()
@@ -162,6 +167,16 @@ class Replica:
         if isinstance(result, StepResult):
             return result
         raise key_reused() if isinstance(result, KeyReused) else self._write_error(result)
+
+    async def _vote_read_only(self, command: Prepare) -> StepResult | None:
+        """Validate ranges by a read; None leaves any conflict, move or failover to the proposal of the command."""
+        assert command.write_set.reads is not None
+        need = ReadRequirement(collections=(), ranges_since=command.write_set.reads.ranges_since)
+        try:
+            digests, served = await self.read(partial(self._voter.digests, command), need)
+        except Rejected:
+            return None
+        return None if digests is None else StepResult(StepStatus.PREPARED, served.version, digests=digests)
 
     def _write_error(self, result: Result | None) -> ThemisServerError:
         if isinstance(result, WrongShard):

@@ -124,7 +124,7 @@ class DataMachine:
             self._owned,
             self._schemas,
             self._dependencies,
-            ReadValidator(shard, self._indexes, self._owned, self._dropped),
+            ReadValidator(shard, self._indexes.extractor, lambda: self._owned.current, self._dropped),
             self._records,
         )
         parts = ShardParts(

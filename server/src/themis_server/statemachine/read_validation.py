@@ -17,14 +17,14 @@ from themis_server.indexes.secondary.range_reads import (
     intersects,
     version_digest,
 )
+from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.statemachine import collection_stats, patch
 from themis_server.statemachine.command import Write, WriteOp
-from themis_server.statemachine.indexes import IndexMaintainer
-from themis_server.statemachine.intents import Intent, load_intent
-from themis_server.statemachine.ownership import OwnedRanges
+from themis_server.statemachine.intents import Intent, decode_intent
 from themis_server.statemachine.read_checks import ANY_VERSION, RangeLocks, ReadChecks
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
+from themis_server.storage.ownership import ShardOwnership
 from themis_server.storage.placement import row_placement
 
 _UUID: Final = slice(-16, None)
@@ -43,11 +43,18 @@ class StaleReadError(Exception):
 class ReadValidator:
     """Evaluates `ReadChecks` and `RangeLocks` against the state of a shard."""
 
-    def __init__(self, shard: int, indexes: IndexMaintainer, owned: OwnedRanges, dropped: Container[int]) -> None:
+    def __init__(
+        self,
+        shard: int,
+        extractor: Callable[[int, int], EntryExtractor | None],
+        owned: Callable[[], ShardOwnership],
+        dropped: Container[int],
+    ) -> None:
+        """`extractor` is as `IndexMaintainer.extractor`."""
         self._shard = shard
         self._entities = keys.entity_prefix(shard, 0)[:-4]
         """What precedes an entity key in storage."""
-        self._indexes = indexes
+        self._extractor = extractor
         self._owned = owned
         self._dropped = dropped
 
@@ -75,7 +82,7 @@ class ReadValidator:
         if read.measure is not Measure.DOCUMENTS:
             stats = collection_stats.decode(overlay.get(keys.count(self._shard, collection)))
             return stats.entities if read.measure is Measure.COUNT else version_digest(stats.version)
-        owned, found = self._owned.current, dict[bytes, int]()
+        owned, found = self._owned(), dict[bytes, int]()
         for key, value in self._rows(collection, read.spans, scan):
             if (uuid := key[_UUID]) in found or (owned.has_foreign_rows and row_placement(key) not in owned.ranges):
                 continue
@@ -90,7 +97,7 @@ class ReadValidator:
         if not spans:
             yield from scan(*keys.entity_range(self._shard, collection))
         for index, start, end in spans:
-            if self._indexes.extractor(collection, index) is None:
+            if self._extractor(collection, index) is None:
                 raise StaleReadError(collection)
             prefix = keys.index_prefix(self._shard, collection, index)
             yield from scan(prefix + start, prefix + end) if start < end else ()
@@ -118,9 +125,10 @@ class ReadValidator:
             intent.transaction
             for intent in intents
             if not intent.collections.isdisjoint(locks)
+            and (stored := overlay.get(keys.intent(self._shard, intent.version)))  # a live state may have resolved it
             and any(
                 self._is_within(locks, write, (self._stored(write.collection, write.uuid, overlay), after))
-                for write, after in load_intent(overlay, self._shard, intent.version).changes
+                for write, after in decode_intent(stored).changes
                 if write.collection in locks
             )
         }
@@ -130,7 +138,7 @@ class ReadValidator:
         if not spans:
             return True
         for index in indexes_of(spans):
-            if (extractor := self._indexes.extractor(write.collection, index)) is None:
+            if (extractor := self._extractor(write.collection, index)) is None:
                 return True  # the index was dropped after the lock was taken
             entries = [entry for stored in filter(None, images) for entry in extractor.stored_entries(uuid, stored)]
             if any(intersects(spans, index, entry + uuid, entry + uuid + b"\0") for entry in entries):

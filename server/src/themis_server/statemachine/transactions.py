@@ -196,6 +196,9 @@ class Participant:
         result = self._try_commit(command, proposed, now_ms, overlay)
         if isinstance(result, StepResult) and result.status == StepStatus.COMMITTED:
             self._record(transaction, TransactionRecord(True, command.intents, result.outcomes), overlay)
+            if command.resolves and self._state.rules >= rules.RESOLVING_COMMITS:
+                own = tuple([version for shard, version in command.intents if shard == self._shard])
+                self.resolve(Resolve(transaction, own), proposed, overlay)
         elif not isinstance(result, Locked | Fenced):  # the leader proposes a blocked command again
             self._record(transaction, TransactionRecord(False), overlay)
         return result

@@ -17,7 +17,6 @@ from themis_server.errors import ErrorCode, outcome_unknown
 from themis_server.gateway.features import Feature
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.routing.router import Router
-from themis_server.query.writes.missed_searches import DOCUMENTS_MAX, DOCUMENTS_PER_INSERT
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -178,15 +177,6 @@ async def test_a_worker_that_cannot_read_the_index_finds_a_new_match_in_another_
 
         await db.query("UPSERT {user: 7} INSERT {user: 7, n: 1} UPDATE {n: OLD.n + 1} IN visits", on_request=overtake)
         assert await db.rows("visits") == {"first": {"user": "7", "n": 2}}
-
-
-async def test_a_range_beyond_the_limit_gives_a_warning(app):
-    c = await app.bookings()
-    await app.batch({f"{c['@c']}/{n}": {"day": 2} for n in range(DOCUMENTS_MAX + DOCUMENTS_PER_INSERT - 3)})
-    at_limit, beyond = [(await app.nodes[4].run(upsert("prefix", rows), c))["extra"] for rows in (1, 2)]
-    assert "duplicate" not in str(at_limit)
-    assert "could insert a duplicate" in str(beyond["warnings"])
-    assert await counters(app, c) == [2, 1]
 
 
 @pytest.mark.parametrize("rounds", [1, 2, 3])

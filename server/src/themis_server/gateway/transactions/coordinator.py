@@ -60,6 +60,8 @@ class Coordinator:
         self.home = home
         self.lease_ms = lease_ms
         self.phase = Phase.ACTIVE
+        self.resolves_at_commit = False
+        """Whether the commit also resolves the intents of the home shard. All nodes must have release 0.6."""
         self._steps = 0
         self._participants: set[int] = set()
         """Every shard that may hold an intent."""
@@ -68,16 +70,27 @@ class Coordinator:
         """The shards that need `_versions`, the transaction's version in each shard."""
         self._versions: VersionVector = ()
 
-    def prepare(self, write_sets: Mapping[int, WriteSet], *, exclusive: bool = False) -> Exchange[Mapping[int, Reply]]:
+    def prepare(
+        self, write_sets: Mapping[int, WriteSet], *, exclusive: bool = False, needs_locks: bool = True
+    ) -> Exchange[Mapping[int, Reply]]:
         """Prepare in some shards and return their replies. Unless all are `PREPARED`, the transaction is aborted."""
         assert self.phase is Phase.ACTIVE
         holds_locks = bool(self._participants) or len(write_sets) > 1
-        self._participants.update(write_sets)
+        joining = write_sets.keys() - self._participants
+        self._participants |= joining
         self._dependents.update([shard for shard, some in write_sets.items() if any(map(adds_dependency, some.writes))])
         self._steps += 1
         replies = yield {
             shard: Prepare(
-                self.transaction, self._steps, self.home, self.priority, self.lease_ms, writes, exclusive, holds_locks
+                self.transaction,
+                self._steps,
+                self.home,
+                self.priority,
+                self.lease_ms,
+                writes,
+                exclusive,
+                holds_locks,
+                needs_locks,
             )
             for shard, writes in write_sets.items()
         }
@@ -85,6 +98,8 @@ class Coordinator:
             if isinstance(reply, StepResult) and reply.status == StepStatus.PREPARED:
                 self._intents += reply.intents
                 self._versions += ((shard, reply.version),)
+                if not reply.intents and shard in joining:  # a read-only vote
+                    self._participants.remove(shard)
             else:
                 self.phase = Phase.ABORTED
         return replies
@@ -95,7 +110,8 @@ class Coordinator:
         self.phase = Phase.IN_DOUBT
         transaction = self.transaction if self._participants else b""
         versions = self._versions if any(map(adds_dependency, write_set.writes)) else ()
-        command = Commit(transaction, self.priority, write_set, tuple(self._intents), receipt, versions)
+        resolves = self.resolves_at_commit and self.home not in self._dependents
+        command = Commit(transaction, self.priority, write_set, tuple(self._intents), receipt, versions, resolves)
         replies = yield {self.home: command}
         reply = replies[self.home]
         if transaction and isinstance(reply, ThemisServerError) and reply.code in _UNDECIDED:
@@ -104,6 +120,8 @@ class Coordinator:
             return reply
         is_committed = isinstance(reply, StepResult) and reply.status == StepStatus.COMMITTED
         self.phase = Phase.COMMITTED if is_committed else Phase.ABORTED
+        if resolves and is_committed:
+            self._participants.discard(self.home)
         if isinstance(reply, StepResult):
             self._versions += ((self.home, reply.version),)
         return reply

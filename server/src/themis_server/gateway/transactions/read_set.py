@@ -24,10 +24,15 @@ EMPTY_COLLECTION: Final = RangeRead(Measure.COUNT, 0)
 _SIZE_MAX: Final = 5 * READS_MAX
 """Statements keep to `READS_MAX`, but count neither the reads of failed ones nor the documents that were patched."""
 _ABSENT_MAX: Final = 1000
+_UNLOCKED_MAX: Final = 1000
+"""Of `ReadSet.size`: without locks, shards validate on the event loop."""
 
 
 class ReadSet:
     """What the attempts to commit one transaction must validate."""
+
+    needs_locks = True
+    """Whether its reads must hold until the commit, and not only at a moment when all writes are prepared."""
 
     def __init__(self, resolver: Resolver, context: RequestContext) -> None:
         self._resolver = resolver
@@ -98,6 +103,11 @@ class ReadSet:
         for read in reads.ranges if reads.id else [EMPTY_COLLECTION]:
             self.ranges[collection.id, replace(read, spans=disjoint(read.spans))] = None
         self.extents += [(collection.id, RangeRead(Measure.DOCUMENTS, 0, 0, spans)) for spans in reads.extents]
+
+    def forgo_locks(self) -> None:
+        """Need no locks for a few index ranges of hashed collections. That is not serializable for snapshots."""
+        are_spans = all([read.spans and slot_of(collection) is None for collection, read in self.ranges])
+        self.needs_locks = bool(self.versions) or not are_spans or self.size > _UNLOCKED_MAX
 
     def confirm_names(self) -> dict[int, int]:
         """Return `WriteSet.read_revisions`, and set `changed` if a collection has lost its name."""

@@ -28,6 +28,7 @@ from themis_server.gateway.transactions.coordinator import Coordinator, Reply
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, ReadValidation, read_conflict
+from themis_server.gateway.transactions.write_sizes import chunks_within, command_bytes
 from themis_server.gateway.validation import document_after, validate_patch, validate_put
 from themis_server.gateway.write import bound_to
 from themis_server.metadata.catalog import Collection
@@ -51,8 +52,6 @@ from themis_server.storage.writes import placements
 WRITES_MAX: Final = 10_000
 """Of documents, cascades included. A transaction may check as many entities again."""
 _READ_BYTES_MAX: Final = 256 << 20
-_ENTRY_BYTES: Final = 48
-"""What a write adds to a command besides its document and name."""
 _HEAD_BYTES: Final = 1 << 20
 _LEASE_MS_PER_ENTITY: Final = 0.2
 _LEASE_BYTES_PER_MS: Final = 4096
@@ -396,10 +395,10 @@ class Transaction:
         receipt, any shard can be the home shard.
         """
         coordinator, driver = self.coordinator, self._environment.driver
-        size = sum(map(_size, self.writes.values()))
+        size = sum(map(command_bytes, self.writes.values()))
         if size > (size_max := 2 * self._limits.atomic_bytes_max + _HEAD_BYTES):
             raise too_large(f"writes {size} bytes with those of its constraints", size_max)
-        size += sum([_size(one.write) for one in self.derived])
+        size += sum([command_bytes(one.write) for one in self.derived])
         count = len(self.writes) + len(self.derived)
         coordinator.lease_ms += int(count * _LEASE_MS_PER_ENTITY) + size // _LEASE_BYTES_PER_MS
         derives_last = size > size_max or self._needs_versions()
@@ -415,14 +414,15 @@ class Transaction:
             writes = [placeholders.fill(write, outcomes) for write in writes if write.entity_key not in outcomes]
         reads, shard_map = self.reads, self._environment.shards.routing.topology.shard_map
         validation = None if reads is None else ReadValidation(reads.versions, reads.ranges, shard_map)
+        voters = () if reads is None or reads.needs_locks else self._read_only_shards(writes, validation)
         # A shard assigns a version when it prepares a write. The catalog has no locks, so it is read under all others.
-        if derives_last or (reads is not None and reads.has_unlocked):
-            if not await self._prepare(self._write_sets(writes, validation), outcomes, validation):
+        if derives_last or voters or (reads is not None and reads.has_unlocked):
+            if not await self._prepare_all(writes, voters, outcomes, validation):
                 return None
             if reads is not None and (changed := await reads.changed_unlocked()):
                 self.reject(0, read_conflict(changed))
                 return None
-            *earlier, writes = _chunks(await self._completed(outcomes), self._limits.atomic_bytes_max)
+            *earlier, writes = chunks_within(await self._completed(outcomes), self._limits.atomic_bytes_max)
             for chunk in earlier:
                 await self._prepare(self._write_sets(chunk), outcomes)
         elif self.derived:
@@ -460,14 +460,36 @@ class Transaction:
             completed[write.entity_key] = write
         return completed.values()
 
+    def _read_only_shards(self, writes: Sequence[Write], validation: ReadValidation | None) -> list[int]:
+        assert validation is not None
+        return sorted(validation.checks.keys() - map(self.group_of, writes)) if writes else []
+
+    async def _prepare_all(
+        self,
+        writes: Sequence[Write],
+        voters: Sequence[int],
+        outcomes: dict[bytes, Outcome],
+        validation: ReadValidation | None,
+    ) -> bool:
+        """Prepare in the home shard too. `voters` lock nothing, so they validate once all intents are in place."""
+        write_sets = self._write_sets(writes, validation)
+        unlocked = {group: write_sets.pop(group) for group in voters}
+        self.coordinator.resolves_at_commit = bool(unlocked)
+        if not await self._prepare(write_sets, outcomes, validation):
+            return False
+        return not unlocked or await self._prepare(unlocked, outcomes, validation, needs_locks=False)
+
     async def _prepare(
         self,
         write_sets: Mapping[int, WriteSet],
         outcomes: dict[bytes, Outcome],
         validation: ReadValidation | None = None,
+        *,
+        needs_locks: bool = True,
     ) -> bool:
         """Prepare writes and add their outcomes; False if there are `failures`."""
-        replies = await self._environment.driver.run(self.coordinator.prepare(write_sets), self.provenance)
+        exchange = self.coordinator.prepare(write_sets, needs_locks=needs_locks)
+        replies = await self._environment.driver.run(exchange, self.provenance)
         results = self._check_replies(write_sets, replies)
         if self.failures:
             return False
@@ -544,22 +566,6 @@ class Transaction:
             else:
                 self.reject(self._origins[key], outcome)
         return contended
-
-
-def _size(write: Write) -> int:
-    return len(write.document) + len(write.name) + _ENTRY_BYTES
-
-
-def _chunks(writes: Iterable[Write], bytes_max: int) -> list[list[Write]]:
-    chunks: list[list[Write]] = [[]]
-    size = 0
-    for write in writes:
-        size += _size(write)
-        if size > bytes_max and chunks[-1]:
-            chunks.append([])
-            size = _size(write)
-        chunks[-1].append(write)
-    return chunks
 
 
 def _keys(write_set: WriteSet) -> list[bytes]:

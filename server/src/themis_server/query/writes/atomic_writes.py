@@ -14,7 +14,7 @@ from themis_server.query.transactions.read_log import CONTRADICTORY
 from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.transactions.reads import CollectionReads, StatementReads
 from themis_server.query.writes.context import WriteContext, WriteId
-from themis_server.query.writes.missed_searches import MissedSearch, report_unvalidated
+from themis_server.query.writes.missed_searches import MissedSearch, report_escalated
 from themis_server.query.writes.pending_write import PendingWrite
 from themis_server.query.writes.retries import (
     Conflict,
@@ -156,7 +156,7 @@ class AtomicWrites(BufferedWrites):
                     self._reads.log_of(target.collection).ranges |= dict.fromkeys(one.ranges)
                 if matches:
                     raise Conflict
-        report_unvalidated(self._query)
+        report_escalated(self._query)
 
     def _checks(self, collections: list[CollectionReads]) -> list[Write]:
         """Take the reads by key out of a read set, since the commit tells which of its checks have failed."""

@@ -34,8 +34,8 @@ class Findings:
         """The writes that a commit has refused, although `violations` does not explain why."""
         self.completed: dict[WriteId, bytes] = {}
         """Documents with the defaults of their schema. They are reused, because generated values would differ."""
-        self.unvalidated_searches: set[str] = set()
-        """The collections in which the searches of an UPSERT cover too many documents to be validated."""
+        self.escalated_searches: set[str] = set()
+        """The collections in which the searches of an UPSERT cover too many documents to validate each."""
 
     def forget_violations(self) -> None:
         """Skip no row until it is found to violate a constraint again."""

@@ -29,7 +29,7 @@ from themis_server.query.planning import Plan
 from themis_server.query.run import Run, Stats
 from themis_server.query.writes.atomic import AtomicPolicy, decode_rows, encode_rows
 from themis_server.query.writes.context import Checkpoint, WriteContext, copy_stats
-from themis_server.query.writes.missed_searches import report_unvalidated
+from themis_server.query.writes.missed_searches import report_escalated
 from themis_server.query.writes.placeholders import with_revisions
 from themis_server.query.writes.retries import ContentionError, NotAtomic, with_retries
 from themis_server.query.writes.streamed import StreamedPolicy
@@ -159,7 +159,7 @@ class WriteExecutor:
                 self._not_atomic = why.with_traceback(None)  # which would retain the evaluation's rows
         rows = self._write_in_parts(self._not_atomic)
         run.stats.writes_in_parts = True
-        report_unvalidated(self._context)
+        report_escalated(self._context)
         run.notify(self._not_atomic.number, f"the query wrote in parts, not atomically: it {self._not_atomic.reason}")
         return rows
 

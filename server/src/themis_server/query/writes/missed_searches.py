@@ -2,12 +2,13 @@
 
 Just before a commit, the index ranges of its inserts are read together. If they hold no new match, they join the commit
 as one range read. So it does not matter how the search was made, how long ago, or what earlier parts have committed.
+Ranges that are too large for that are escalated: the commit then checks that the collection has had no write.
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import chain, groupby, islice
 from operator import itemgetter
 from typing import Final, NamedTuple
@@ -32,9 +33,7 @@ from themis_server.query.writing_store import WritingStore
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
 
-DOCUMENTS_MAX: Final = 1000
-DOCUMENTS_PER_INSERT: Final = 20
-"""A commit reads at most `DOCUMENTS_MAX` and so many for each insert, which keeps a bulk UPSERT linear."""
+_SHARED_MAX: Final = 64
 _RESERVE_AFTER: Final = 2
 """Conflicts of a part."""
 
@@ -73,14 +72,23 @@ class SearchValidator:
     ) -> None:
         """`example_of` returns the fingerprint of the example that a uuid and a stored value match."""
         self._store = store
-        self._unvalidated = findings.unvalidated_searches
+        self._escalated = findings.escalated_searches
         self._collection = collection
         self._example_of = example_of
+        self._rejected: dict[frozenset[int], frozenset[int]] = {}
+        """The latest results of `digests_in`, so that the rows which search one large range share them."""
 
     def digests_in(self, spans: tuple[IndexSpan, ...]) -> frozenset[int]:
         """Return `MissedSearch.rejected`, for a search that is made afterwards."""
-        documents, _ = self._read(spans, 1)
-        return frozenset(map(_digest, self._within(Overlay(self._collection.namespace, documents), spans)))
+        collection = self._collection
+        pages = self._index_pages(spans) or (
+            _within(collection, Overlay(collection.namespace, dict(page)), spans)
+            for page in self._store.scan(collection)
+        )
+        digests = frozenset(map(_digest, chain.from_iterable(pages)))
+        if len(self._rejected) == _SHARED_MAX:
+            self._rejected.clear()
+        return self._rejected.setdefault(digests, digests)
 
     def validate(self, searches: Mapping[int, MissedSearch], first_write: Callable[[bytes], int]) -> Validation:
         """Check searches, which are given by the positions of their inserts among the query's writes.
@@ -89,55 +97,78 @@ class SearchValidator:
         """
         collection = self._collection
         spans = disjoint(chain.from_iterable([search.spans for search in searches.values()]))
-        documents, is_indexed = self._read(spans, len(searches))
-        read = RangeRead(Measure.DOCUMENTS, sum(map(_digest, documents.items())) & DIGEST_MASK, len(documents), spans)
-        if collection.name not in self._unvalidated and (not is_indexed or len(spans) + len(documents) > READS_MAX):
-            read = RangeRead(Measure.LAST_WRITE, self._store.commits.last_write(collection))
-            documents, _ = self._read(spans, len(searches))
-        if collection.name in self._unvalidated:
-            return Validation([], {})
-        matches = {
-            position: pair
-            for position, pairs in (self._candidates(searches, documents) if documents else ())
-            for pair in pairs
-            if not 0 <= first_write(pair[0]) < position
-        }
+        matcher = _Matcher(self._collection, searches, self._example_of, first_write)
+        read = self._read_range(spans, matcher) or self._read_escalated(spans, matcher)
         return Validation(
-            [CollectionReads(collection.namespace, collection.name, collection.id, ranges=[read])], matches
+            [CollectionReads(collection.namespace, collection.name, collection.id, ranges=[read])], matcher.matches
         )
 
-    def _candidates(
-        self, searches: Mapping[int, MissedSearch], documents: Mapping[bytes, bytes]
-    ) -> Iterable[tuple[int, Sequence[Pair]]]:
-        by_example: dict[bytes, list[Pair]] = {}
-        for pair in documents.items():
-            by_example.setdefault(self._example_of(*pair), []).append(pair)
-        indexed = Overlay(self._collection.namespace, documents)
+    def _read_range(self, spans: tuple[IndexSpan, ...], matcher: _Matcher) -> RangeRead | None:
+        """Match the documents in some spans; None if a commit cannot validate them one by one."""
+        if len(spans) > READS_MAX or (pages := self._index_pages(spans)) is None:
+            return None
+        digests: set[int] = set()
+        for page in pages:
+            digests.update(map(_digest, page))
+            if len(spans) + len(digests) > READS_MAX:
+                return None
+            matcher.add(page)
+        return RangeRead(Measure.DOCUMENTS, sum(digests) & DIGEST_MASK, len(digests), spans)
+
+    def _read_escalated(self, spans: tuple[IndexSpan, ...], matcher: _Matcher) -> RangeRead:
+        read, documents = RangeRead(Measure.LAST_WRITE, self._store.commits.last_write(self._collection)), 0
+        for page in self._index_pages(spans) or self._store.scan(self._collection):
+            matcher.add(page)
+            documents += len(page)
+        if documents > READS_MAX:
+            self._escalated.add(self._collection.name)
+        return read
+
+    def _index_pages(self, spans: tuple[IndexSpan, ...]) -> Iterator[Sequence[Pair]] | None:
+        """Return the documents in some spans, perhaps repeatedly; None if an index cannot be read."""
+        lookups = []
+        for lookup in _by_index(spans):
+            if (pages := self._store.index_scan(self._collection, [lookup], 1.0)) is None:
+                return None
+            lookups.append(pages)
+        return chain.from_iterable(lookups)
+
+
+class _Matcher:
+    """Finds the new matches of some searches, a page of documents at a time."""
+
+    def __init__(
+        self,
+        collection: Collection,
+        searches: Mapping[int, MissedSearch],
+        example_of: Callable[[bytes, bytes], bytes],
+        first_write: Callable[[bytes], int],
+    ) -> None:
+        self.matches: dict[int, Pair] = {}
+        self._collection = collection
+        self._example_of = example_of
+        self._first_write = first_write
+        self._by_example: dict[bytes, list[int]] = {}
+        self._by_filter: dict[MissedSearch, list[int]] = {}
         for position, search in searches.items():
             if search.example:
-                yield position, by_example.get(search.example, ())
+                self._by_example.setdefault(search.example, []).append(position)
             else:
-                yield (
-                    position,
-                    [one for one in self._within(indexed, search.spans) if _digest(one) not in search.rejected],
-                )
+                self._by_filter.setdefault(search, []).append(position)
 
-    def _within(self, documents: Overlay, spans: tuple[IndexSpan, ...]) -> Iterable[Pair]:
-        return chain.from_iterable(documents.merge_matches(self._collection.indexes, _by_index(spans), ()))
+    def add(self, page: Sequence[Pair]) -> None:
+        for pair in page if self._by_example else ():
+            self._record(pair, self._by_example.get(self._example_of(*pair), ()))
+        documents = Overlay(self._collection.namespace, dict(page))
+        for search, positions in self._by_filter.items():
+            for pair in _within(self._collection, documents, search.spans):
+                if _digest(pair) not in search.rejected:
+                    self._record(pair, positions)
 
-    def _read(self, spans: tuple[IndexSpan, ...], inserts: int) -> tuple[dict[bytes, bytes], bool]:
-        """Return the documents in some spans, and True; or all documents, if an index cannot be read."""
-        collection, limit = self._collection, DOCUMENTS_MAX + DOCUMENTS_PER_INSERT * inserts
-        found, is_indexed = dict[bytes, bytes](), True
-        for index, some in _by_index(spans):
-            if collection.name in self._unvalidated or not is_indexed:
-                break
-            if (pages := self._store.index_scan(collection, [(index, some)], 1.0)) is None:
-                pages, is_indexed = self._store.scan(collection), False
-            found.update(islice(chain.from_iterable(pages), limit + 1))
-            if len(found) > limit:
-                self._unvalidated.add(collection.name)
-        return found, is_indexed
+    def _record(self, pair: Pair, positions: Iterable[int]) -> None:
+        for position in positions:
+            if not 0 <= self._first_write(pair[0]) < position:
+                self.matches[position] = pair
 
 
 def validate_part(store: WritingStore, validate: Callable[[], Validation], conflicts: int) -> Validation:
@@ -150,14 +181,19 @@ def validate_part(store: WritingStore, validate: Callable[[], Validation], confl
     return validate()
 
 
-def report_unvalidated(context: WriteContext) -> None:
-    """Warn of the UPSERTs that have given up."""
-    for name in sorted(context.findings.unvalidated_searches):
+def report_escalated(context: WriteContext) -> None:
+    """Warn of the UPSERTs whose validation was costly."""
+    for name in sorted(context.findings.escalated_searches):
         context.run.notify(
             Number.RESOURCE_LIMIT,
-            f"a concurrent UPSERT in {name} could insert a duplicate: no usable index narrows the search to "
-            f"{DOCUMENTS_MAX:,} documents. Index all searched attributes, or add OPTIONS {{allowPhantoms: true}}",
+            f"to insert no duplicate, each commit of the UPSERT reads more than {READS_MAX:,} documents of {name} "
+            "again, and conflicts with any write there. Index all searched attributes, "
+            "or add OPTIONS {allowPhantoms: true}",
         )
+
+
+def _within(collection: Collection, documents: Overlay, spans: tuple[IndexSpan, ...]) -> Iterable[Pair]:
+    return chain.from_iterable(documents.merge_matches(collection.indexes, _by_index(spans), ()))
 
 
 def _by_index(spans: tuple[IndexSpan, ...]) -> list[tuple[int, list[Span]]]:
