@@ -47,11 +47,7 @@ _MODIFICATIONS: Final = (Insert, Update, Remove, Upsert)
 def query(reader: TokenStream) -> Query:
     """Parse a whole query."""
     at = reader.at
-    collections: list[Name | BindCollection] = []
-    if reader.accept("WITH"):
-        collections.append(collection(reader))
-        while reader.accept(","):
-            collections.append(collection(reader))
+    collections = declared_collections(reader)
     operations = _operations(reader, ("end",))
     last = operations[-1]
     if (
@@ -60,7 +56,17 @@ def query(reader: TokenStream) -> Query:
         and not any(isinstance(operation, _LOOPS) for operation in operations)
     ):
         raise QueryError(Number.PARSE, "RETURN DISTINCT requires a FOR: without one there is only one row", last.at)
-    return Query(operations=operations, collections=tuple(collections), at=at)
+    return Query(operations=operations, collections=collections, at=at)
+
+
+def declared_collections(reader: TokenStream) -> tuple[Name | BindCollection, ...]:
+    """Parse the WITH that may begin a query."""
+    collections: list[Name | BindCollection] = []
+    if reader.accept("WITH"):
+        collections.append(collection(reader))
+        while reader.accept(","):
+            collections.append(collection(reader))
+    return tuple(collections)
 
 
 def subquery(reader: TokenStream) -> Subquery:

@@ -7,7 +7,7 @@ from typing import Final
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.parser.expressions import expression
-from themis_server.query.parser.operations import definitions, query, subquery
+from themis_server.query.parser.operations import declared_collections, definitions, query, subquery
 from themis_server.query.parser.token_stream import TokenStream
 from themis_server.query.parser.tokens import Tokens
 from themis_server.query.tree import Call, Definitions, Query, Return, Script
@@ -54,7 +54,10 @@ def _statement(reader: TokenStream) -> Query | Definitions | Call:
             raise QueryError(Number.PARSE, 'an assertion has the form ASSERT(condition, "message")', at)
         reader.expect("end", '";"')
         return assertion
-    lets = definitions(reader)
+    declared, lets = declared_collections(reader), definitions(reader)
+    if declared and (reader.kind == "end" or reader.at_keyword("ASSERT")):
+        detail = "only a statement that returns or writes may begin with WITH; remove WITH, since none needs it"
+        raise QueryError(Number.PARSE, detail, at)
     if reader.kind == "end":
         return Definitions(lets, at=at)
     reader.index = 0  # they begin a query, and are local to it

@@ -160,6 +160,9 @@ def _hint(
     if kind in OPERATIONS:
         if candidates:
             return "RETURN must come last" if _enclosing(kinds, index) == "RETURN" else None
+        if before == "=" and kind in ("INSERT", "UPDATE", "REPLACE", "REMOVE", "UPSERT"):
+            returned = "OLD" if kind == "REMOVE" else "NEW"
+            return f"a write is a value only as a subquery, as in FIRST({kind} ... RETURN {returned})"
         return "a subquery must be in parentheses" if kind in ("FOR", "LET") else None
     if kind == "number" and before == "name" and offsets[index] == offsets[index - 1] + len(word_before):
         return "access array elements with array[0]"
