@@ -50,17 +50,19 @@ class Length(NamedTuple):
     small_families: Mapping[str, Family] = SMALL_FAMILIES
     races: Sequence[bool] = ()
     """For each race of a kind, whether its statement writes in parts."""
+    script_rounds: int = 0
 
 
 LENGTHS: Final = {
     "small": Length(3, {}),
-    "short": Length(2, LARGE_FAMILIES, 2, races=(False,)),
-    "long": Length(10, {**LARGE_FAMILIES, **LONG_RUN_FAMILIES}, 4, races=(False, False, True)),
+    "short": Length(2, LARGE_FAMILIES, 2, races=(False,), script_rounds=2),
+    "long": Length(10, {**LARGE_FAMILIES, **LONG_RUN_FAMILIES}, 4, races=(False, False, True), script_rounds=8),
     "writes": Length(10, {}, small_families={}),
     "brief": Length(1, {}, small_families={}),
     "races": Length(0, {}, small_families={}, races=(False, True)),
+    "scripts": Length(0, {}, small_families={}, script_rounds=6),
 }
-"""`small` has no large collections, so it cannot reach every path. The last three have no query families."""
+"""`small` has no large collections, so it cannot reach every path. The last four have no query families."""
 
 
 @dataclass(frozen=True)
@@ -141,6 +143,13 @@ class Run:
                 self._do(step)
             self._nodes.heal()
             self._do(self._catch_up)
+
+    def scripts(self) -> None:
+        """Run scripts, the last while a node is killed. They follow the rounds, and so change none of their steps."""
+        if self._length.script_rounds and self.session.release >= (0, 6):
+            for step in self._scenario.script_round() * self._length.script_rounds:
+                self._do(step)
+            self._do(partial(self._interrupt_write, "kill", is_script=True))
 
     def races(self) -> None:
         """Change collections while statements run on them."""
@@ -326,7 +335,7 @@ class Run:
 
     # Faults
 
-    def _interrupt_write(self, fault: Fault, random: Random) -> None:
+    def _interrupt_write(self, fault: Fault, random: Random, *, is_script: bool = False) -> None:
         """Take a node down while two writes are on their way, of which the second meets constraints."""
         victim = self._nodes.victim(
             self.session.node if random.random() < 0.6 else random.randrange(len(self._nodes.all))
@@ -336,7 +345,7 @@ class Run:
         keys = [collection.any_key(random) for _ in range(1000)]
         many = put_many(collection, [(key, collection.document(random, key)) for key in keys])
         write = many if random.random() < 0.7 else self._any_write(collection, random)
-        constrained = self._scenario.any_write(random)
+        constrained = self._scenario.any_script(random) if is_script else self._scenario.any_write(random)
 
         def interrupt() -> None:
             time.sleep(delay_s)
@@ -421,6 +430,7 @@ def run(options: Options) -> str:
                     steps.reach_missing_outcomes()
                 if options.low_thresholds:
                     steps.reach_missing_large_outcomes()
+                steps.scripts()
                 steps.races()
                 steps.compare_contents()
             except (Mismatch, StartFailed, TimeoutError) as error:

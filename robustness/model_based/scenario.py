@@ -20,6 +20,7 @@ from robustness.model_based.model.values import Document, merged
 from robustness.model_based.oracle import Rows
 from robustness.model_based.parts import OversizedWrite
 from robustness.model_based.related import FOREIGN_KEYS, KNOWS, ORDERS, RELATED, UNIQUE_INDEXES, USERS, fresh
+from robustness.model_based.scripts import Scripts
 from robustness.model_based.session import Session
 from robustness.model_based.statements import Statements
 from robustness.model_based.transactions import TRANSACTIONS
@@ -58,6 +59,11 @@ class Scenario:
         if self._database.writes_max < USERS.size:
             writes += [partial(self._aim_large, *aim) for aim in LARGE_OUTCOMES]
         return [*changes, *reads, *writes, *[self._refill] * 6, *[self._session.replay] * 8]
+
+    def script_round(self) -> list[Step]:
+        """Return scripts under new constraints, in order."""
+        changes = [self._change_keys, self._toggle_unique, self._refill]
+        return [*changes, *[self._run_script] * 15, *[self._session.replay] * 3]
 
     def verify(self) -> None:
         """Verify all unique indexes."""
@@ -129,6 +135,14 @@ class Scenario:
         write = self._writes(USERS, random).sequential_transaction()
         if write.steps and self._session.release >= (0, 5):
             self._write_and_compare(write)
+
+    def any_script(self, random: Random) -> Write:
+        """Return a script."""
+        self._session.counts["scripts"] += 1
+        return Scripts(self._builder(USERS, random), self._session.etag, RELATED).script()
+
+    def _run_script(self, random: Random) -> None:
+        self._write_and_compare(self.any_script(random))
 
     def _aimed(self, kind: str, outcome: str, random: Random, drafts: int = 20) -> Write:
         for _ in range(drafts):

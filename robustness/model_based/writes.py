@@ -48,7 +48,7 @@ class Write:
         further: Its changes in any collection, besides `changes`.
         errors: The code of its error, or those of the items that fail, which are not among the changes.
         source_rows: Of a statement, the changes that follow from each row, even if it fails.
-        steps: Of a sequential transaction, which has no other changes.
+        steps: Of a sequential transaction or a script, which has no other changes.
     """
 
     collection: Collection

@@ -25,6 +25,10 @@ class Draft:
         """Return a document as it is stored."""
         return self.edits[identifier] if identifier in self.edits else self._before(identifier)
 
+    def count(self, collection: str) -> int:
+        """Return how many documents a collection has."""
+        return len(self._documents(collection))
+
     def commit(self, edits: Edits) -> set[Violation]:
         """Make some edits as one transaction, with their cascades; or none, and return why."""
         transaction = self._transaction(edits)
