@@ -397,12 +397,18 @@ class QueryDataService:
         columns, shard_map = tuple({place[0] for place in self.columns.marks}), self.reads.shard_map
         return SnapshotInfo(sequence_number, intact, columns, shard_map.epoch, dict(shard_map.ranges_since), floors)
 
-    async def _open_fallback(self, _: OpenFallbackSnapshot) -> tuple[int, ...] | None:
-        """A snapshot needs a leader with sound storage. Weak reads, and those of a failing node, must not."""
-        has_snapshots = self._services.gateway.router.has(Feature.SNAPSHOTS)
-        if self._has_storage_fault or not self.reads.is_strong or not has_snapshots:
+    async def _open_fallback(self, _: OpenFallbackSnapshot) -> tuple[int, ...] | str | None:
+        """A snapshot needs a leader. Weak reads must not, and a node with failing storage must go on serving reads."""
+        if not self.reads.is_strong or not self._services.gateway.router.has(Feature.SNAPSHOTS):
             return None
-        await self._fallback.open(self._namespace)
+        if not self.reads_files:  # unlike a snapshot, single reads can turn to another replica
+            return "it has met damaged files"
+        try:
+            await self._fallback.open(self._namespace)
+        except ThemisServerError as error:
+            if not self._has_storage_fault:
+                raise
+            return f"the node's disk is full or its files are damaged, and a snapshot failed with {error.code}"
         if self._is_closed:
             self._fallback.release()
         self.shards = tuple([place.group for place in self.reads.placements()])

@@ -322,7 +322,7 @@ class ValidateSnapshot(msgspec.Struct, array_like=True, frozen=True, tag=18):
 
 
 class OpenFallbackSnapshot(msgspec.Struct, array_like=True, frozen=True, tag=36):
-    """Have the node serve all reads from one state: the query's shards in it, or None if it cannot."""
+    """Have the node serve reads from one state: the query's shards in it, why it cannot, or None if it need not."""
 
     number: int
 

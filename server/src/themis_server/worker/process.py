@@ -56,6 +56,7 @@ from themis_server.worker.messages import (
     WriteSegment,
 )
 from themis_server.worker.open_files import OpenColumnFiles
+from themis_server.worker.query_view import QueryView
 from themis_server.worker.range_filter import RangeFilter
 from themis_server.worker.range_messages import FilterRange
 from themis_server.worker.search_indexes import OpenIndexes, SearchIndexProvider
@@ -266,7 +267,7 @@ class _Execution:
         rows_max = request.rows_max
         while True:
             batch = batches.next(rows_max)
-            extra = self._encode_extra(execution)
+            extra = self._encode_extra(execution, store.view)
             private_bytes = self._memory.private_bytes()
             channel.send(
                 Rows(
@@ -290,7 +291,9 @@ class _Execution:
             if batch.more is None:
                 more = batches.has_more()
                 channel.send(
-                    Lookahead(more, b"" if more else self._encode_extra(execution), execution.stats.documents_read)
+                    Lookahead(
+                        more, b"" if more else self._encode_extra(execution, store.view), execution.stats.documents_read
+                    )
                 )
             self._executed_s += time.perf_counter() - self._since_s
             next_command = channel.next_command()
@@ -299,8 +302,11 @@ class _Execution:
                 return
             rows_max = next_command.rows_max
 
-    def _encode_extra(self, execution: QueryExecution) -> bytes:
+    def _encode_extra(self, execution: QueryExecution, view: QueryView) -> bytes:
         """Return the JSON of the `QueryExtra` so far."""
+        if view.warning:
+            execution.run.notify(Number.RESOURCE_LIMIT, view.warning)
+            view.warning = ""
         execution_s = self._executed_s + time.perf_counter() - self._since_s
         return _encode(query_extra(execution, execution_s, self._memory.peak_bytes()))
 

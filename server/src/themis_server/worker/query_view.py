@@ -13,7 +13,7 @@ from themis_server.worker.channel import Channel
 from themis_server.worker.messages import OpenFallbackSnapshot, ShardsRequest
 from themis_server.worker.snapshot import Snapshot
 
-_fallback_shards = msgspec.msgpack.Decoder(list[int] | None)
+_fallback_shards = msgspec.msgpack.Decoder(list[int] | str | None)
 
 
 class QueryView:
@@ -41,6 +41,8 @@ class QueryView:
         """Whether the plan reads more than one document. False during planning, whose counts are only estimates."""
         self.snapshot: Snapshot | None = None
         self.is_open = False
+        self.warning = ""
+        """Set if its reads should agree, and may not."""
 
     @property
     def serves_lookups(self) -> bool:
@@ -58,9 +60,11 @@ class QueryView:
 
     def _fall_back(self) -> None:
         channel = self._channel
-        reply = channel.call(OpenFallbackSnapshot(channel.next_number()))
-        if (shards := _fallback_shards.decode(reply)) is not None:
-            self.snapshot, self._shards = None, {self._slot: shards}
+        reply = _fallback_shards.decode(channel.call(OpenFallbackSnapshot(channel.next_number())))
+        if isinstance(reply, str):
+            self.warning = f"the query may have seen part of a transaction, since {reply}; `atomic` rules that out"
+        elif reply is not None:
+            self.snapshot, self._shards = None, {self._slot: reply}
 
     def has_own_placement(self, collection: Collection) -> bool:
         """Whether a collection is placed as the query's namespace was when the query began."""
