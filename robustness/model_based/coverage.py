@@ -182,7 +182,11 @@ PLANTED_LARGE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "unordered-parts": {"themis_server.query.parts.dependencies:Dependencies._order": None},
 }
 """Those that only a run with low thresholds finds."""
-MODEL_FAULTS: Final = {**PLANTED_FAULTS, **PLANTED_WRITE_FAULTS, **PLANTED_LARGE_FAULTS}
+PLANTED_SCRIPT_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
+    "late-script-cascades": {"themis_server.query.writes.script_cascades:ScriptCascades._apply": None},
+}
+"""Those that only a run with scripts finds."""
+MODEL_FAULTS: Final = {**PLANTED_FAULTS, **PLANTED_WRITE_FAULTS, **PLANTED_LARGE_FAULTS, **PLANTED_SCRIPT_FAULTS}
 PLANTED_RANGE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "no-range-validation": {"themis_server.indexes.secondary.range_reads:version_digest": 0},
     "no-range-locks": {"themis_server.statemachine.read_checks:ReadChecks.range_locks": {}},

@@ -136,6 +136,17 @@ async def test_another_request_with_the_key_is_refused(app):
     assert await app.jobs() == jobs
 
 
+async def test_only_a_colocated_namespace_has_keys_of_its_own(app):
+    other = await App(app.server).create("hashed")
+    await other.run(INSERT, "k")
+    is_colocated = app.namespace in app.node.gateway.placement.slots
+
+    for _ in range(2):
+        running = app.server.run(INSERT, namespace=app.namespace, idempotency_key=f"{other.namespace}-k")
+        await (running if is_colocated else refused(running, ErrorCode.IDEMPOTENCY_KEY_REUSED))
+    assert len(await app.jobs()) == 8 + is_colocated
+
+
 async def test_a_commit_whose_answer_is_lost_ends_without_a_worker(server, monkeypatch):
     app = await App(server).create("colocated")
     transact, on_workers = app.node.shards.transact, server.count("ended")

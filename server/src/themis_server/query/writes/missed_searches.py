@@ -81,7 +81,7 @@ class SearchValidator:
     def digests_in(self, spans: tuple[IndexSpan, ...]) -> frozenset[int]:
         """Return `MissedSearch.rejected`, for a search that is made afterwards."""
         collection = self._collection
-        pages = self._index_pages(spans) or (
+        pages: Iterable[Iterable[Pair]] = self._index_pages(spans) or (
             _within(collection, Overlay(collection.namespace, dict(page)), spans)
             for page in self._store.scan(collection)
         )
