@@ -93,7 +93,7 @@ class LocalRead(msgspec.Struct, frozen=True):
         if known and uuids:
             wanted = [collection.to_bytes(4) + uuid for uuid in uuids]
             known = [one for one in known if not one.written.isdisjoint(wanted)]
-        return bool(known) or self.guard.has_passed(self.applied)
+        return any([one.written for one in known]) or self.guard.has_passed(self.applied)
 
     def intent_floors(self) -> dict[int, int]:
         """Return the lowest version that such an intent can have, for the shards that may have one."""

@@ -248,6 +248,8 @@ class Prepare(msgspec.Struct, array_like=True, frozen=True, tag="P"):
     """Whether the transaction may hold other locks while this command waits."""
     needs_locks: bool = True
     """If not, it has only index ranges, and the leader may answer it without an intent (see `shard.read_only_vote`)."""
+    is_announcement: bool = False
+    """Whether the `Commit` will repeat its writes and discard the intent, so that no read need wait for it."""
 
     @property
     def is_reservation(self) -> bool:
@@ -284,8 +286,6 @@ class Commit(msgspec.Struct, array_like=True, frozen=True, tag="C"):
     receipt: Receipt | None = None
     participants: tuple[tuple[int, int], ...] = ()
     """As in `Resolve`."""
-    resolves: bool = False
-    """From rules version 5 on, a commit then also applies the intents of the home shard."""
 
 
 class Resolve(msgspec.Struct, array_like=True, frozen=True, tag="R"):

@@ -79,7 +79,7 @@ class Intent(NamedTuple):
     written: frozenset[bytes]
     """The entities that change if the transaction commits. Reads wait only for these."""
     collections: frozenset[int]
-    """The collections of those entities."""
+    """The collections of those entities, or of the announced ones."""
     appends: bool = False
     """Whether one of them is an entry of a change log."""
     ranges: RangeLocks = MappingProxyType({})
@@ -87,6 +87,8 @@ class Intent(NamedTuple):
     """Whether it only keeps writers away while a starving transaction runs again. No correctness depends on that."""
     renewals: int = 0
     """Not stored: the leader only watches it change."""
+    is_announcement: bool = False
+    """See `Prepare.is_announcement`. It is never applied, so nothing is `written`."""
 
     def yields_to(self, command: Mutate | Prepare | Commit) -> bool:
         """Whether its locks do not apply to a command.
@@ -115,15 +117,16 @@ class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
     """Each write, without its document, and the entity's stored form after it; None for a delete."""
     ranges: dict[int, tuple[IndexSpan, ...]] = {}
     is_reservation: bool = False
+    is_announcement: bool = False
 
     def encode(self) -> bytes:
-        """Return its bytes, which without the fields of rules version 4 are those that release 0.4 stores."""
-        fields = msgspec.structs.astuple(self)
+        """Return its bytes, without the fields of later rules if it uses none: earlier releases store the same."""
+        fields = msgspec.structs.astuple(self)[:-3]
         # The encoder can sort only string keys, and `ranges` is sorted.
         ranges = msgspec.Raw(msgspec.msgpack.encode(self.ranges))
-        return encode(
-            (*fields[:-2], ranges, self.is_reservation) if self.ranges or self.is_reservation else fields[:-2]
-        )
+        if self.is_announcement:
+            return encode((*fields, ranges, self.is_reservation, True))
+        return encode((*fields, ranges, self.is_reservation) if self.ranges or self.is_reservation else fields)
 
     def summary(self, version: int) -> Intent:
         """Return the intent without its documents."""
@@ -138,10 +141,11 @@ class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
             self.priority,
             self.lease_ms,
             locks,
-            written,
+            frozenset() if self.is_announcement else written,
             collections,
             ranges=self.ranges,
             is_reservation=self.is_reservation,
+            is_announcement=self.is_announcement,
             appends=any([write.op == APPEND for write, _ in self.changes]),
         )
 

@@ -154,6 +154,7 @@ class Participant:
             tuple([(msgspec.structs.replace(change.write, document=b""), change.after) for change in changes]),
             {} if reads is None else reads.range_locks(),
             command.is_reservation,
+            command.is_announcement and self._state.rules >= rules.ANNOUNCEMENTS,
         )
         overlay.put(keys.intent(self._shard, version), stored.encode())
         intent = stored.summary(version)
@@ -196,9 +197,9 @@ class Participant:
         result = self._try_commit(command, proposed, now_ms, overlay)
         if isinstance(result, StepResult) and result.status == StepStatus.COMMITTED:
             self._record(transaction, TransactionRecord(True, command.intents, result.outcomes), overlay)
-            if command.resolves and self._state.rules >= rules.RESOLVING_COMMITS:
-                own = tuple([version for shard, version in command.intents if shard == self._shard])
-                self.resolve(Resolve(transaction, own), proposed, overlay)
+            own = [intent for intent in self.intents if intent.transaction == transaction]
+            if len(own) == 1 and own[0].is_announcement:
+                self.resolve(Resolve(transaction), proposed, overlay)
         elif not isinstance(result, Locked | Fenced):  # the leader proposes a blocked command again
             self._record(transaction, TransactionRecord(False), overlay)
         return result

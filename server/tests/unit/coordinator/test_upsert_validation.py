@@ -9,6 +9,7 @@ from server.tests.unit.coordinator.database import is_commit
 from server.tests.unit.coordinator.query_cluster import five_nodes
 from server.tests.unit.coordinator.test_concurrent_upserts import POLICIES, before_commits, counters, upsert
 from server.tests.unit.coordinator.test_transaction_queries import App
+from server.tests.unit.gateway.test_change_images import set_images
 from server.tests.unit.inprocess import SHARDS
 from themis_server._generated.names import uuid_of_name
 from themis_server._generated.urn import uuid_to_bytes
@@ -123,6 +124,31 @@ async def test_a_validated_insert_keeps_out_a_rival_under_new_leaders(app, monke
 
     await asyncio.gather(validated, rival)
     assert await counters(app, c) == [2]
+
+
+@pytest.mark.parametrize("has_images", [False, True])
+async def test_inserts_with_claims_and_idempotency_keys_count_once(app, has_images):
+    c = await app.bookings()
+    await app.unique(c["@c"], "code")
+    if has_images:
+        await set_images(app, c["@c"])
+    text = "UPSERT {day: 2, hour: 1} INSERT {day: 2, hour: 1, n: 1, code: UUID()} UPDATE {n: OLD.n + 1} IN @@c"
+    keys = [None, None, *[f"{c['@c']}{name}" for name in "aab"]]
+
+    await asyncio.gather(*[node.run(text, c, idempotency_key=key) for node, key in zip(app.nodes, keys, strict=True)])
+
+    assert await counters(app, c) == [4]
+
+
+async def test_no_read_waits_for_an_announced_insert(app, monkeypatch):
+    c, decision = await app.bookings(), Pause(monkeypatch, app.nodes[1], is_decision)
+    running = start(app, c, 1)
+    await decision.reached.wait()
+
+    assert await counters(app, c) == []
+    assert app.cluster.leader(1).replicas.by_group[1].view.intents
+    decision.over.set()
+    await running
 
 
 @pytest.mark.parametrize("is_applied", [True, False])

@@ -60,24 +60,33 @@ class Coordinator:
         self.home = home
         self.lease_ms = lease_ms
         self.phase = Phase.ACTIVE
-        self.resolves_at_commit = False
-        """Whether the commit also resolves the intents of the home shard. All nodes must have release 0.6."""
         self._steps = 0
         self._participants: set[int] = set()
         """Every shard that may hold an intent."""
+        self._has_only_announced = False
+        """Whether the home shard has no intent but an announcement, which the commit discards."""
         self._intents: list[tuple[int, int]] = []
         self._dependents: set[int] = set()
         """The shards that need `_versions`, the transaction's version in each shard."""
         self._versions: VersionVector = ()
 
     def prepare(
-        self, write_sets: Mapping[int, WriteSet], *, exclusive: bool = False, needs_locks: bool = True
+        self,
+        write_sets: Mapping[int, WriteSet],
+        *,
+        exclusive: bool = False,
+        needs_locks: bool = True,
+        announces: bool = False,
     ) -> Exchange[Mapping[int, Reply]]:
-        """Prepare in some shards and return their replies. Unless all are `PREPARED`, the transaction is aborted."""
+        """Prepare in some shards and return their replies. Unless all are `PREPARED`, the transaction is aborted.
+
+        With `announces`, the writes of the home shard are an announcement, and it must get no further `Prepare`.
+        """
         assert self.phase is Phase.ACTIVE
         holds_locks = bool(self._participants) or len(write_sets) > 1
-        joining = write_sets.keys() - self._participants
+        joining, announcing = write_sets.keys() - self._participants, self.home if announces else None
         self._participants |= joining
+        self._has_only_announced |= announcing in joining
         self._dependents.update([shard for shard, some in write_sets.items() if any(map(adds_dependency, some.writes))])
         self._steps += 1
         replies = yield {
@@ -91,12 +100,13 @@ class Coordinator:
                 exclusive,
                 holds_locks,
                 needs_locks,
+                shard == announcing,
             )
             for shard, writes in write_sets.items()
         }
         for shard, reply in replies.items():
             if isinstance(reply, StepResult) and reply.status == StepStatus.PREPARED:
-                self._intents += reply.intents
+                self._intents += () if shard == announcing else reply.intents
                 self._versions += ((shard, reply.version),)
                 if not reply.intents and shard in joining:  # a read-only vote
                     self._participants.remove(shard)
@@ -110,8 +120,7 @@ class Coordinator:
         self.phase = Phase.IN_DOUBT
         transaction = self.transaction if self._participants else b""
         versions = self._versions if any(map(adds_dependency, write_set.writes)) else ()
-        resolves = self.resolves_at_commit and self.home not in self._dependents
-        command = Commit(transaction, self.priority, write_set, tuple(self._intents), receipt, versions, resolves)
+        command = Commit(transaction, self.priority, write_set, tuple(self._intents), receipt, versions)
         replies = yield {self.home: command}
         reply = replies[self.home]
         if transaction and isinstance(reply, ThemisServerError) and reply.code in _UNDECIDED:
@@ -120,8 +129,8 @@ class Coordinator:
             return reply
         is_committed = isinstance(reply, StepResult) and reply.status == StepStatus.COMMITTED
         self.phase = Phase.COMMITTED if is_committed else Phase.ABORTED
-        if resolves and is_committed:
-            self._participants.discard(self.home)
+        if is_committed and self._has_only_announced:
+            self._participants.remove(self.home)
         if isinstance(reply, StepResult):
             self._versions += ((self.home, reply.version),)
         return reply

@@ -414,10 +414,9 @@ class Transaction:
             writes = [placeholders.fill(write, outcomes) for write in writes if write.entity_key not in outcomes]
         reads, shard_map = self.reads, self._environment.shards.routing.topology.shard_map
         validation = None if reads is None else ReadValidation(reads.versions, reads.ranges, shard_map)
-        voters = () if reads is None or reads.needs_locks else self._read_only_shards(writes, validation)
         # A shard assigns a version when it prepares a write. The catalog has no locks, so it is read under all others.
-        if derives_last or voters or (reads is not None and reads.has_unlocked):
-            if not await self._prepare_all(writes, voters, outcomes, validation):
+        if derives_last or (reads is not None and reads.has_unlocked):
+            if not await self._prepare(self._write_sets(writes, validation), outcomes, validation):
                 return None
             if reads is not None and (changed := await reads.changed_unlocked()):
                 self.reject(0, read_conflict(changed))
@@ -429,7 +428,7 @@ class Transaction:
             writes = [*writes, *[one.write for one in self.derived]]
         write_sets = self._write_sets(writes, validation)
         at_home = write_sets.pop(coordinator.home, None) or self._write_set(())
-        if write_sets and not await self._prepare(write_sets, outcomes, validation):
+        if write_sets and not await self._prepare(write_sets, outcomes, validation, at_home.writes):
             return None
         if validation is not None:
             at_home = self._write_set(at_home.writes, validation.for_commit(coordinator.home))
@@ -460,42 +459,41 @@ class Transaction:
             completed[write.entity_key] = write
         return completed.values()
 
-    def _read_only_shards(self, writes: Sequence[Write], validation: ReadValidation | None) -> list[int]:
-        assert validation is not None
-        return sorted(validation.checks.keys() - map(self.group_of, writes)) if writes else []
-
-    async def _prepare_all(
-        self,
-        writes: Sequence[Write],
-        voters: Sequence[int],
-        outcomes: dict[bytes, Outcome],
-        validation: ReadValidation | None,
-    ) -> bool:
-        """Prepare in the home shard too. `voters` lock nothing, so they validate once all intents are in place."""
-        write_sets = self._write_sets(writes, validation)
-        unlocked = {group: write_sets.pop(group) for group in voters}
-        self.coordinator.resolves_at_commit = bool(unlocked)
-        if not await self._prepare(write_sets, outcomes, validation):
-            return False
-        return not unlocked or await self._prepare(unlocked, outcomes, validation, needs_locks=False)
-
     async def _prepare(
         self,
         write_sets: Mapping[int, WriteSet],
         outcomes: dict[bytes, Outcome],
         validation: ReadValidation | None = None,
-        *,
-        needs_locks: bool = True,
+        at_home: Sequence[Write] = (),
     ) -> bool:
-        """Prepare writes and add their outcomes; False if there are `failures`."""
-        exchange = self.coordinator.prepare(write_sets, needs_locks=needs_locks)
-        replies = await self._environment.driver.run(exchange, self.provenance)
+        """Prepare writes and add their outcomes; False if there are `failures`. The commit will write `at_home`."""
+        prepare, run = self.coordinator.prepare, self._environment.driver.run
+        if self.reads is None or self.reads.needs_locks or all([one.writes for one in write_sets.values()]):
+            replies = await run(prepare(write_sets), self.provenance)
+            return self._record_prepared(write_sets, replies, outcomes, validation)
+        # Shards that lock nothing can validate only once rivals would find all the writes.
+        written = {group: one for group, one in write_sets.items() if one.writes}
+        voters = {group: one for group, one in write_sets.items() if not one.writes}
+        if announced := tuple([write for write in at_home if write.op == WriteOp.PUT]):
+            written[self.coordinator.home] = self._write_set(announced)
+        replies = await run(prepare(written, announces=bool(announced)), self.provenance)
+        if not self._record_prepared(written, replies, outcomes, validation):
+            return False
+        return self._record_prepared(voters, await run(prepare(voters, needs_locks=False)), outcomes, validation)
+
+    def _record_prepared(
+        self,
+        write_sets: Mapping[int, WriteSet],
+        replies: Mapping[int, Reply],
+        outcomes: dict[bytes, Outcome],
+        validation: ReadValidation | None,
+    ) -> bool:
         results = self._check_replies(write_sets, replies)
         if self.failures:
             return False
         for group, prepared in results.items():
             outcomes.update(zip(_keys(write_sets[group]), prepared.outcomes, strict=True))
-            if validation is not None and group in validation.checks:
+            if validation is not None and write_sets[group].reads is not None:
                 validation.record_prepared(group, prepared.digests)
         if validation is not None and (changed := validation.changed_collection()) is not None:
             self._reject_reads(changed)
