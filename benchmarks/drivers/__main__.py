@@ -32,7 +32,7 @@ def main(arguments: Sequence[str]) -> int:
     """Print a table for each language."""
     parser = argparse.ArgumentParser(prog="python -m benchmarks.drivers", description="Compare the SDKs' CPU time.")
     parser.add_argument("--language", choices=_LANGUAGES, help="default: both")
-    parser.add_argument("--documents", type=int, default=10_000, metavar="N", help="per call; default: 10000")
+    parser.add_argument("--documents", type=int, default=10_000, metavar="N", help="orders; default: 10000")
     parser.add_argument("--rounds", type=int, default=5, metavar="N", help="default: 5")
     parser.add_argument("--nodes", type=int, default=1, metavar="N", help="of ThemisDB; default: 1")
     options = parser.parse_args(arguments)

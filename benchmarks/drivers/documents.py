@@ -11,14 +11,16 @@ import msgspec
 
 _WORDS: Final = ("please", "leave", "the", "parcel", "with", "our", "neighbour", "until", "Tuesday", "blue", "cotton")
 _CITIES: Final = ("Berlin", "Köln", "Lisboa", "Łódź", "London", "Madrid", "Oslo", "Paris")
+# Equal sizes: in a shorter call, one garbage collection would decide the result.
+_EVENTS_PER_ORDER: Final = 5
 _START: Final = datetime(2026, 1, 1, microsecond=1000, tzinfo=UTC)
 
 
 def write(folder: Path, count: int) -> None:
     """Write `orders.json`, nested documents of 1 kB with names, and `events.json`, flat ones of 200 B without."""
     chance = Random(0)
-    for name, make in (("orders", _order), ("events", _event)):
-        (folder / f"{name}.json").write_bytes(msgspec.json.encode([make(n, chance) for n in range(count)]))
+    for name, make, rows in (("orders", _order, count), ("events", _event, count * _EVENTS_PER_ORDER)):
+        (folder / f"{name}.json").write_bytes(msgspec.json.encode([make(n, chance) for n in range(rows)]))
 
 
 def _order(n: int, chance: Random) -> dict[str, Any]:

@@ -148,9 +148,9 @@ def batch_get(
         independent=not read.is_snapshot,
     )
     tracker = OutcomeTracker(keys)
-    items, addresses = encode_items(address, lambda _, urn, __: b'"%b"' % urn.encode(), tracker)
+    items = encode_items(address, lambda _, urn, __: b'"%b"' % urn.encode(), tracker)
     yield from _run(core, job, items, tracker)
-    return tracker.read_result(addresses)
+    return tracker.read_result()
 
 
 def batch_put(
@@ -207,9 +207,9 @@ def _write(
     job = _write_job(core, operation_id, key, timeout_s, ordered)
     address = yield from (address_resolver if within is None else within.resolver)(core, keys, timeout_s)
     tracker = OutcomeTracker(keys)
-    items, addresses = encode_items(address, encode, tracker)
+    items = encode_items(address, encode, tracker)
     yield from _run_writes(core, job, items, tracker)
-    return tracker.write_result(addresses, may_be_missing=operation_id == "batchDelete")
+    return tracker.write_result(may_be_missing=operation_id == "batchDelete")
 
 
 def _write_job(core: Core, operation_id: str, key: IdempotencyKey, timeout_s: float | None, ordered: bool) -> _Job:

@@ -42,10 +42,13 @@ class Item(msgspec.Struct, frozen=True, gc=False):
 class OutcomeTracker:
     """The latest outcome of each item, and the response that reported it."""
 
-    __slots__ = ("errors", "has_response", "keys", "outcomes", "replies", "unordered")
+    __slots__ = ("errors", "has_response", "keys", "names", "outcomes", "replies", "unordered", "urns")
 
     def __init__(self, keys: Sequence[Any]) -> None:
         self.keys = keys
+        self.urns: list[Urn | None] = [None] * len(keys)
+        """With `names`, the addresses of the items that `encode_items` has accepted."""
+        self.names = [""] * len(keys)
         self.outcomes: list[Outcome | None] = [None] * len(keys)
         self.replies: list[Reply | None] = [None] * len(keys)
         self.errors: list[ThemisError] = []
@@ -67,35 +70,35 @@ class OutcomeTracker:
         ]
         return float(max(delays)) if delays else None
 
-    def read_result(self, addresses: Sequence[Address | None]) -> BatchGetResult:
-        """The result of a read, given the address of each item that was sent."""
+    def read_result(self) -> BatchGetResult:
+        """The result of a read."""
         slots: list[Entity | Urn | BatchFailure] = []
         missing_keys: list[str] = []
-        for index, (where, outcome) in enumerate(zip(addresses, self.outcomes, strict=True)):
-            if where is None:
+        for index, (urn, name, outcome) in enumerate(zip(self.urns, self.names, self.outcomes, strict=True)):
+            if urn is None:
                 slots.append(self._keyed_failure(index, None))
             elif isinstance(outcome, BatchItem) and outcome.version is not None and outcome.doc is not None:
-                slots.append(Entity(where.urn, outcome.version, outcome.doc, name=outcome.name))
+                slots.append(Entity(urn, outcome.version, outcome.doc, name=outcome.name))
             elif code_of(outcome) in _ABSENT_CODES:
-                slots.append(where.urn)
-                missing_keys.append(where.key)
+                slots.append(urn)
+                missing_keys.append(name or urn.uuid)
             else:
-                slots.append(self._keyed_failure(index, where.urn))
+                slots.append(self._keyed_failure(index, urn))
         return BatchGetResult(slots, missing_keys)
 
-    def write_result(self, addresses: Sequence[Address | None], *, may_be_missing: bool) -> BatchResult[WriteResult]:
-        """The result of a write, given the address of each item that was sent."""
-        result: BatchResult[WriteResult] = BatchResult([], [], [], len(addresses), ordered=not self.unordered)
-        for index, (where, version) in enumerate(zip(addresses, self._written_versions(), strict=True)):
-            if where is None:
+    def write_result(self, *, may_be_missing: bool) -> BatchResult[WriteResult]:
+        """The result of a write."""
+        result: BatchResult[WriteResult] = BatchResult([], [], [], len(self.keys), ordered=not self.unordered)
+        for index, (urn, name, version) in enumerate(zip(self.urns, self.names, self._written_versions(), strict=True)):
+            if urn is None:
                 result.failed.append(self._keyed_failure(index, None))
             elif version is not None:
-                result.ok.append(WriteResult(where.urn, version, name=where.name or None))
+                result.ok.append(WriteResult(urn, version, name=name or None))
             elif may_be_missing and code_of(self.outcomes[index]) in _ABSENT_CODES:
-                result.missing.append(where.urn)
-                result.missing_keys.append(where.key)
+                result.missing.append(urn)
+                result.missing_keys.append(name or urn.uuid)
             else:
-                result.failed.append(self._keyed_failure(index, where.urn))
+                result.failed.append(self._keyed_failure(index, urn))
         return result
 
     def failures(self, items: list[Item]) -> BatchResult[Never]:
@@ -131,22 +134,19 @@ class OutcomeTracker:
         return BatchFailure(index, name, error)
 
 
-def encode_items(
-    resolve: Callable[[Any], Address], encode: ItemEncoder, tracker: OutcomeTracker
-) -> tuple[list[Item], list[Address | None]]:
-    """Return the valid items, and the address of each key. An invalid item gets a failure and no address."""
+def encode_items(resolve: Callable[[Any], Address], encode: ItemEncoder, tracker: OutcomeTracker) -> list[Item]:
+    """Resolve and encode each item, recording a failure for those that are invalid."""
     items: list[Item] = []
-    addresses: list[Address | None] = [None] * len(tracker.keys)
     for index, key in enumerate(tracker.keys):
         urn = ""
         try:
             where = resolve(key)
             urn, uuid = str(where.urn), where.urn.uuid
             items.append(Item(index, urn.removesuffix(uuid), uuid, encode(index, urn, where)))
-            addresses[index] = where
+            tracker.urns[index], tracker.names[index] = where
         except (InvalidUrn, EncodingError, ConfigurationError) as error:
             tracker.outcomes[index] = BatchFailure(index, urn or str(key), error)
-    return items, addresses
+    return items
 
 
 def put_item(urn: str, name: str, document: bytes, if_match: int | str | None) -> bytes:
