@@ -215,7 +215,7 @@ class Call(msgspec.Struct, eq=False):
         """Like `use`, for the namespaces of URNs. A call that only `deletes` is not refused."""
         self.urns = urns
         if self._meter.limits:
-            self._meter.charge(self, namespaces_of(urns), deletes=deletes)
+            self._meter.charge(self, set(namespaces_of(urns)), deletes=deletes)
 
     def as_query(self, namespace: str) -> AbstractContextManager[None]:
         """Like `use`, for a query that needs no worker: inside the context it counts as a concurrent query."""

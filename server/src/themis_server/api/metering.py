@@ -5,9 +5,10 @@ The edge charges a request whose path names its namespace; any other handler of 
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from contextlib import AbstractContextManager, nullcontext
 from functools import lru_cache
+from operator import itemgetter
 from typing import TYPE_CHECKING, Final
 from urllib.parse import unquote
 
@@ -24,6 +25,8 @@ _BY_NAME: Final = frozenset([one.operation_id for one in OPERATIONS if one.path.
 _UUID_LENGTH: Final = 36
 _PREFIX_LENGTH_MAX: Final = 512
 _NAMESPACE_PART: Final = 3
+_without_uuid: Final = itemgetter(slice(-_UUID_LENGTH))
+_bounded: Final = itemgetter(slice(_PREFIX_LENGTH_MAX))
 
 
 class Meter:
@@ -69,9 +72,9 @@ def namespace_of(urn: str) -> str:
     return _namespace_of_prefix(urn[:-_UUID_LENGTH][:_PREFIX_LENGTH_MAX])
 
 
-def namespaces_of(urns: Iterable[str]) -> set[str]:
-    """Return the `namespace_of` all URNs."""
-    return {_namespace_of_prefix(urn[:-_UUID_LENGTH][:_PREFIX_LENGTH_MAX]) for urn in urns}
+def namespaces_of(urns: Iterable[str]) -> Iterator[str]:
+    """Return the `namespace_of` each URN, without a Python call for each."""
+    return map(_namespace_of_prefix, map(_bounded, map(_without_uuid, urns)))
 
 
 @lru_cache(4096)

@@ -14,7 +14,7 @@ from typing import Final
 
 from themis_server._generated.operations import OPERATIONS
 from themis_server.api.call import Call
-from themis_server.api.metering import namespace_in_path, namespace_of
+from themis_server.api.metering import namespace_in_path, namespaces_of
 from themis_server.api.response import Response
 from themis_server.gateway.facade import Gateway
 from themis_server.storage.placement import slot_text
@@ -54,7 +54,7 @@ class PlacementHints:
 
     def _correct(self, call: Call, response: Response) -> None:
         echo = _echo(call)
-        names = dict.fromkeys([namespace_in_path(call), *call.namespaces, *map(namespace_of, call.urns)])
+        names = dict.fromkeys([namespace_in_path(call), *call.namespaces, *namespaces_of(call.urns)])
         wrong = (f"{name}={key}" for name in names if (key := self._key(call, name)) != echo.get(name, _HASHED))
         if entries := ",".join(islice(wrong, ENTRIES_MAX)):
             if call.operation.operation_id in _OF_ONE_ENTITY:

@@ -210,7 +210,9 @@ class WritePath:
             batch = batch_fingerprint(mutations, atomic=options.atomic) if is_keyed_batch else b""
             latest: dict[int, Applied | ThemisServerError] = {}
             columns = await self._validate(handle.collection, mutations, positions, options, latest)
-            table_epoch = self._router.table_epoch  # the table may have changed during the validation
+            if len(positions) >= _YIELD_EVERY:  # hashing and encoding a large batch each take milliseconds
+                await asyncio.sleep(0)
+            table_epoch = self._router.table_epoch  # the table may have changed meanwhile
             waves = into_waves(columns, self._router, self.commands.limits, atomic=options.atomic)
             await self._propose_waves(handle, waves, table_epoch, options, batch, latest, provenance)
             latest.update({at: _most_informative(results[at], latest[at]) for at in results.keys() & latest.keys()})

@@ -65,9 +65,9 @@ class GarbageLedger:
                 changed[keys.garbage(start, is_range=True)] = GarbageRange(start, end, _MEASURED_BYTES_MAX)
         deleted = [row for row, value in batch.pending.items() if value is None]
         for prefix, rows in keys.by_data_prefix(deleted).items():
-            sizes = [
-                len(row) + self._value_bytes(row) for row in rows[:: max(_SAMPLE_EVERY, len(rows) // _SAMPLES_ENOUGH)]
-            ]
+            sample = rows[:: max(_SAMPLE_EVERY, len(rows) // _SAMPLES_ENOUGH)]
+            has_values = not keys.is_index_entry(prefix)
+            sizes = [len(row) + (self._value_bytes(row) if has_values else 0) for row in sample]
             key, size = keys.garbage(prefix, is_range=False), sum(sizes) * len(rows) // len(sizes)
             total = self._add(key, GarbageRange(min(rows), max(rows) + b"\0", size, len(rows), rows[-1]))
             if total.size_bytes % _STORE_EVERY_BYTES < size:
@@ -76,7 +76,7 @@ class GarbageLedger:
 
     def _value_bytes(self, row: bytes) -> int:
         try:
-            return 0 if keys.is_index_entry(row) else len(self._state.get(row) or b"")
+            return len(self._state.get(row) or b"")
         except CorruptionError:  # the engine has reported it, and the write must go on
             return 0
 
