@@ -46,7 +46,8 @@ def _compare_cpu(release: Build, dataset: Dataset, chosen: Collection[str], roun
         costs = {build: dict(measure(build, CpuMeter, dataset, chosen)) for build in builds}
         builds.reverse()
         for name, found in ratios.items():
-            old, new = costs[release][name].net, costs[Build()][name].net
+            # Idle CPU time varies too much to be subtracted.
+            old, new = costs[release][name].total, costs[Build()][name].total
             found.append(new / old)
             print(f"{name:12} {old:8.1f} {new:8.1f} {new / old:8.2f}", flush=True)
     for name, found in ratios.items():
@@ -56,7 +57,7 @@ def _compare_cpu(release: Build, dataset: Dataset, chosen: Collection[str], roun
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python -m benchmarks.bulk", description="Count what bulk operations cost.")
     parser.add_argument("operations", metavar="OPERATION", nargs="*", help=f"of {', '.join(CALLS_MAX)}; default: all")
-    parser.add_argument("--documents", type=int, default=50_000, metavar="N", help="the size of the collection")
+    parser.add_argument("--documents", type=int, default=120_000, metavar="N", help="the size of the collection")
     parser.add_argument("--indexes", action="store_true", help="give the collection two indexes")
     parser.add_argument("--functions", type=int, default=0, metavar="N", help="list the N most called functions")
     parser.add_argument("--release", choices=previous.RELEASES, help="count an earlier release")

@@ -29,7 +29,7 @@ CALLS_MAX: Final = {
 """The goal for each operation in calls per document, in the order in which they run."""
 _SETTINGS: Final[dict[str, Any]] = {"raft__tick_ms": "300", "cluster__node_lease_s": "600"}
 """A traced node on a loaded host must not hold elections."""
-_IDLE_S: Final = 2.0
+_IDLE_S: Final = 4.0
 
 
 class Dataset(NamedTuple):
@@ -47,9 +47,14 @@ class Cost(NamedTuple):
     """How much of it an idle node would have used in the same time."""
 
     @property
+    def total(self) -> float:
+        """The sum of the parts."""
+        return sum(self.parts.values())
+
+    @property
     def net(self) -> float:
         """The total without `idle`, which grows with the load on the host."""
-        return sum(self.parts.values()) - self.idle
+        return self.total - self.idle
 
 
 def measure(
@@ -84,24 +89,25 @@ class _Run:
             for field in ("n", "kind") if self._dataset.is_indexed else ():
                 db.collection(mails.NAME).create_index([field])
 
-    def idle_per_s(self) -> float:
-        """Return the lower of two samples, since the node may still have been busy."""
-        samples = []
-        for _ in range(2):
-            began_s, before = time.monotonic(), sum(self._read().values())
-            time.sleep(_IDLE_S)
-            samples.append((sum(self._read().values()) - before) / (time.monotonic() - began_s))
-        return min(samples)
+    def idle_per_s(self) -> Usage:
+        began_s, before = time.monotonic(), self._read()
+        time.sleep(_IDLE_S)
+        used, took_s = self._used_since(before), time.monotonic() - began_s
+        return {part: amount / took_s for part, amount in used.items()}
 
-    def cost(self, name: str, idle_per_s: float) -> Cost:
+    def cost(self, name: str, idle_per_s: Usage) -> Cost:
         work = self._prepare(name)
-        before, began_s = self._read(), time.monotonic()
+        began_s, before = time.monotonic(), self._read()
         documents = work() / mails.DOCUMENT_BYTES
         process.wait_until_quiet(*self._cluster.pids)
-        idle = idle_per_s * (time.monotonic() - began_s)
-        parts = {part: (used - before.get(part, 0)) / documents for part, used in self._read().items()}
+        used, took_s = self._used_since(before), time.monotonic() - began_s
         self._operations.verify()
-        return Cost(parts, idle / documents)
+        # By function, so that too high an estimate cannot hide the calls of the operation's own functions.
+        idle = sum([min(used[part], rate * took_s) for part, rate in idle_per_s.items()])
+        return Cost({part: amount / documents for part, amount in used.items()}, idle / documents)
+
+    def _used_since(self, before: Usage) -> Usage:
+        return {part: total - before.get(part, 0) for part, total in self._read().items()}
 
     def _prepare(self, name: str) -> Callable[[], int]:
         """Do what must precede an operation, and return it."""
