@@ -1,10 +1,13 @@
 """Clients of different nodes upsert the same values under an index that is not unique."""
 
+import threading
+from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from themis import ThemisClient
+from server.tests.cluster.harness import until
+from themis import ThemisClient, ThemisError
 
 UPSERT = "FOR i IN @low..@high UPSERT {word: i} INSERT {word: i, n: 1} UPDATE {n: OLD.n + 1} IN words"
 
@@ -25,3 +28,42 @@ def test_each_value_is_inserted_once(cluster, clients, statements, rows):
         list(pool.map(upsert, cluster.nodes[:clients]))
         counts = db.query("FOR w IN words FILTER w.n COLLECT n = w.n WITH COUNT INTO words RETURN [n, words]")
         assert counts == [[clients, statements * rows]]
+
+
+@pytest.mark.slow
+def test_no_value_is_inserted_twice_while_nodes_are_killed(cluster):
+    acknowledged, unknown, stop = [], [], threading.Event()
+
+    def upsert(node):
+        with ThemisClient([node.endpoint], timeout=60) as client:
+            while not stop.is_set():
+                word = max(acknowledged, default=0) + 1  # so the clients race for every word
+                try:
+                    client.query(UPSERT, low=word, high=word)
+                    acknowledged.append(word)
+                except ThemisError:
+                    unknown.append(word)
+                    stop.wait(0.1)
+
+    def progress():
+        wanted = len(acknowledged) + 40
+        until(lambda: len(acknowledged) >= wanted, "further UPSERTs", 120)
+
+    with ThemisClient([cluster.nodes[0].endpoint], timeout=120) as db, ThreadPoolExecutor(5) as pool:
+        db.put("document", "words", "other", {})
+        db.create_index("words", ["word"], wait=True)
+        writers = pool.map(upsert, cluster.nodes)
+        try:
+            for node in cluster.nodes[2:]:
+                progress()
+                cluster.kill(node)
+                progress()
+                cluster.start(node)
+                cluster.whole()
+        finally:
+            stop.set()
+        list(writers)
+        stored = list(db.query("FOR w IN words FILTER w.n RETURN [w.word, w.n]"))
+    counts = Counter(dict(stored))
+    assert len(counts) == len(stored)
+    assert Counter(acknowledged) <= counts <= Counter(acknowledged + unknown)

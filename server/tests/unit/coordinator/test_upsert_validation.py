@@ -189,6 +189,27 @@ async def test_a_range_beyond_the_limit_is_escalated(app, monkeypatch, search, p
     assert "Index all searched attributes" in str(output.execution.run.warnings)
 
 
+@pytest.mark.parametrize("search", ["prefix", "exact"])
+@pytest.mark.parametrize("policy", ["staged", "streamed"])
+async def test_an_unselective_range_is_not_read_for_every_part(app, monkeypatch, policy, search):
+    c, commits = await app.bookings(), []
+    await app.batch({f"{c['@c']}/{n}": {"day": 2} for n in range(400)})
+    monkeypatch.setattr(missed_searches, "READS_MAX", 2)
+    monkeypatch.setattr(missed_searches, "UNSELECTIVE_WRITES_MAX", 2)
+
+    async def note(request):
+        if is_commit(request):
+            commits.append(request.commit)
+
+    text = upsert(search, 20, POLICIES[policy][1])
+    output = await app.query(text, c, writes_max=4, on_request=note, seed=int(c["@c"][8:]))
+
+    assert await counters(app, c) == [1] * 20
+    validated = [bool(one.reads and one.reads.collections) for one in commits]
+    assert (validated[0], validated[-1]) == (True, search == "exact")
+    assert ("could insert a duplicate" in str(output.execution.run.warnings)) == (search == "prefix")
+
+
 async def test_a_thousand_candidates_keep_the_guarantee(app, monkeypatch):
     c = await app.bookings()
     await app.batch({f"{c['@c']}/{n}": {"day": 2} for n in range(1100)})

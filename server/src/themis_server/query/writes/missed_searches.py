@@ -33,6 +33,10 @@ from themis_server.query.writing_store import WritingStore
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
 
+UNSELECTIVE_WRITES_MAX: Final = 50_000
+"""Later parts do not validate an unselective search: reading its range for each would take quadratic time."""
+DOCUMENTS_PER_INSERT: Final = 20
+"""A search is unselective if a commit reads more than `READS_MAX` documents, and so many for each insert."""
 _SHARED_MAX: Final = 64
 _RESERVE_AFTER: Final = 2
 """Conflicts of a part."""
@@ -72,7 +76,8 @@ class SearchValidator:
     ) -> None:
         """`example_of` returns the fingerprint of the example that a uuid and a stored value match."""
         self._store = store
-        self._escalated = findings.escalated_searches
+        self._findings = findings
+        self._is_unselective = False
         self._collection = collection
         self._example_of = example_of
         self._rejected: dict[frozenset[int], frozenset[int]] = {}
@@ -96,9 +101,13 @@ class SearchValidator:
         `first_write` returns that position for a uuid, or a negative number. Later searches have seen that write.
         """
         collection = self._collection
+        if self._is_unselective and min(searches) >= UNSELECTIVE_WRITES_MAX:
+            self._findings.unvalidated_searches.add(collection.name)
+            return Validation([], {})
+        self._is_unselective = False
         spans = disjoint(chain.from_iterable([search.spans for search in searches.values()]))
         matcher = _Matcher(self._collection, searches, self._example_of, first_write)
-        read = self._read_range(spans, matcher) or self._read_escalated(spans, matcher)
+        read = self._read_range(spans, matcher) or self._read_escalated(spans, matcher, len(searches))
         return Validation(
             [CollectionReads(collection.namespace, collection.name, collection.id, ranges=[read])], matcher.matches
         )
@@ -115,13 +124,14 @@ class SearchValidator:
             matcher.add(page)
         return RangeRead(Measure.DOCUMENTS, sum(digests) & DIGEST_MASK, len(digests), spans)
 
-    def _read_escalated(self, spans: tuple[IndexSpan, ...], matcher: _Matcher) -> RangeRead:
+    def _read_escalated(self, spans: tuple[IndexSpan, ...], matcher: _Matcher, inserts: int) -> RangeRead:
         read, documents = RangeRead(Measure.LAST_WRITE, self._store.commits.last_write(self._collection)), 0
         for page in self._index_pages(spans) or self._store.scan(self._collection):
             matcher.add(page)
             documents += len(page)
         if documents > READS_MAX:
-            self._escalated.add(self._collection.name)
+            self._findings.escalated_searches.add(self._collection.name)
+        self._is_unselective = documents > READS_MAX + DOCUMENTS_PER_INSERT * inserts
         return read
 
     def _index_pages(self, spans: tuple[IndexSpan, ...]) -> Iterator[Sequence[Pair]] | None:
@@ -182,8 +192,15 @@ def validate_part(store: WritingStore, validate: Callable[[], Validation], confl
 
 
 def report_escalated(context: WriteContext) -> None:
-    """Warn of the UPSERTs whose validation was costly."""
-    for name in sorted(context.findings.escalated_searches):
+    """Warn of the UPSERTs whose validation was costly, or has stopped."""
+    findings = context.findings
+    for name in sorted(findings.unvalidated_searches):
+        context.run.notify(
+            Number.RESOURCE_LIMIT,
+            f"after the first {UNSELECTIVE_WRITES_MAX:,} writes, a concurrent UPSERT in {name} could insert a "
+            f"duplicate: no index narrows the search to {READS_MAX:,} documents. Index all searched attributes",
+        )
+    for name in sorted(findings.escalated_searches - findings.unvalidated_searches):
         context.run.notify(
             Number.RESOURCE_LIMIT,
             f"to insert no duplicate, each commit of the UPSERT reads more than {READS_MAX:,} documents of {name} "

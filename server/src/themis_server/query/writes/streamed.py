@@ -93,14 +93,15 @@ class StreamedWrites(WriteSet):
     ) -> Sequence[WriteOutcome]:
         """Commit a batch of an UPSERT, without the inserts whose searches have a match by now."""
         committed = self._log.unreplayed(collection.name)
-        searches = {at: one.search for at, one in enumerate(batch, 1) if one.search and one.uuid not in committed}
+        numbered = dict(enumerate(batch, self._run.stats.writes_executed + 1))
+        searches = {at: one.search for at, one in numbered.items() if one.search and one.uuid not in committed}
         if not searches:
             return self._send(collection, batch, options)
-        positions = {pending.uuid: at for at, pending in enumerate(batch, 1)} | dict.fromkeys(committed, 0)
+        positions = {pending.uuid: at for at, pending in numbered.items()} | dict.fromkeys(committed, 0)
         validate = partial(validator.validate, searches, lambda uuid: positions.get(uuid, ABSENT))
         reads, matches = validate_part(self.store, validate, batch[0].conflicts)
         for at, match in matches.items():
-            batch[at - 1].new_match = match
+            numbered[at].new_match = match
         rest = [pending for pending in batch if pending.new_match is None]
         outcomes = iter(self._send(collection, rest, options, StatementReads(reads) or None) if rest else ())
         return [WriteOutcome(WriteStatus.CONFLICT, 0) if pending.new_match else next(outcomes) for pending in batch]
