@@ -29,6 +29,8 @@ from themis_server.gateway.routing.dispatcher import Dispatcher, DispatchLimits
 from themis_server.gateway.routing.hedge import Hedge
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.shards import Shards
+from themis_server.jobs.ownership import Membership
+from themis_server.jobs.registry import JobRegistry
 from themis_server.metadata.catalog import Catalog
 from themis_server.peer.errors import PeerUnreachable
 from themis_server.peer.identity import PeerAddress
@@ -97,11 +99,13 @@ class SimulatedGateway:
         dispatcher = Dispatcher(routing, RoutingChanges(), clock, _DISPATCH, Hedge(enabled=False))
         self.shards = FaultyShards(process, routing, dispatcher, self._random)
         catalog = Catalog(process.agent.store, auto_create_namespaces=False, auto_create_collections=False)
+        membership = Membership(routing.me, lambda: None, lambda _: True, lambda _: False, lambda: False)
         self.server = Gateway(
             CatalogSync(catalog, lambda: True, clock),
             self.shards,
             clock,
             _LIMITS,
+            jobs=JobRegistry(process.agent.store, catalog, membership, routing.pacer, clock),
             response_bytes_max=_BYTES_MAX,
             request_timeout_s=_DISPATCH.request_timeout_s,
         )

@@ -12,7 +12,7 @@ Its packages form layers, and imports only go down::
     gateway                  the data-access layer: routes reads and writes to shards
     derived                  column, vector and full-text files built from the data
     shard                    one replica: proposals and reads
-    replication              Raft and its log
+    replication | jobs       Raft and its log | the registry of long-running work
     cache | metadata         entity cache | topology and catalog
     statemachine             the deterministic commands that Raft applies
     worker, query            query worker processes; the AQL parser, planner and executor

@@ -23,6 +23,7 @@ from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import WriteLimits
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
 from themis_server.gateway.metadata_group import MetadataGroup
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.routing.changes import RoutingChanges
@@ -30,6 +31,8 @@ from themis_server.gateway.routing.dispatcher import Dispatcher, DispatchLimits
 from themis_server.gateway.routing.hedge import Hedge
 from themis_server.gateway.routing.replica_selection import METADATA, Routing
 from themis_server.gateway.shards import Shards
+from themis_server.jobs.ownership import Membership
+from themis_server.jobs.registry import JobRegistry
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection
 from themis_server.metadata.catalog_records import NamespaceOptions, NamespaceRecord
@@ -143,6 +146,8 @@ class InProcess:
         """While true, read barriers are swallowed."""
         self.down: Callable[[str], bool] = lambda node_id: False
         """Which nodes this one knows to be down."""
+        self.controller: str | None = me.node_id
+        """Which node this one knows to be the controller."""
         self.stepping: Callable[[BackfillIndex, Callable[[], BackfillProgress]], object] = lambda command, step: step()
         """Does the steps of builds; to be set before the start."""
         self._auto = {
@@ -254,11 +259,19 @@ class InProcess:
     ) -> Gateway:
         """Return a gateway to this node with other limits."""
         limits = WriteLimits(self._document_bytes_max, RETENTION_MS, 100, command_bytes_max, atomic_bytes_max)
+        membership = Membership(
+            self.me.node_id,
+            lambda: self.controller,
+            lambda node_id: self.topology.current.node(node_id) is not None,
+            lambda node_id: self.down(node_id),
+            lambda: self.router.has(Feature.JOBS),
+        )
         return Gateway(
             self.catalog_sync,
             self.shards,
             self._time,
             limits,
+            jobs=JobRegistry(self.store, self.catalog, membership, self.routing.pacer, self._time),
             response_bytes_max=response_bytes_max,
             request_timeout_s=self._timeout_s,
         )
@@ -283,6 +296,7 @@ class InProcess:
     async def stop(self) -> None:
         """End what runs beside the test."""
         self._watch.cancel()
+        await self.gateway.jobs.stop()
         await self.gateway.snapshots.close()
         await asyncio.gather(self._watch, return_exceptions=True)
 

@@ -13,7 +13,9 @@ from themis_server.admission import limiter
 from themis_server.admission.limiter import INITIAL_SHARE, PERIOD_S, WINDOW_S, QueueLoad, ShareLimiter
 from themis_server.clock import Clock
 
-JobKind: TypeAlias = Literal["move", "index_build", "backup", "scrub", "verification", "reclamation"]
+JobKind: TypeAlias = Literal[
+    "move", "index_build", "backup", "scrub", "verification", "reclamation", "conversion", "validation", "cascade"
+]
 LoadSensor: TypeAlias = Callable[[], AbstractContextManager[Callable[[], Sequence[QueueLoad]]]]
 """Measures during a block, and yields a function that returns the load since its last call."""
 

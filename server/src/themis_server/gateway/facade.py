@@ -59,6 +59,7 @@ from themis_server.gateway.transactions.unique.aliases import AliasFinder
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
 from themis_server.gateway.transactions.write_set_cache import WriteSetCache
 from themis_server.gateway.write import WritePath
+from themis_server.jobs.registry import JobRegistry
 from themis_server.metadata.cascades import CascadeRecords
 from themis_server.metadata.catalog import Collection
 from themis_server.security.rights import NOBODY, Principal
@@ -75,6 +76,7 @@ class Gateway:
         clock: Clock,
         limits: WriteLimits,
         *,
+        jobs: JobRegistry,
         response_bytes_max: int,
         request_timeout_s: float,
         default_placement: PlacementMode = "hashed",
@@ -83,6 +85,7 @@ class Gateway:
         self._now_s = clock.monotonic_s
         self._request_timeout_s = request_timeout_s
         self.catalog_sync = catalog_sync
+        self.jobs = jobs
         self.routing = shards.routing
         self.router = router = Router(shards.routing.topology)
         self.placement = NamespacePlacement(catalog_sync.catalog, shards.routing.topology, default_placement)
@@ -119,8 +122,8 @@ class Gateway:
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
         replay = ReplayContext(resolver, service, foreign_keys, commands, self.scanner.last_write)
         self.write_sets = WriteSetCache(replay, clock)
-        jobs = JobContext(catalog_sync, cascades, service, self.constraint_inspector, clock)
-        self.cascades = CascadeManager(jobs, router, self.records, self.scanner)
+        context = JobContext(catalog_sync, cascades, service, self.constraint_inspector, clock)
+        self.cascades = CascadeManager(context, router, self.records, self.scanner)
         service.delete_in_parts = self.cascades.delete
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)
         self.pinned_snapshots = PinnedSnapshots(self.snapshots, shards.routing, catalog_sync, clock)

@@ -87,6 +87,7 @@ class ConstraintRecovery:
     async def _schedule(self, marker: _Marker) -> None:
         await self._catalog.confirm_all()
         if not marker.is_scheduled:
+            await self._gateway.jobs.recover()
             await self._discard_restores()
             await self._suspend_sequences(marker)
             for collection, index in list(self._indexes()):

@@ -185,6 +185,7 @@ class Node:
         self._instruments.ready.set(0)
         _log.info("node.stopping")
         await self._detached_queries.close()  # while their outcomes can still be written
+        await self._registry.flush_briefly()
         self._view.release()
         await self._metadata.leave()
         thread = self._replication.thread
@@ -194,6 +195,7 @@ class Node:
         await self._end_work(self.config.limits.drain_timeout_s / 2)
         await self._edge.close()
         await cancel_all(self._tasks)
+        await self._registry.stop()
         await self._metadata.stop()
         await self._housekeeper.stop()
         await self._monitors.stop()
@@ -462,6 +464,8 @@ class Node:
         self._operations: ClusterOperations = services.operations
         self._end_work, self._wait_for_scopes = services.stop_work, services.wait_for_scopes
         self._detached_queries = services.detached_queries
+        self._registry = services.registry
+        self._cleanups.append(self._registry.stop)
         self._admin = AdminReset(self.config.node.data_path, self._stores.keys, services.access.users, self._catalog)
         if self._port is not None:
             self._port.handlers |= services.methods

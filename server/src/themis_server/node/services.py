@@ -96,6 +96,7 @@ from themis_server.gateway.transactions import index_builds
 from themis_server.gateway.transactions.global_indexes.builder import GlobalIndexBuilder
 from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
 from themis_server.indexes.fulltext import analyzers
+from themis_server.jobs.registry import JobRegistry
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.metadata.catalog import Catalog
@@ -107,6 +108,7 @@ from themis_server.node.access import AccessServices, build_access
 from themis_server.node.admission import AdmissionService
 from themis_server.node.conversion import build_conversions
 from themis_server.node.governance import build_governance
+from themis_server.node.job_registry import build_registry
 from themis_server.node.key_management import build_key_management
 from themis_server.node.resharding import build_resharding
 from themis_server.node.transaction_metrics import watch_transactions
@@ -184,6 +186,7 @@ class Services:
     release_files: Callable[[], None]
     """Lets go of the files that queries keep of deleted data."""
     has_moves: Callable[[], bool]
+    registry: JobRegistry
 
     async def stop_work(self, grace_s: float) -> None:
         """Stop feeds and imports now and queries after `grace_s`; save the manifests of the derived files."""
@@ -212,6 +215,7 @@ def build_services(components: Components) -> Services:
         components.shards,
         clock,
         write_limits,
+        jobs=build_registry(components),
         response_bytes_max=limits.batch_response_bytes_max,
         request_timeout_s=limits.request_timeout_s,
         default_placement=config.catalog.default_placement,
@@ -390,6 +394,7 @@ def build_services(components: Components) -> Services:
         **key_management.methods,
     }
     jobs: dict[str, Callable[[], Awaitable[None]]] = {
+        "jobs": gateway.jobs.run,
         "catalog-lease": gateway.catalog_lease.run,
         "foreign-key-validation": gateway.references.run,
         "cascades": gateway.cascades.run,
@@ -444,6 +449,7 @@ def build_services(components: Components) -> Services:
         gateway.routing.local_host.admission,
         release_files,
         lambda: any(move.is_active for move in components.topology.current.moves),
+        gateway.jobs,
     )
 
 

@@ -285,7 +285,13 @@ async def test_searches_in_all_collections_include_one_that_the_node_has_not_hea
     await lagging.create_collection(USERS, CollectionOptions(), 5)
     catalog_sync = CatalogSync(lagging, lambda: False, SystemClock())
     gateway = Gateway(
-        catalog_sync, MagicMock(), SystemClock(), MagicMock(), response_bytes_max=1 << 20, request_timeout_s=10.0
+        catalog_sync,
+        MagicMock(),
+        SystemClock(),
+        MagicMock(),
+        jobs=MagicMock(),
+        response_bytes_max=1 << 20,
+        request_timeout_s=10.0,
     )
     found = {"urn": "u", "score": 1.0}
     queries = AsyncMock()

@@ -1,0 +1,285 @@
+"""A node's job registry: starts and adopts the jobs that the node owns, stores their records, and steers any job."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from typing import Final
+
+from msgspec.structs import replace
+
+from themis_server.admission.controller import JobKind, JobPacer
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.jobs import retention
+from themis_server.jobs.execution import POLL_S, Execution
+from themis_server.jobs.ownership import Affinity, Membership, Ownership
+from themis_server.jobs.record import TEXT_CHARS_MAX, Job, JobAction, JobState, job_conflict
+from themis_server.jobs.resumer import Resumer
+from themis_server.jobs.table import BATCH_JOBS, JobTable
+from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.store import MetadataStore
+from themis_server.observability.log import get_logger
+
+PROGRESS_EVERY_S: Final = 2.0
+ANNOUNCE_AFTER_S: Final = 1.0
+"""A node stores a job that it does not own if the owner, which may not know of it, has not done so in this time."""
+_FLUSH_EVERY_S: Final = 0.25
+_BRIEF_S: Final = 1.0
+_EXPIRE_EVERY_S: Final = 10.0
+_REQUESTED: Final[dict[JobAction, JobState]] = {"pause": "paused", "resume": "running", "cancel": "canceling"}
+
+_log: Final = get_logger(__name__).limited(burst=3, interval_s=60.0)
+
+
+class JobRegistry:
+    """Event loop only."""
+
+    def __init__(
+        self,
+        store: MetadataStore,
+        catalog: Catalog,
+        membership: Membership,
+        new_pacer: Callable[[JobKind], JobPacer],
+        clock: Clock,
+    ) -> None:
+        self.membership = membership
+        self._catalog = catalog
+        self._new_pacer = new_pacer
+        self._clock = clock
+        self._table = JobTable(store, self._obey)
+        self._ownership = Ownership(membership, clock)
+        self.resumers: dict[str, Resumer] = {}
+        self.executions: dict[str, Execution] = {}
+        """The jobs that run here, and those whose end is not stored yet."""
+        self._stopping: dict[str, asyncio.Task[None]] = {}
+        self._discovered: dict[str, Job] = {}
+        self._unrecorded_since_s: dict[str, float] = {}
+        self._progress_due_s = self._expiry_due_s = 0.0
+        self._flushing = asyncio.Lock()
+
+    # For the kinds
+
+    def register(self, resumer: Resumer) -> None:
+        """Add a kind."""
+        self.resumers[resumer.kind] = resumer
+
+    def start(self, job: Job) -> Execution:
+        """Run a job on this node at once, unless it runs here already. Its record is stored in the background."""
+        execution = self.executions.get(job.id)
+        if execution is None or not execution.job.is_active:
+            resumer = self.resumers[job.kind]
+            stored = self._table.active.get(job.id) if execution is None else None
+            job = replace(stored or self._stamped(job), node=self.membership.me)
+            execution = Execution(job, resumer, self._new_pacer(resumer.paced_as), self._clock)
+            self.executions[job.id] = execution
+        execution.ensure_running()
+        return execution
+
+    def cached(self, job_id: str) -> Job | None:
+        """Return a job as this node knows it, without I/O."""
+        execution = self.executions.get(job_id)
+        job = self._table.jobs.get(job_id) if execution is None else execution.job
+        if job is None and job_id in self._discovered:
+            job = self._stamped(self._discovered[job_id])
+        return job and self._renamed(job)
+
+    def all_cached(self) -> list[Job]:
+        """Return all jobs as this node knows them, the newest first."""
+        jobs = filter(None, map(self.cached, {*self._table.jobs, *self.executions, *self._discovered}))
+        return sorted(jobs, key=lambda job: (-job.started_ms, job.id))
+
+    # For operators. These raise the errors of the metadata store.
+
+    async def all(self) -> list[Job]:
+        """Return all jobs, the newest first."""
+        await self._table.load()
+        self._discover()
+        return self.all_cached()
+
+    async def get(self, job_id: str) -> Job:
+        """Return a job, or raise job_not_found."""
+        await self._table.confirm(job_id)
+        if (job := self.cached(job_id)) is None:
+            raise ThemisServerError(ErrorCode.ENTITY_NOT_FOUND, f"there is no job {job_id!r}")
+        return job
+
+    async def steer(self, job_id: str, action: JobAction) -> Job:
+        """Pause, resume or cancel a job; its node obeys shortly afterwards. Raises job_not_found or job_conflict."""
+        await self._catalog.confirm_all()
+        job, state = await self.get(job_id), _REQUESTED[action]
+        if action == "cancel" and job.state in ("canceling", "canceled"):
+            return job
+        if job.state not in ("running", "paused"):
+            raise job_conflict(f"cannot {action} the job {job_id}: it is {job.state}")
+        if (resumer := self.resumers.get(job.kind)) is None or not self.membership.all_have_registry():
+            raise job_conflict(f"cannot {action} the job {job_id} during an upgrade; finish the upgrade first")
+        await resumer.steer(job, action)
+        if action == "pause" and not resumer.can_pause(job):
+            raise job_conflict(f"cannot pause the job {job_id} at this point; wait for it to end")
+        while (job := self.cached(job_id) or job).state in ("running", "paused") and job.state != state:
+            job = replace(job, state=state, error="", eta_s=None, advanced_ms=self._clock.unix_ms())
+            if await self._table.swap([job]):
+                break
+        return job
+
+    async def recover(self) -> None:
+        """Let every kind discard what a recovery from quorum loss has made unreliable."""
+        for resumer in self.resumers.values():
+            await resumer.recover()
+
+    # The background work
+
+    async def run(self) -> None:
+        """Follow the records, adopt jobs and store their progress, until canceled. The jobs go on until `stop`."""
+        async with asyncio.TaskGroup() as tasks:
+            tasks.create_task(self._table.follow())
+            await self._table.load_attempted.wait()  # a paused job must not take a step after a restart
+            tasks.create_task(self._keep_flushing())
+            while True:
+                self.adopt()
+                await asyncio.sleep(POLL_S)
+
+    async def stop(self) -> None:
+        """Interrupt the jobs of this node, without their clean-up. Their records stay."""
+        for job_id in list(self.executions):
+            self._release(job_id)
+        while tasks := [task for task in self._stopping.values() if task.cancel()]:
+            await asyncio.wait(tasks, timeout=POLL_S)
+
+    def adopt(self) -> None:
+        """Run the jobs that this node owns, and let go of those that another node owns now."""
+        self._discover()
+        self._ownership.refresh()
+        self._stopping = {one: task for one, task in self._stopping.items() if not task.done()}
+        running = {one: execution.job for one, execution in self.executions.items() if execution.job.is_active}
+        for job in (self._discovered | self._table.active | running).values():
+            if job.kind in self.resumers and job.id not in self._stopping:
+                self._adopt(job, self.resumers[job.kind])
+
+    def _adopt(self, job: Job, resumer: Resumer) -> None:
+        me, affinity = self.membership.me, resumer.affinity
+        execution, discovered = self.executions.get(job.id), self._discovered.get(job.id)
+        if execution is not None and not execution.job.is_active:
+            if discovered is None:
+                return
+            job, execution = discovered, None  # there is more to do
+        claimant = self._claimant(job, affinity)
+        owner = self._ownership.owner(affinity, claimant)
+        if owner == me:
+            is_lost = affinity == Affinity.PROCESS or (affinity == Affinity.NODE and claimant != me)
+            started = self.start(job)
+            if is_lost and execution is None:
+                started.job = replace(started.job, node=claimant)
+                started.cancel(_loss(job, claimant), has_failed=True)
+            elif resumer.keeps_state and discovered is not None:
+                started.obey(discovered.state)
+        elif execution is not None and self._has_moved(execution):
+            self._release(job.id)
+
+    def _claimant(self, job: Job, affinity: Affinity) -> str:
+        discovered, stored = self._discovered.get(job.id), self._table.jobs.get(job.id)
+        if discovered is not None:
+            return discovered.node if affinity.is_movable else self.membership.me
+        is_same = stored is not None and (stored.is_active or stored.started_ms == job.started_ms)
+        return stored.node if stored is not None and is_same else job.node
+
+    def _has_moved(self, execution: Execution) -> bool:
+        """Whether another node owns a job, and can know of it."""
+        job, affinity = execution.job, execution.resumer.affinity
+        is_known = job.id in self._table.jobs or job.id in self._discovered
+        owner = self._ownership.owner(affinity, self._claimant(job, affinity))
+        return affinity.is_movable and is_known and owner not in (None, self.membership.me)
+
+    def _release(self, job_id: str) -> None:
+        if (task := self.executions.pop(job_id).task) is not None and task.cancel():
+            self._stopping[job_id] = task
+
+    def _discover(self) -> None:
+        self._discovered = {job.id: job for resumer in self.resumers.values() for job in resumer.discover()}
+        now_s, since_s = self._clock.monotonic_s(), self._unrecorded_since_s
+        unrecorded = self._discovered.keys() - self._table.active.keys() - self.executions.keys()
+        self._unrecorded_since_s = {one: since_s.get(one, now_s) for one in unrecorded}
+
+    def _obey(self, stored: Job) -> None:
+        if stored.is_active and not stored.has_failed and (execution := self.executions.get(stored.id)) is not None:
+            execution.obey(stored.state)
+
+    async def _keep_flushing(self) -> None:
+        while True:
+            await asyncio.sleep(_FLUSH_EVERY_S)
+            try:
+                await self.flush()
+            except ThemisServerError as error:
+                _log.warning("jobs.flush.failed", why=str(error))
+
+    async def flush_briefly(self) -> None:
+        """Flush if the store responds at once, as a node that is stopping should."""
+        try:
+            async with asyncio.timeout(_BRIEF_S):
+                await self.flush()
+        except (ThemisServerError, TimeoutError) as error:
+            _log.warning("jobs.flush.failed", why=repr(error))
+
+    async def flush(self) -> None:
+        """Store new jobs and changes of state, and progress if it is due; raises the errors of the store."""
+        async with self._flushing:
+            now_s = self._clock.monotonic_s()
+            if now_s >= self._expiry_due_s:
+                self._expiry_due_s = now_s + _EXPIRE_EVERY_S
+                await self._expire()
+            if not self.membership.all_have_registry():
+                return
+            if with_progress := now_s >= self._progress_due_s:
+                self._progress_due_s = now_s + PROGRESS_EVERY_S
+            due = [*self.executions, *self._unrecorded_since_s]
+            while due:
+                changed = list(filter(None, [self._unstored(one, with_progress) for one in due[:BATCH_JOBS]]))
+                if not changed or await self._table.swap(changed):
+                    del due[:BATCH_JOBS]
+
+    def _unstored(self, job_id: str, with_progress: bool) -> Job | None:
+        """Return the record to store, if any. Forget an execution whose end is stored."""
+        execution, stored = self.executions.get(job_id), self._table.jobs.get(job_id)
+        if execution is None:
+            now_s = self._clock.monotonic_s()
+            is_due = now_s >= self._unrecorded_since_s.get(job_id, now_s) + ANNOUNCE_AFTER_S
+            return self._stamped(self._discovered[job_id]) if is_due and job_id not in self._table.active else None
+        job = execution.job = self._renamed(execution.job)
+        if stored is None:
+            return job
+        has_ended = not stored.is_active and stored.started_ms == job.started_ms
+        is_second_hand = job.node != self.membership.me  # the node that seemed lost knows better
+        is_superseded = (has_ended and is_second_hand) or ((has_ended or job.is_active) and self._has_moved(execution))
+        if is_superseded or (has_ended and stored == job):
+            self._release(job_id)
+            return None
+        is_urgent = (job.state, job.node, job.payload) != (stored.state, stored.node, stored.payload)
+        return job if is_urgent or (with_progress and job != stored) else None
+
+    async def _expire(self) -> None:
+        now_ms = self._clock.unix_ms()
+        for job_id in retention.expired([one.job for one in self.executions.values()], now_ms):
+            self._release(job_id)  # the store has been unwritable for long
+        if self.membership.controller() == self.membership.me:
+            while removed := retention.expired(self._table.jobs.values(), now_ms)[:BATCH_JOBS]:
+                await self._table.swap((), removed)
+
+    def _stamped(self, job: Job) -> Job:
+        now_ms, namespace = self._clock.unix_ms(), self._catalog.namespaces.get(job.namespace)
+        return replace(
+            job,
+            description=job.description[:TEXT_CHARS_MAX],
+            namespace_created_ms=job.namespace_created_ms or (0 if namespace is None else namespace.record.created_ms),
+            started_ms=job.started_ms or now_ms,
+            advanced_ms=now_ms,
+        )
+
+    def _renamed(self, job: Job) -> Job:
+        collection = self._catalog.by_id.get(job.collection_id)
+        return job if collection is None else replace(job, collection=collection.record.staged_for or collection.name)
+
+
+def _loss(job: Job, node: str) -> str:
+    progress = f" after at least {job.done:,} {job.unit}" if job.unit else ""
+    return f"its node {node} stopped{progress}, and no other node has its input; start it again"

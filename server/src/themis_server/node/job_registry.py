@@ -1,0 +1,26 @@
+"""Builds the job registry of a node."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from themis_server.gateway.features import Feature, is_enabled
+from themis_server.jobs.ownership import Membership
+from themis_server.jobs.registry import JobRegistry
+
+if TYPE_CHECKING:
+    from themis_server.node.services import Components
+
+
+def build_registry(components: Components) -> JobRegistry:
+    """Build it without kinds; each is registered where it is built."""
+    topology = components.topology
+    membership = Membership(
+        components.config.node.id,
+        components.coordinator,
+        is_member=lambda node_id: topology.current.node(node_id) is not None,
+        is_down=lambda node_id: components.standing.report(node_id) is None,
+        all_have_registry=lambda: is_enabled(Feature.JOBS, topology.current),
+    )
+    pacer = components.shards.routing.pacer
+    return JobRegistry(components.store, components.catalog, membership, pacer, components.clock)
