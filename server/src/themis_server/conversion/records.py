@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.namespace_placement import NamespacePlacement, PlacementMode
-from themis_server.metadata import indexes
+from themis_server.metadata import exclusions
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog
 from themis_server.metadata.catalog_keys import namespace_key
 from themis_server.metadata.catalog_records import Conversion, Namespace
@@ -68,14 +68,7 @@ class ConversionRecords:
 
     def require_settled(self, name: str) -> None:
         """Raise conversion_conflict if a namespace has work under way that changes its collections."""
-        for collection in self._catalog.collections.get(name, {}).values():
-            if collection.record.staged_for:
-                raise conflict(f"{name}/{collection.name} is an unfinished restore; finish or drop it first")
-            if cascades := collection.record.cascades:
-                raise conflict(f"{name}/{cascades[0].id} is being deleted with its children; wait for it")
-            for index in indexes.indexes_of(self._catalog, collection):
-                if index.failure is None and not index.is_built:
-                    raise conflict(f"the index {index.name} of {name}/{collection.name} is being built; wait for it")
+        exclusions.require_allowed(self._catalog, "convert", self._catalog.collections.get(name, {}).values())
 
     async def cancel(self, name: str, error: str = "") -> None:
         """Cancel the conversion, if one runs, or fail it; raises namespace_not_found or conversion_conflict."""

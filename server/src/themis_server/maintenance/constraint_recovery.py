@@ -12,12 +12,12 @@ from typing import Final
 
 import msgspec
 
-from themis_server.errors import ThemisServerError, namespace_converting
+from themis_server.errors import ThemisServerError
 from themis_server.gateway import sequence_suspension, shard_versions
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action
-from themis_server.metadata import change_logs, indexes
+from themis_server.metadata import change_logs, exclusions, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Collection, stored_ids
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.metadata.collection import SEQUENCES
@@ -91,8 +91,7 @@ class ConstraintRecovery:
             await self._discard_restores()
             await self._suspend_sequences(marker)
             for collection, index in list(self._indexes()):
-                if collection.namespace in self._catalog.converting:  # the conversion may yet refill it
-                    raise namespace_converting(collection.namespace)
+                exclusions.require_allowed(self._catalog, "recover", [collection])
                 if index.recovery != marker.plan_id:  # else another survivor was first
                     await indexes.rebuild(self._catalog, collection, index, marker.plan_id, lambda _: NO_EXTRAS)
                     await self._remove_dropped(index.hidden_ids)

@@ -10,5 +10,6 @@ older epoch than it has seen, and collection ids are never reused. This package 
     join, address_change, topology_gossip: how nodes enter the cluster and find each other
     catalog: catalog_keys, catalog_records, indexes, schemas (run by schema_calls), graphs, saved_queries, registry
     foreign_keys, foreign_key_changes: references between collections, and the DDL checks that protect them
+    exclusions: which jobs and catalog changes exclude each other
     releases: version compatibility | recovery, writeback: disaster recovery
 """

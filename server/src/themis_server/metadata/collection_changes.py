@@ -12,7 +12,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import indexes
+from themis_server.metadata import exclusions, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras, stored_ids
 from themis_server.metadata.catalog_keys import collection_key, indexes_key, schema_key
 from themis_server.metadata.catalog_records import ChangeLog, CollectionRecord, IndexesRecord, PendingFence
@@ -34,7 +34,7 @@ async def truncate(
     Raises:
         ThemisServerError: required_by_constraint, restore_conflict, quota_exceeded, metadata_conflict.
     """
-    _require_idle(catalog, collection, "truncated")
+    exclusions.require_allowed(catalog, "truncate", [collection])
     checked = check_truncate(catalog, collection)
     compares, drops = catalog.drop_operations([collection])
     compares[schema_key(collection)] = 0 if collection.schema is None else collection.schema.revision
@@ -62,7 +62,7 @@ def require_renamable(catalog: Catalog, collection: Collection, name: str) -> Tr
     if name in catalog.collections.get(collection.namespace, {}):
         detail = f"the collection {name!r} already exists; choose another name, or drop or rename that collection first"
         raise ThemisServerError(ErrorCode.COLLECTION_EXISTS, detail)
-    _require_idle(catalog, collection, "renamed")
+    exclusions.require_allowed(catalog, "rename", [collection])
     return check_rename(catalog, collection)
 
 
@@ -115,23 +115,6 @@ def _renamed_references(catalog: Catalog, collection: Collection, new: str) -> I
         record = replace(graph.record, edges=tuple(edges), orphans=tuple(map(renamed, graph.record.orphans)))
         if record != graph.record:
             yield _put(catalog.graphs.key(graph.namespace, graph.name), record), graph.revision
-
-
-def _require_idle(catalog: Catalog, collection: Collection, participle: str) -> None:
-    """Refuse a collection that a restore is filling, or that a large cascading delete can reach."""
-    refusal = f"the collection {collection.name!r} cannot be {participle}"
-    if collection.record.staged_for:
-        raise ThemisServerError(
-            ErrorCode.RESTORE_CONFLICT, f"{refusal}: it is an unfinished restore; finish or drop it"
-        )
-    ancestors, seen = [collection], {collection.id}
-    for ancestor in ancestors:
-        if cascades := ancestor.record.cascades:
-            detail = f"{refusal} while {cascades[0].id} is being deleted with its children; wait for that delete"
-            raise ThemisServerError(ErrorCode.REQUIRED_BY_CONSTRAINT, detail)
-        parents = catalog.foreign_keys.parents_of(ancestor.id) - seen
-        ancestors += [catalog.by_id[number] for number in parents]
-        seen |= parents
 
 
 def _put(key: str, record: msgspec.Struct) -> Put:

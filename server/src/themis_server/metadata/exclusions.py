@@ -1,0 +1,74 @@
+"""Which jobs exclude which other jobs and catalog changes.
+
+A job counts by what it has put into the catalog, not by its record: the change compares those catalog keys, and nodes
+of release 0.5 keep no records. `Catalog.commit` refuses all other changes of the collections under a conversion.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Final, Literal, TypeAlias
+
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.indexes import indexes_of
+
+Operation: TypeAlias = Literal["convert", "truncate", "rename", "recover", "resume a cascade in"]
+
+EXCLUSIONS: Final[Mapping[Operation, Mapping[str, ErrorCode]]] = {
+    "convert": dict.fromkeys(("restore", "cascade", "index_build"), ErrorCode.CONVERSION_CONFLICT),
+    "truncate": {"restore": ErrorCode.RESTORE_CONFLICT, "cascade": ErrorCode.REQUIRED_BY_CONSTRAINT},
+    "rename": {"restore": ErrorCode.RESTORE_CONFLICT, "cascade": ErrorCode.REQUIRED_BY_CONSTRAINT},
+    "recover": {"conversion": ErrorCode.NAMESPACE_CONVERTING},  # it may yet refill the collection
+    "resume a cascade in": {"restore": ErrorCode.RESTORE_CONFLICT},  # some children may not be published yet
+}
+"""For each operation, the kinds of job that exclude it from a collection, and the error that it gets."""
+
+
+def conflict(catalog: Catalog, operation: Operation, collections: Iterable[Collection]) -> ThemisServerError | None:
+    """Return the error for an operation that a job excludes from one of some collections."""
+    for collection in collections:
+        for kind, code in EXCLUSIONS[operation].items():
+            for why in _JOBS[kind](catalog, collection):
+                return ThemisServerError(code, f"cannot {operation} {collection.namespace}/{collection.name}: {why}")
+    return None
+
+
+def require_allowed(catalog: Catalog, operation: Operation, collections: Iterable[Collection]) -> None:
+    """Raise the `conflict`, if there is one."""
+    if (error := conflict(catalog, operation, collections)) is not None:
+        raise error
+
+
+def _restores(_: Catalog, collection: Collection) -> Iterator[str]:
+    if collection.record.staged_for:
+        yield "it is an unfinished restore; finish or drop it first"
+
+
+def _cascades(catalog: Catalog, collection: Collection) -> Iterator[str]:
+    ancestors, seen = [collection], {collection.id}
+    for ancestor in ancestors:
+        for cascade in ancestor.record.cascades:
+            yield f"{cascade.id} is being deleted with its children; wait for that delete"
+        parents = catalog.foreign_keys.parents_of(ancestor.id) - seen
+        ancestors += [catalog.by_id[number] for number in parents]
+        seen |= parents
+
+
+def _index_builds(catalog: Catalog, collection: Collection) -> Iterator[str]:
+    for index in indexes_of(catalog, collection):
+        if index.failure is None and not index.is_built:
+            yield f"its index {index.name} is being built; wait for it"
+
+
+def _conversions(catalog: Catalog, collection: Collection) -> Iterator[str]:
+    if collection.namespace in catalog.converting:
+        yield "its namespace is being converted; wait for that"
+
+
+_JOBS: Final[Mapping[str, Callable[[Catalog, Collection], Iterator[str]]]] = {
+    "restore": _restores,
+    "cascade": _cascades,
+    "index_build": _index_builds,
+    "conversion": _conversions,
+}
