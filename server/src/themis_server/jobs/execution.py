@@ -21,6 +21,7 @@ POLL_S: Final = 0.1
 _RETRY_MIN_S: Final = 0.05
 _RETRY_MAX_S: Final = 2.0
 _ETA_AFTER_S: Final = 1.0
+_WAITING_EVERY_MS: Final = 60_000
 
 _log: Final = get_logger(__name__).limited(burst=10, interval_s=60.0)
 
@@ -64,12 +65,20 @@ class Execution:
         """End a step: note the progress, give way to clients, and wait while the job is paused."""
         self.report(done, total, phase)
         await self.pacer.pause()
-        await self._wait_while_paused()
+        await self._obey_pause()
 
     async def sleep(self, seconds: float) -> None:
         """Wait for work that is done elsewhere, and while the job is paused. That time is not paced."""
+        if self.job.error and self.job.state != "canceling":
+            self.job = replace(self.job, error="")
         await asyncio.sleep(seconds)
-        await self._wait_while_paused()
+        await self._obey_pause()
+
+    async def await_other_jobs(self, seconds: float) -> None:
+        """Like `sleep`, but it counts as advancing: if anything is stuck, the other jobs are."""
+        if (now_ms := self._clock.unix_ms()) >= self.job.advanced_ms + _WAITING_EVERY_MS:
+            self.job = replace(self.job, advanced_ms=now_ms)
+        await self.sleep(seconds)
 
     def cancel(self, why: str = "", *, has_failed: bool = False) -> None:
         """Interrupt the steps and clean up. It needs no metadata store."""
@@ -154,6 +163,11 @@ class Execution:
         if error.code != ErrorCode.METADATA_CONFLICT:
             _log.warning("job.delayed", job=self.job.id, why=describe_error(error))
         return error.detail.partition("; nothing was")[0]  # that is true of one step only
+
+    async def _obey_pause(self) -> None:
+        if self.resumer.restarts_after_pause and self.is_paused:
+            raise JobInterruptedError
+        await self._wait_while_paused()
 
     async def _wait_while_paused(self) -> None:
         while self.is_paused:

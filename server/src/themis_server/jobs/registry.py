@@ -84,6 +84,15 @@ class JobRegistry:
             job = self._stamped(self._discovered[job_id])
         return job and self._renamed(job)
 
+    def is_paused(self, job_id: str) -> bool:
+        """Whether the parts of a job that run on this node, such as those in its shards, must wait."""
+        job = self._table.active.get(job_id)
+        return job is not None and job.state == "paused" and self.resumers[job.kind].can_pause(job)
+
+    def owns(self, affinity: Affinity, claimant: str) -> bool:
+        """Whether this node must run a job that `claimant` ran last."""
+        return self._ownership.owner(affinity, claimant) == self.membership.me
+
     def all_cached(self) -> list[Job]:
         """Return all jobs as this node knows them, the newest first."""
         jobs = filter(None, map(self.cached, {*self._table.jobs, *self.executions, *self._discovered}))
@@ -124,9 +133,12 @@ class JobRegistry:
         return job
 
     async def recover(self) -> None:
-        """Let every kind discard what a recovery from quorum loss has made unreliable."""
+        """Let every kind discard what a recovery from quorum loss has made unreliable; resume what it waits for."""
         for resumer in self.resumers.values():
             await resumer.recover()
+        for job in await self.all():
+            if job.state == "paused" and job.kind in self.resumers and self.resumers[job.kind].delays_recovery:
+                await self.steer(job.id, "resume")
 
     # The background work
 

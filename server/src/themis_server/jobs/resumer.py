@@ -34,6 +34,10 @@ class Resumer(ABC):
     paced_as: JobKind
     keeps_state: bool = False
     """Whether the kind pauses and cancels by itself, in `steer`. The record then mirrors the state in `discover`."""
+    restarts_after_pause: bool = False
+    """Whether a pause ends the attempt, so that it holds nothing meanwhile."""
+    delays_recovery: bool = False
+    """Whether a recovery from quorum loss waits for its jobs, and therefore resumes the paused ones."""
 
     @abstractmethod
     async def resume(self, execution: Execution) -> None:
