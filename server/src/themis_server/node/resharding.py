@@ -6,9 +6,10 @@ from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
 
+from themis_server.admin.rebalance.monitor import RebalanceMonitor
 from themis_server.admin.rebalance.operations import RebalanceOperations
-from themis_server.admin.rebalance.records import JobRecords
-from themis_server.admin.rebalance.runner import RebalanceRunner
+from themis_server.admin.rebalance.records import RebalanceRecords
+from themis_server.admin.rebalance.resumer import RebalanceResumer
 from themis_server.admin.rebalance.status import ProgressReader
 from themis_server.api.handlers.rebalance import RebalanceHandlers
 from themis_server.gateway.facade import Gateway
@@ -47,12 +48,12 @@ def build_resharding(components: Components, gateway: Gateway, workers: WorkerPo
     moves = MoveService(components.shards, components.topology_manager.change, components.take_view, clock, new_scan)
     moves.salvage = partial(salvage, gateway)
     moves.on_cutover = components.instruments.cutover_seconds.observe
-    records = JobRecords(components.store, components.topology_manager)
+    records = RebalanceRecords(components.store, components.topology_manager)
     points = PointUsage(gateway.routing, calls, components.take_view)
     usage = UsageMeter(components.shards, gateway.router, components.catalog, health, calls, points)
     operations = RebalanceOperations(records, usage, health, clock)
     progress = ProgressReader(health, moves.progress, clock)
-    runner = RebalanceRunner(
+    monitor = RebalanceMonitor(
         operations,
         records,
         progress,
@@ -63,6 +64,7 @@ def build_resharding(components: Components, gateway: Gateway, workers: WorkerPo
         is_elected,
         automatic=config.cluster.auto_rebalance,
     )
+    gateway.jobs.register(RebalanceResumer(operations, records, progress, components.topology, monitor.report))
     reaper = ShardReaper(components.shards, health, calls, components.topology_manager, is_elected)
     scans = ReplicaScans(gateway.routing, components.catalog, calls, components.take_view, components.hold)
     verifier = ShardVerifier(scans, records.topology, health, components.catalog)
@@ -76,7 +78,8 @@ def build_resharding(components: Components, gateway: Gateway, workers: WorkerPo
         {**usage.handlers(), **reaper.handlers(), **scans.handlers()},
         {
             "moves": moves.run,
-            "rebalance": runner.run,
+            "rebalance-watch": records.follow,
+            "rebalance-monitor": monitor.run_once,
             "load-sampling": usage.run,
             "shard-sizes": sizes.run,
             "shard-deletion": reaper.run,

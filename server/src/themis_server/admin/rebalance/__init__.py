@@ -2,6 +2,7 @@
 
 operations  the operators' requests
 status      the progress of a rebalance
-runner      the elected controller's loop, which carries it out
+resumer     the job that carries it out
+monitor     starts automatic ones, and reports the metrics
 records     reads and changes the stored rebalance together with the topology
 """

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from themis_server._generated.placement import TokenTable
-from themis_server.admin.rebalance.records import JobRecords
+from themis_server.admin.rebalance.records import RebalanceRecords
 from themis_server.clock import Clock
 from themis_server.gateway import features
 from themis_server.gateway.features import Feature
@@ -46,7 +46,7 @@ class Placed(NamedTuple):
 class RebalanceOperations:
     """Serves the requests on any node. All raise the errors of a topology change, and not_ready during an upgrade."""
 
-    def __init__(self, records: JobRecords, usage: UsageMeter, health: ClusterHealth, clock: Clock) -> None:
+    def __init__(self, records: RebalanceRecords, usage: UsageMeter, health: ClusterHealth, clock: Clock) -> None:
         self._records = records
         self._usage = usage
         self._health = health

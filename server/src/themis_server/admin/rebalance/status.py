@@ -79,6 +79,11 @@ class Progress(NamedTuple):
         return sum([min(step.copied_bytes, step.step.size_bytes) for step in self.steps])
 
     @property
+    def moved_bytes(self) -> int:
+        """The sum over its moves, also beyond their estimates."""
+        return sum([step.copied_bytes for step in self.steps])
+
+    @property
     def total_bytes(self) -> int:
         """The sum of the estimates of its moves."""
         return sum([step.step.size_bytes for step in self.steps])

@@ -10,7 +10,7 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.admin.rebalance.operations import Options, Placed, RebalanceOperations
-from themis_server.admin.rebalance.records import JobRecords
+from themis_server.admin.rebalance.records import RebalanceRecords
 from themis_server.admin.rebalance.status import Progress, ProgressReader, StepProgress
 from themis_server.api.call import Call
 from themis_server.api.catalog import time_of
@@ -39,7 +39,7 @@ class RebalanceHandlers:
     def __init__(
         self,
         operations: RebalanceOperations,
-        records: JobRecords,
+        records: RebalanceRecords,
         progress: ProgressReader,
         verifier: ShardVerifier,
         catalog_sync: CatalogSync,

@@ -1,20 +1,14 @@
-"""Carries out rebalances on the elected controller, starts automatic ones, and reports their metrics.
-
-It keeps nothing that matters in memory, so any node can take over. Two that run at once do no harm: each step is a
-compare-and-swap on the record and the topology.
-"""
+"""Starts automatic rebalances on the elected controller, and reports the metrics of rebalances."""
 
 from __future__ import annotations
 
-import asyncio
 from collections import Counter
 from collections.abc import Callable
-from contextlib import suppress
 from typing import Final, get_args
 
 from themis_server.admin.rebalance.operations import RebalanceOperations, data_nodes
-from themis_server.admin.rebalance.records import JobRecords
-from themis_server.admin.rebalance.status import ProgressReader
+from themis_server.admin.rebalance.records import RebalanceRecords
+from themis_server.admin.rebalance.status import Progress, ProgressReader
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.routing.cluster_health import ClusterHealth
@@ -23,20 +17,18 @@ from themis_server.metadata.topology import Topology, TopologyView
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 
-_STEP_S: Final = 1.0
 _QUIET_S: Final = 10.0
 """An automatic rebalance waits this long for more nodes to join."""
-_log = get_logger(__name__)
-_warnings = _log.limited(burst=3, interval_s=60.0)
+_log = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
 
-class RebalanceRunner:
+class RebalanceMonitor:
     """Runs on every node, and acts while `is_elected`. With `automatic`, it grows the cluster as nodes join."""
 
     def __init__(
         self,
         operations: RebalanceOperations,
-        records: JobRecords,
+        records: RebalanceRecords,
         progress: ProgressReader,
         view: TopologyView,
         health: ClusterHealth,
@@ -58,31 +50,18 @@ class RebalanceRunner:
         self._nodes_since = 0, 0.0
         self._mark_since: tuple[object, float] = None, 0.0
 
-    async def run(self) -> None:
-        """Take a step every second, and whenever the topology changes, forever."""
-        while True:
-            epoch = self._view.epoch
-            try:
-                await self._report(await self.step() if self._is_elected() else None)
-            except ThemisServerError as error:
-                _warnings.warning("rebalance.step.failed", why=str(error))
-            with suppress(TimeoutError):
-                async with asyncio.timeout(_STEP_S):
-                    await self._view.newer(epoch)
-
-    async def step(self) -> Job | None:
-        """Advance the rebalance, or start one that is due; return it."""
-        topology, job = self._view.current, await self._records.read(stale=True)
-        if job is None or not job.is_active:
-            return await self._operations.grow() if self._should_grow(topology, job) else job
-        if self._operations.advance(topology, job) == (topology, job):
-            return job
-        _, advanced = await self._records.change(
-            lambda latest, stored: (latest, None) if stored is None else self._operations.advance(latest, stored)
-        )
-        if advanced is not None and not advanced.is_active:
-            _log.info("rebalance.ended", rebalance=advanced.id, state=advanced.state, why=advanced.error)
-        return advanced
+    async def run_once(self) -> None:
+        """Start a rebalance if one is due. An active one calls `report` itself."""
+        last, is_elected = self._records.latest, self._is_elected()
+        if is_elected and last is not None and last.is_active:
+            self._report_stall()
+            return
+        self.report(await self._progress.of(last) if is_elected and last is not None else None)
+        try:
+            if is_elected and self._should_grow(self._view.current, last) and await self._records.read() == last:
+                await self._operations.grow()
+        except ThemisServerError as error:
+            _log.warning("rebalance.step.failed", why=str(error))
 
     def _should_grow(self, topology: Topology, last: Job | None) -> bool:
         nodes = data_nodes(topology)
@@ -96,8 +75,9 @@ class RebalanceRunner:
             and all(map(self._health.is_ready, topology.shards_in_service))
         )
 
-    async def _report(self, job: Job | None) -> None:
-        metrics, progress = self._metrics, None if job is None else await self._progress.of(job)
+    def report(self, progress: Progress | None) -> None:
+        """Set the metrics."""
+        metrics, job = self._metrics, None if progress is None else progress.job
         steps = Counter([] if job is None else [step.state for step in job.steps])
         for state in get_args(State):
             metrics.rebalance_state.labels(state).set(int(job is not None and job.state == state))
@@ -106,10 +86,12 @@ class RebalanceRunner:
         copied, total = (0, 0) if progress is None else (progress.copied_bytes, progress.total_bytes)
         metrics.rebalance_bytes.labels("copied").set(copied)
         metrics.rebalance_bytes.labels("remaining").set(total - copied)
-        moved = 0 if progress is None else sum([step.copied_bytes for step in progress.steps])  # also beyond estimates
+        moved = 0 if progress is None else progress.moved_bytes
         mark = (job.id, steps, moved) if job is not None and job.state in ("running", "canceling") else None
         if mark is None or mark != self._mark_since[0]:
             self._mark_since = mark, self._now_s()
-        metrics.rebalance_stalled.set(round(self._now_s() - self._mark_since[1]))
-        if progress is not None and (sampled := progress.sampled()) != job:
-            await self._records.change(lambda topology, stored: (topology, sampled if stored == job else stored))
+        self._report_stall()
+
+    def _report_stall(self) -> None:
+        mark, since_s = self._mark_since
+        self._metrics.rebalance_stalled.set(0 if mark is None else round(self._now_s() - since_s))
