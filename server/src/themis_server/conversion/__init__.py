@@ -10,5 +10,5 @@ node. Must not know: HTTP. The reasons are in docs/internals/conversion.md.
     copier     copies entities and points
     drain      waits until the nodes have seen a step, and their earlier requests have ended
     converter  the steps
-    runner     the elected controller's loop
+    resumer    the job that takes them
 """

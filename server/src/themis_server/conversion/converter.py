@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Awaitable, Callable, Iterable
+from functools import partial
 from typing import Final
 
 import msgspec
 from msgspec.structs import replace
 
 from themis_server.clock import Clock
-from themis_server.conversion.copier import Copier, count_entities, handle_of
+from themis_server.conversion.copier import Copier, OnProgress, count_entities, handle_of
 from themis_server.conversion.drain import Drain
 from themis_server.conversion.records import ConversionRecords, conflict
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -60,7 +61,7 @@ class Converter:
         self._completed: dict[str, set[int]] = {}
         """By namespace, the copies that this process has finished. A recovery from quorum loss restarts every node."""
 
-    async def step(self, name: str) -> None:
+    async def step(self, name: str, on_progress: OnProgress | None = None) -> None:
         """Take a namespace's conversion to its next state, unless indexes are still being built.
 
         Raises:
@@ -68,8 +69,8 @@ class Converter:
         """
         await self._gateway.catalog_sync.confirm_all()
         namespace = self._catalog.namespace(name)
-        steps = {
-            "copying": self._copy,
+        steps: dict[str, Callable[[Namespace, Conversion], Awaitable[None]]] = {
+            "copying": partial(self._copy, on_progress),
             "indexing": self._index,
             "publishing": self._publish,
             "canceling": self._discard,
@@ -77,7 +78,7 @@ class Converter:
         if (conversion := namespace.record.conversion) is not None and conversion.is_active:
             await steps[conversion.state](namespace, conversion)
 
-    async def _copy(self, namespace: Namespace, conversion: Conversion) -> None:
+    async def _copy(self, on_progress: OnProgress | None, namespace: Namespace, conversion: Conversion) -> None:
         # The new revision shuts out earlier attempts, whose late points would override newer ones.
         await self._records.store(namespace, conversion)
         namespace = self._catalog.namespace(namespace.name)
@@ -95,7 +96,7 @@ class Converter:
                 await self._fence(collection, namespace.revision)
         await self._versions.advance()  # so that no copy has a version that its original ever had
         copier = Copier(self._gateway, self._records, namespace)
-        entities = await copier.run(pairs)
+        entities = await copier.run(pairs, on_progress)
         self._completed[namespace.name] = copier.completed
         await self._records.store(namespace, replace(conversion, state="indexing", entities=entities))
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from itertools import count
 from typing import Final
 
@@ -21,6 +21,9 @@ from themis_server.metadata.catalog_records import Namespace
 from themis_server.storage import values
 
 PAGE_ENTITIES: Final = 2000
+
+OnProgress = Callable[[int, int, str], Awaitable[None]]
+"""Gets the copied and the total entities, and the phase, after each load."""
 
 
 def handle_of(collection: Collection, revision: int = 0) -> CollectionHandle:
@@ -45,16 +48,21 @@ class Copier:
         self.completed: set[int] = set()
         """The ids of the copies that it has finished."""
 
-    async def run(self, pairs: Sequence[tuple[Collection, Collection]]) -> int:
+    async def run(self, pairs: Sequence[tuple[Collection, Collection]], on_progress: OnProgress | None) -> int:
         """Copy each original into its copy, from the last checkpoint on; return how many entities they have."""
         namespace, records = self._namespace, self._records
         counts = [await count_entities(self._gateway, original) for original, _ in pairs]
         progress = replace(await records.progress(namespace.name), total=sum(counts), delay="")
+        point_loads = 0
         for original, copy in pairs[progress.collections :]:
             async for uuids in self._copy(original, copy, progress.after):
                 if uuids:
                     progress = replace(progress, copied=progress.copied + len(uuids), after=uuids[-1])
                 await records.checkpoint(namespace, progress)  # also notices a cancellation
+                point_loads += not uuids
+                if on_progress is not None:
+                    phase = "copying" if uuids else f"copying points, part {point_loads}"
+                    await on_progress(progress.copied, progress.total, phase)
             progress = replace(progress, collections=progress.collections + 1, after=None)
         for (original, copy), expected in zip(pairs, counts, strict=True):
             if (found := await count_entities(self._gateway, copy)) != expected:

@@ -27,6 +27,7 @@ ANNOUNCE_AFTER_S: Final = 1.0
 _FLUSH_EVERY_S: Final = 0.25
 _BRIEF_S: Final = 1.0
 _EXPIRE_EVERY_S: Final = 10.0
+_STEER_ATTEMPTS: Final = 10
 _REQUESTED: Final[dict[JobAction, JobState]] = {"pause": "paused", "resume": "running", "cancel": "canceling"}
 
 _log: Final = get_logger(__name__).limited(burst=3, interval_s=60.0)
@@ -123,7 +124,7 @@ class JobRegistry:
             raise job_conflict(f"cannot {action} the job {job_id}: it is {job.state}")
         if (resumer := self.resumers.get(job.kind)) is None or not self.membership.all_have_registry():
             raise job_conflict(f"cannot {action} the job {job_id} during an upgrade; finish the upgrade first")
-        await resumer.steer(job, action)
+        await _steer_kind(resumer, job, action)
         if action == "pause" and not resumer.can_pause(job):
             raise job_conflict(f"cannot pause the job {job_id} at this point; wait for it to end")
         while (job := self.cached(job_id) or job).state in ("running", "paused") and job.state != state:
@@ -290,6 +291,16 @@ class JobRegistry:
     def _renamed(self, job: Job) -> Job:
         collection = self._catalog.by_id.get(job.collection_id)
         return job if collection is None else replace(job, collection=collection.record.staged_for or collection.name)
+
+
+async def _steer_kind(resumer: Resumer, job: Job, action: JobAction) -> None:
+    """The job's own steps change the same catalog records, so the request may lose a few races."""
+    for left in reversed(range(_STEER_ATTEMPTS)):
+        try:
+            return await resumer.steer(job, action)
+        except ThemisServerError as error:
+            if error.code != ErrorCode.METADATA_CONFLICT or not left:
+                raise
 
 
 def _loss(job: Job, node: str) -> str:

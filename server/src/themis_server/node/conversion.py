@@ -8,7 +8,7 @@ from themis_server.api.handlers.conversion import ConversionHandlers
 from themis_server.conversion.converter import Converter
 from themis_server.conversion.drain import Drain
 from themis_server.conversion.records import ConversionRecords
-from themis_server.conversion.runner import ConversionRunner
+from themis_server.conversion.resumer import ConversionResumer
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
@@ -20,11 +20,11 @@ if TYPE_CHECKING:
 
 
 class Conversions(NamedTuple):
-    """The HTTP handlers, the peer methods and the background job."""
+    """The HTTP handlers, the peer methods and the minimum version."""
 
     handlers: ConversionHandlers
     drain: Drain
-    runner: ConversionRunner
+    versions: MinVersion
 
 
 def build_conversions(
@@ -44,8 +44,9 @@ def build_conversions(
     versions = MinVersion(components.shards, components.topology_manager.change)
     drain = Drain(gateway, components.node_calls, queries_in)
     converter = Converter(gateway, changes, records, versions, drain, search_status, clock)
+    gateway.jobs.register(ConversionResumer(components.catalog, converter, records))
     return Conversions(
         ConversionHandlers(gateway, changes, records, strict_json=config.limits.strict_json),
         drain,
-        ConversionRunner(gateway, converter, records, versions, lambda: components.coordinator() == config.node.id),
+        versions,
     )

@@ -399,7 +399,7 @@ def build_services(components: Components) -> Services:
         "foreign-key-validation": gateway.references.run,
         "cascades": gateway.cascades.run,
         **resharding.jobs,
-        "conversions": conversions.runner.run,
+        "min-version": partial(conversions.versions.restore, components.catalog),
         **access.jobs,
         **key_management.jobs,
         "admission": admission.run,

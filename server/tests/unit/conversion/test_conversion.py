@@ -18,7 +18,7 @@ from server.tests.unit.maintenance.test_constraint_recovery import lose
 from themis_server.backup.definitions import describe
 from themis_server.backup.repository import open_repository
 from themis_server.conversion import copier
-from themis_server.conversion.runner import ConversionRunner
+from themis_server.conversion.resumer import ConversionResumer
 from themis_server.errors import ErrorCode
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.bulk_loader import BulkLoader
@@ -206,9 +206,10 @@ async def test_a_copy_that_lacks_entities_fails_the_conversion_and_writes_go_on(
 
     monkeypatch.setattr(BulkLoader, "load", lossy)
     await tenant.records.start("app", "colocated")
-    await ConversionRunner(node.gateway, tenant.converter, tenant.records, tenant.versions, lambda: True)._drive("app")
+    node.gateway.jobs.register(resumer := ConversionResumer(node.catalog, tenant.converter, tenant.records))
+    await (execution := node.gateway.jobs.start(*resumer.discover())).task
 
-    assert tenant.state == "failed"
+    assert tenant.state == execution.job.state == "failed"
     assert "orders has 9 entities, but its copy 7" in node.catalog.namespace("app").record.conversion.error
     await check_whole(tenant, "hashed")
 

@@ -15,6 +15,7 @@ from themis_server.api.codec import decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.conversion.records import ConversionRecords, Progress
+from themis_server.conversion.resumer import conversion_job_id
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
@@ -81,13 +82,15 @@ class ConversionHandlers:
         )
         if (conversion := record.conversion) is not None:
             progress = await self._records.progress(name) if conversion.is_active else Progress()
+            job = self._gateway.jobs.cached(conversion_job_id(name, conversion)) if conversion.is_active else None
+            delay = job.error if job is not None and job.node else progress.delay
             status = msgspec.structs.replace(
                 status,
                 state=conversion.state,
                 target="hashed" if conversion.slot is None else "colocated",
                 copied_entities=conversion.entities or progress.copied,
                 total_entities=conversion.entities or progress.total,
-                error=conversion.error or progress.delay or None,
+                error=conversion.error or delay or None,
                 started_at=time_of(conversion.started_ms),
                 ended_at=time_of(conversion.ended_ms) if conversion.ended_ms else None,
             )
