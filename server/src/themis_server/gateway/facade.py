@@ -122,7 +122,7 @@ class Gateway:
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
         replay = ReplayContext(resolver, service, foreign_keys, commands, self.scanner.last_write)
         self.write_sets = WriteSetCache(replay, clock)
-        context = JobContext(catalog_sync, cascades, service, self.constraint_inspector, clock)
+        context = JobContext(catalog_sync, cascades, service, self.constraint_inspector, clock, jobs)
         self.cascades = CascadeManager(context, router, self.records, self.scanner)
         service.delete_in_parts = self.cascades.delete
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)

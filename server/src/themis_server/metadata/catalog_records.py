@@ -151,8 +151,10 @@ class CascadeRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """Whether it has passed its checks, and so must be finished."""
     documents: int = 0
     delay: str = ""
-    """Why it makes no progress."""
     renewals: int = 0
+    """The progress and the lease as release 0.5 reads them. They change only while a node runs that release."""
+    is_canceled: bool = False
+    """It excludes the decision."""
 
     def for_backup(self) -> CascadeRecord:
         """Return it without what changes while it runs."""

@@ -397,7 +397,6 @@ def build_services(components: Components) -> Services:
         "jobs": gateway.jobs.run,
         "catalog-lease": gateway.catalog_lease.run,
         "foreign-key-validation": gateway.references.run,
-        "cascades": gateway.cascades.run,
         **resharding.jobs,
         "min-version": partial(conversions.versions.restore, components.catalog),
         **access.jobs,

@@ -14,7 +14,7 @@ def watch_transactions(gateway: Gateway, instruments: Instruments) -> None:
         for result in ATTEMPT_RESULTS:
             instruments.transactions.labels(result).value = gateway.transaction_service.attempts[result]
         instruments.intents_recovered.value = gateway.transaction_recovery.recovered
-        instruments.cascades_running.set(len(gateway.cascades.jobs))
+        instruments.cascades_running.set(len(gateway.cascades.running))
         instruments.cascade_writes.value = gateway.cascades.context.written
         instruments.write_intents.set(sum(len(one.view.intents) for one in gateway.routing.replicas.by_shard.values()))
 

@@ -318,7 +318,7 @@ _COVERED = {
         " is_truncated pending_fence"
     ),
     "PendingFence": "replaced is_retained",
-    "CascadeRecord": "uuid id version started_ms expect owner is_decided documents delay renewals",
+    "CascadeRecord": "uuid id version started_ms expect owner is_decided documents delay renewals is_canceled",
     # A backup leaves these three out; see unit/conversion.
     "Conversion": "state slot started_ms ended_ms entities error min_version obsolete",
     "ConversionHistory": "first_id min_version former",

@@ -19,8 +19,9 @@ from themis_server.backup.repository import open_repository
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.transactions import transaction
-from themis_server.gateway.transactions.cascades import manager
+from themis_server.gateway.transactions.cascades import resumer
 from themis_server.gateway.transactions.cascades.job import CascadeJob
+from themis_server.jobs import ownership
 from themis_server.query.errors import RefusedWriteError
 from themis_server.shard.schema_validation import SchemaScanner
 from themis_server.statemachine.command import WriteOp
@@ -80,7 +81,7 @@ async def paused(call, method="_count_written"):
 
 
 async def finished(node):
-    await asyncio.gather(*[task for _, task in node.gateway.cascades.jobs.values()])
+    await asyncio.gather(*[one.task for one in node.gateway.cascades.running])
 
 
 async def test_a_node_can_refuse_large_cascades(db):
@@ -223,7 +224,7 @@ async def test_it_finishes_after_the_restore_of_a_backup_taken_meanwhile(db, tmp
     async with paused(db.delete("trips/a")) as delete:
         manifest = await back_up(db.node, repository)
     await delete
-    monkeypatch.setattr(manager, "TAKEOVER_S", 0)
+    monkeypatch.setattr(resumer, "RESTORED_DELAY_S", 0)
     async with InProcess() as node:
         copy, restoring = Database(node), asyncio.create_task(restore(node, repository, manifest))
         schemas = SchemaScanner(node.replicas, node.catalog)
@@ -234,7 +235,7 @@ async def test_it_finishes_after_the_restore_of_a_backup_taken_meanwhile(db, tmp
         schemas.cancel()
         await restoring
         assert "a" in await copy.rows("trips")
-        await node.gateway.cascades.resume()
+        node.gateway.jobs.adopt()
         await finished(node)
         assert await contents(copy) == expected
 
@@ -246,12 +247,13 @@ async def test_another_node_takes_over_and_the_first_spares_a_recreated_parent()
         async with paused(first.delete("trips/a")) as request:
             request.cancel()
             await second.node.catalog.confirm_all()
-            await second.node.gateway.cascades.resume()
-            assert not second.node.gateway.cascades.jobs
+            second.node.gateway.jobs.adopt()
+            assert not second.node.gateway.cascades.running
             with pytest.MonkeyPatch.context() as patch:
-                patch.setattr(manager, "TAKEOVER_S", 0)
-                await second.node.gateway.cascades.resume()
-            await finished(second.node)
+                patch.setattr(ownership, "GRACE_S", 0)
+                patch.setattr(second.node, "down", lambda node_id: node_id == first.node.me.node_id)
+                second.node.gateway.jobs.adopt()
+                await finished(second.node)
             assert await contents(second) == expected
             assert not await second.batch({"trips/a": {}} | {f"legs/{n}": {"up": "a"} for n in range(12)})
         await finished(first.node)

@@ -367,11 +367,12 @@ class CatalogHandlers:
     def _describe(self, collection: Collection) -> models.Collection:
         model = _collection_model(collection.namespace, collection.name, collection.record)
         referrers = referrer_models(self._catalog.foreign_keys.by_parent.get(collection.id, ()))
+        progress, prefix = self._gateway.cascades.with_progress, collection.id.to_bytes(4)
         deletes = [
             models.PendingDelete(
                 id=one.id, is_checking=not one.is_decided, delay=one.delay or None, documents=one.documents
             )
-            for one in collection.record.cascades
+            for one in [progress(prefix + record.uuid, record) for record in collection.record.cascades]
         ]
         return msgspec.structs.replace(model, referenced_by=referrers or None, pending_deletes=deletes or None)
 

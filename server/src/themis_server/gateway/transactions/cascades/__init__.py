@@ -3,7 +3,8 @@
 Invariants: every commit keeps all constraints; nothing is written before the decision is in the catalog; from then on
 the root and its descendants can only be deleted.
 
-    manager      starts, joins and resumes deletes
+    manager      starts deletes, and lets requests wait for them
+    resumer      a delete in the job registry
     job          one delete, from its fence to the removal of its record
     guard        the constraint that makes the root and its descendants read-only
     traversal    visits the descendants, children first

@@ -27,30 +27,34 @@ from themis_server.gateway.transactions.constraint_inspector import ConstraintIn
 from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady
 from themis_server.gateway.transactions.service import Options, TransactionService
 from themis_server.gateway.transactions.transaction import Item
+from themis_server.jobs.execution import Execution
+from themis_server.jobs.registry import JobRegistry
+from themis_server.jobs.resumer import JobFailedError, JobInterruptedError
 from themis_server.lru import LruCache
 from themis_server.metadata.cascades import CascadeRecords
 from themis_server.metadata.catalog_records import CascadeRecord
 from themis_server.metadata.foreign_keys import ForeignKey
-from themis_server.observability.confidential import describe_error
-from themis_server.observability.log import get_logger
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 from themis_server.storage.placement import slot_of
 
 FINGERPRINT: Final = b"cascading delete"
 _RENEW_S: Final = 5.0
-_PAUSE_MIN_S: Final = 0.05
-_PAUSE_MAX_S: Final = 10.0
+UNPACED_MS: Final = 10_000
+"""For this long a delete counts as its client's request, not as background work."""
 _TRANSACTIONS_MAX: Final = 2
 """Concurrent ones, of all jobs of a node."""
 _REFUSALS: Final = ErrorCode.FOREIGN_KEY_VIOLATION, ErrorCode.UNIQUE_VIOLATION, ErrorCode.TRANSACTION_TOO_LARGE
-
-_log: Final = get_logger(__name__).limited(burst=10, interval_s=60.0)
 
 
 def receipt_name(root: bytes, version: int) -> str:
     """Return the name of the record (see `gateway.records`) that the last transaction of a delete leaves."""
     return f"cascade\n{root.hex()}\n{version}"
+
+
+def phase_of(record: CascadeRecord) -> str:
+    """Return the phase of a delete's job."""
+    return "deleting" if record.is_decided else "checking"
 
 
 def final_options(root: bytes, version: int) -> Options:
@@ -68,9 +72,12 @@ class JobContext:
     service: TransactionService
     inspector: ConstraintInspector
     clock: Clock
+    jobs: JobRegistry
     slots: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(_TRANSACTIONS_MAX))
     obstacles: LruCache[bytes, tuple[ForeignKey, bytes]] = field(default_factory=lambda: LruCache(1000))
     """By root, the child that refused its last delete. It is checked first, so a retry learns of it quickly."""
+    refusals: LruCache[str, ThemisServerError] = field(default_factory=lambda: LruCache(1000))
+    """By job, for the requests that wait on this node."""
     written: int = 0
     """How many documents they have deleted or changed."""
 
@@ -82,47 +89,29 @@ class JobContext:
         return CollectionHandle(BACKGROUND, collection.prefix.text, Action.WRITE, collection, catalog.revision)
 
 
-class _SupersededError(Exception):
-    """The record is gone, or another node owns it."""
-
-
 class CascadeJob:
-    """Runs until the record of its root is removed or taken over."""
+    """One attempt. It is interrupted if the record of its root is removed, canceled or taken over."""
 
-    def __init__(self, context: JobContext, root: bytes, record: CascadeRecord) -> None:
+    def __init__(self, context: JobContext, root: bytes, record: CascadeRecord, execution: Execution) -> None:
+        self._execution = execution
         self._context = context
         self._catalog = context.catalog_sync.catalog
         self._root = root
         self._first = record
-        self._renewed_s = context.clock.monotonic_s()
+        self._renewed_s = context.clock.monotonic_s() - (_RENEW_S if execution.job.error else 0)
         self._fenced: set[int] = set()
-        self._delay = ""
-        self.documents = record.documents
-        """How many it has checked; after the decision, how many it has written."""
-        self.refusal: ThemisServerError | None = None
+        self._failure = ""
 
     async def run(self) -> None:
         """Finish the delete, or refuse it before its first write."""
-        pause_s, collection = _PAUSE_MIN_S, collection_of(self._root)
-        while True:
-            before = self.documents
-            try:
-                while await self._advance():
-                    pass
-                await self._store(None)
-            except _SupersededError:
-                return
-            except IndexNotReady as error:
-                self._delay = f"the index for {error.key} is being built"
-            except ThemisServerError as error:
-                self._delay = error.detail.partition("; nothing was")[0]  # that is true of one step only
-                _log.warning("cascade.delayed", collection=collection, why=describe_error(error))
-            else:
-                refusal = self.refusal and self.refusal.code
-                _log.info("cascade.ended", collection=collection, documents=self.documents, refusal=refusal)
-                return
-            pause_s = _PAUSE_MIN_S if self.documents != before else min(2 * pause_s, _PAUSE_MAX_S)
-            await asyncio.sleep(pause_s)
+        try:
+            while await self._advance():
+                pass
+        except IndexNotReady as error:
+            raise not_ready(f"the index for {error.key} is being built") from None
+        await self._store(None)
+        if self._failure:
+            raise JobFailedError(self._failure)
 
     async def _advance(self) -> bool:
         """Run the next phase; False if none is left."""
@@ -135,7 +124,7 @@ class CascadeJob:
             await context.service.fence(collections[number], collections[collection_of(root)].revision)
             self._fenced.add(number)
         (stored,) = await context.inspector.read([root])
-        if stored is None or self.refusal is not None:
+        if stored is None or self._failure:
             return False
         traversal = Traversal(root, ancestry, collections, context.service.shards, context.inspector.read)
         if record.is_decided:
@@ -143,11 +132,13 @@ class CascadeJob:
         elif record.expect is None or values.version_of(stored) in record.expect:
             await self._decide(traversal, stored)
         else:
+            self._failure = f"{record.id} has changed since the version that the delete expects; nothing was deleted"
             return False
         return True
 
     async def _decide(self, traversal: Traversal, stored: bytes) -> None:
         context = self._context
+        context.refusals.pop(self._execution.job.id)
         preflight = Preflight(traversal, context.inspector, context.handle, self._progress, context.service.commands)
         try:
             if (known := context.obstacles.get(self._root)) is not None:
@@ -159,12 +150,12 @@ class CascadeJob:
             if error.code not in _REFUSALS:
                 raise
             await self._confirm(traversal)
-            self.refusal = error
+            self._failure = error.detail
+            context.refusals.put(self._execution.job.id, error)
             if preflight.obstacle is not None:
                 context.obstacles.put(self._root, preflight.obstacle)
             return
         await self._confirm(traversal)
-        self.documents = 0
         await self._store(replace(self._record(), is_decided=True, documents=0))
 
     async def _delete(self, traversal: Traversal, stored: bytes) -> None:
@@ -190,13 +181,13 @@ class CascadeJob:
 
     def _record(self) -> CascadeRecord:
         record, first = self._context.records.by_root.get(self._root), self._first
-        if record is None or (record.owner, record.started_ms) != (first.owner, first.started_ms):
-            raise _SupersededError
+        if record is None or record.is_canceled or (record.owner, record.started_ms) != (first.owner, first.started_ms):
+            raise JobInterruptedError
         return record
 
     async def _store(self, record: CascadeRecord | None) -> None:
         if not await self._context.records.swap(self._root, self._record(), record):
-            raise _SupersededError
+            raise JobInterruptedError
 
     async def _confirm(self, traversal: Traversal) -> None:
         await self._context.catalog_sync.confirm_all()
@@ -210,12 +201,17 @@ class CascadeJob:
         await self._progress(documents)
 
     async def _progress(self, documents: int) -> None:
-        """Count documents, renew the ownership if that is due, and let other work run."""
-        if documents:
-            self.documents, self._delay = self.documents + documents, ""
-        if (now_s := self._context.clock.monotonic_s()) >= self._renewed_s + _RENEW_S:
-            record, self._renewed_s = self._record(), now_s
-            await self._store(
-                replace(record, documents=self.documents, delay=self._delay, renewals=record.renewals + 1)
-            )
-        await asyncio.sleep(0)
+        """Count the documents that it has checked or, after the decision, written; and let other work run."""
+        execution, clock, record = self._execution, self._context.clock, self._record()
+        job, phase = execution.job, phase_of(record)
+        execution.report(documents + (job.done if job.phase in ("", phase) else 0), phase=phase)
+        if not self._context.jobs.membership.all_have_registry() and clock.monotonic_s() >= self._renewed_s + _RENEW_S:
+            # A node of release 0.5 takes over a record that stays unchanged.
+            job, self._renewed_s = execution.job, clock.monotonic_s()
+            await self._store(replace(record, documents=job.done, delay=job.error, renewals=record.renewals + 1))
+        if not documents:
+            await asyncio.sleep(0)
+        elif clock.unix_ms() < record.started_ms + UNPACED_MS:
+            await execution.sleep(0)
+        else:
+            await execution.checkpoint()

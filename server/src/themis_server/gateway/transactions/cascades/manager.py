@@ -1,4 +1,4 @@
-"""Starts large deletes, lets requests wait for them on any node, and resumes those whose owner has failed."""
+"""Starts large deletes, and lets requests wait for them on any node."""
 
 from __future__ import annotations
 
@@ -15,33 +15,23 @@ from themis_server.gateway.records import Records
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of
-from themis_server.gateway.transactions.cascades.job import (
-    FINGERPRINT,
-    CascadeJob,
-    JobContext,
-    final_options,
-    receipt_name,
-)
+from themis_server.gateway.transactions.cascades.job import JobContext, final_options, phase_of
+from themis_server.gateway.transactions.cascades.resumer import CascadeResumer, cascade_job_id, payload_of
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.write import Applied
+from themis_server.jobs.execution import Execution
 from themis_server.metadata.catalog_records import CascadeRecord
-from themis_server.observability.log import get_logger
 from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import values
-from themis_server.storage.placement import slot_of
 
 CASCADES_MAX: Final = 32
 """Concurrent ones in a collection."""
-TAKEOVER_S: Final = 20.0
 _REPORT_EVERY_MS: Final = 24_000
 """Requests end at multiples of this since the delete began, so that an SDK hears of it within its default timeout."""
 _RETRY_AFTER_S: Final = 10
 _DEADLINE_SHARE: Final = 0.9
 _POLL_S: Final = 0.05
-_RESUME_EVERY_S: Final = 1.0
-
-_log: Final = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
 
 class CascadeError(ThemisServerError):
@@ -55,11 +45,23 @@ class CascadeManager:
         self.context = context
         self._records = context.records
         self._router = router
-        self._receipts = receipts
+        self._resumer = CascadeResumer(context, receipts)
         self._scanner = scanner
         self._me = context.service.shards.routing.me
-        self.jobs: dict[bytes, tuple[CascadeJob, asyncio.Task[None]]] = {}
-        self._unchanged_since_s: dict[CascadeRecord, float] = {}
+        context.jobs.register(self._resumer)
+
+    @property
+    def running(self) -> list[Execution]:
+        """The deletes that this node runs."""
+        return [
+            one for one in self.context.jobs.executions.values() if one.resumer is self._resumer and one.job.is_active
+        ]
+
+    def with_progress(self, root: bytes, record: CascadeRecord) -> CascadeRecord:
+        """Return a record with the `documents` and the `delay` of its job."""
+        job = self.context.jobs.cached(cascade_job_id(root, record))
+        is_current = job is not None and job.phase == phase_of(record)
+        return replace(record, documents=job.done, delay=job.error) if job is not None and is_current else record
 
     async def delete(
         self,
@@ -89,9 +91,20 @@ class CascadeManager:
                 return failure
         try:
             applied = await self._result(item, version, provenance)
+            if applied is None and (record or error.replayed) and await self._is_canceled(root, version, record):
+                return CascadeError(error.code, "the job of this cascading delete was canceled; nothing was deleted")
         except ThemisServerError as problem:
             return CascadeError(ErrorCode.OUTCOME_UNKNOWN, f"the result of the delete cannot be read ({problem.code})")
         return applied and replace(applied, replayed=error.replayed)
+
+    async def _is_canceled(self, root: bytes, version: int, record: CascadeRecord | None) -> bool:
+        """Whether an operator has canceled the delete of a record, or else the last one of that version."""
+        if collection_of(root) not in self.context.catalog_sync.catalog.by_id:
+            return False
+        for job in await self.context.jobs.all():
+            if job.payload == payload_of(root, version) and (record is None or job.started_ms == record.started_ms):
+                return job.state in ("canceling", "canceled") and not job.has_failed
+        return False
 
     async def _start(self, item: Item, version: int) -> None:
         context, root = self.context, item.entity_key
@@ -106,6 +119,7 @@ class CascadeManager:
             )
         name = violations.id_of(collection.name, values.name_of(stored), root[4:])
         record = CascadeRecord(root[4:], name, version, context.clock.unix_ms(), item.write.expect, self._me)
+        context.refusals.pop(cascade_job_id(root, record))
         await self._records.swap(root, None, record)
 
     def _deadline(self, item: Item, record: CascadeRecord) -> Callable[[int], bool]:
@@ -118,23 +132,24 @@ class CascadeManager:
     async def _wait(
         self, root: bytes, first: CascadeRecord, keeps_waiting: Callable[[int], bool]
     ) -> CascadeError | None:
-        job, documents = None, first.documents
+        jobs, documents = self.context.jobs, self.with_progress(root, first).documents
         while (record := self._records.by_root.get(root)) is not None and record.started_ms == first.started_ms:
-            job, task = self._job(root, record) if record.owner == self._me else (None, None)
-            before, documents = documents, (job or record).documents
+            task = jobs.start(self._resumer.job_of(root, record)).task if record.owner == self._me else None
+            current = self.with_progress(root, record)
+            before, documents = documents, current.documents
             if not keeps_waiting(max(documents - before, 0)):
-                return _unfinished(record, documents)
+                return _unfinished(current)
             if task is not None:
                 await asyncio.wait([task], timeout=_POLL_S)
             else:
                 await asyncio.sleep(_POLL_S)
-        refusal = None if job is None else job.refusal
+        refusal = self.context.refusals.get(cascade_job_id(root, first))
         return None if refusal is None else CascadeError(refusal.code, refusal.detail, **refusal.fields)
 
     async def _result(self, item: Item, version: int, provenance: Provenance) -> Applied | None:
         """Return the result of a finished delete, and add the shards of its cascades to the session."""
         context, root, collection = self.context, item.entity_key, item.handle.collection
-        if not await self._receipts.swap(receipt_name(root, version), FINGERPRINT, None, b"", slot_of(collection.id)):
+        if not await self._resumer.has_deleted(root, version):
             return None
         report = await context.service.run(item.handle.context, (), final_options(root, version), provenance)
         if not report.outcomes:  # it has just expired
@@ -144,63 +159,12 @@ class CascadeManager:
         write = Write(WriteOp.DELETE, collection.id, item.write.uuid, b"", item.write.expect)
         return Applied(report.outcomes[0], write, collection, replayed=False)
 
-    def _job(self, root: bytes, record: CascadeRecord) -> tuple[CascadeJob, asyncio.Task[None]]:
-        if root not in self.jobs:
-            job = CascadeJob(self.context, root, record)
-            self.jobs[root] = job, asyncio.create_task(self._run_job(root, job), name="cascade")
-        return self.jobs[root]
 
-    async def _run_job(self, root: bytes, job: CascadeJob) -> None:
-        try:
-            await job.run()
-        except Exception as error:  # nothing awaits this task; the record stays, so the job starts again
-            _log.error("task.failed", task="cascade", exc=error)
-            await asyncio.sleep(_RESUME_EVERY_S)
-        finally:
-            del self.jobs[root]
-
-    async def run(self) -> None:
-        """Resume deletes until canceled."""
-        try:
-            while True:
-                try:
-                    await self.resume()
-                except ThemisServerError as error:
-                    _log.warning("cascade.delayed", why=error.code)
-                await asyncio.sleep(_RESUME_EVERY_S)
-        finally:
-            await self.stop()
-
-    async def stop(self) -> None:
-        """Cancel the jobs of this node. Their records stay."""
-        tasks = [task for _, task in self.jobs.values()]
-        while tasks := [task for task in tasks if task.cancel()]:
-            await asyncio.wait(tasks, timeout=_POLL_S)
-        self.jobs.clear()
-
-    async def resume(self) -> None:
-        """Run the deletes that this node owns, and take over those that their owner has stopped renewing."""
-        now_s, records = self.context.clock.monotonic_s(), self._records.by_root
-        self._unchanged_since_s = {one: self._unchanged_since_s.get(one, now_s) for one in records.values()}
-        for root, record in records.items():
-            if record.owner == self._me:
-                self._job(root, record)
-            elif now_s >= self._unchanged_since_s[record] + TAKEOVER_S and (record.owner or self._is_restored(root)):
-                taken = replace(record, owner=self._me)
-                if await self._records.swap(root, record, taken):
-                    self._job(root, taken)
-
-    def _is_restored(self, root: bytes) -> bool:
-        namespace = self.context.handle(collection_of(root)).collection.namespace
-        siblings = self.context.catalog_sync.catalog.collections[namespace].values()
-        return not any([one.record.staged_for for one in siblings])
-
-
-def _unfinished(record: CascadeRecord, documents: int) -> CascadeError:
+def _unfinished(record: CascadeRecord) -> CascadeError:
     state = (
-        f"has deleted or changed {documents:,} documents so far, and will finish in the background"
+        f"has deleted or changed {record.documents:,} documents so far, and will finish in the background"
         if record.is_decided
-        else f"has checked {documents:,} documents so far, and will go on in the background unless one restricts it"
+        else f"has checked {record.documents:,} documents so far, and will go on in the background unless one restricts it"
     )
     delay = f" (delayed: {record.delay})" if record.delay else ""
     detail = f"the cascading delete of {record.id} {state}{delay}; repeat the request to wait for it"
