@@ -52,7 +52,6 @@ from themis_server.node.gauges import Gauges
 from themis_server.node.group_stats import GroupStatsCollector
 from themis_server.node.health import HealthMonitor
 from themis_server.node.history_file import HistoryFile
-from themis_server.node.index_builder import build_indexes
 from themis_server.node.join import build_join_service, join, receive_metadata
 from themis_server.node.leaders import LeaderTracker
 from themis_server.node.maintenance import ShardMaintenance
@@ -81,7 +80,6 @@ from themis_server.observability.monitors import Monitors
 from themis_server.replication.log import Log
 from themis_server.security.default_tls import with_defaults
 from themis_server.shard import rules, service
-from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.local import LocalHost
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import meta
@@ -459,6 +457,7 @@ class Node:
                 take_view=self._stores.state.snapshot,
                 hold=self._replication.pending.hold,
                 raft_probe=LoopProbe(self._replication.thread.loop, lambda: self._groups.writes),
+                step_sizes=self._groups.step_sizes,
             )
         )
         self._operations: ClusterOperations = services.operations
@@ -479,9 +478,7 @@ class Node:
         )
         local_jobs = storage_jobs(self._stores, self._catalog, storage, self._clock, self._replication.thread, services)
         jobs = {**maintenance.tasks(), **local_jobs, **services.jobs}
-        indexing = IndexBuilder(self._replicas, self._catalog, self._groups.step_sizes)
         jobs["certificate-renewal"] = partial(renew_certificate, self.config, self._stores.keys, services.edge)
-        jobs["indexing"] = partial(build_indexes, indexing, self._shards.routing)
         if self._etcd is not None:
             jobs |= self._etcd.tasks(lambda: self._metadata.is_controller)
         for name, work in jobs.items():

@@ -92,13 +92,11 @@ from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
-from themis_server.gateway.transactions import index_builds
-from themis_server.gateway.transactions.global_indexes.builder import GlobalIndexBuilder
-from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
 from themis_server.indexes.fulltext import analyzers
 from themis_server.jobs.registry import JobRegistry
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery
 from themis_server.maintenance.expiry import ExpiryWriter
+from themis_server.maintenance.index_builds import IndexBuildResumer
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.local_cache import LocalCache
 from themis_server.metadata.store import MetadataStore
@@ -108,6 +106,7 @@ from themis_server.node.access import AccessServices, build_access
 from themis_server.node.admission import AdmissionService
 from themis_server.node.conversion import build_conversions
 from themis_server.node.governance import build_governance
+from themis_server.node.index_builder import build_indexes
 from themis_server.node.job_registry import build_registry
 from themis_server.node.key_management import build_key_management
 from themis_server.node.resharding import build_resharding
@@ -122,6 +121,8 @@ from themis_server.security.data_keys import DataKeys
 from themis_server.security.keyring import Keyring
 from themis_server.security.pem import TlsFilesError
 from themis_server.security.rights import Principal
+from themis_server.shard.index_build import IndexBuilder
+from themis_server.shard.step_sizes import StepSizes
 from themis_server.shard.write_hold import WriteHold
 from themis_server.storage.engine import ReadView
 from themis_server.worker.decrypted_copies import DecryptedCopies
@@ -161,6 +162,7 @@ class Components:
     take_view: Callable[[], ReadView]
     hold: WriteHold
     raft_probe: LoopProbe
+    step_sizes: StepSizes
 
 
 @dataclass(frozen=True)
@@ -238,10 +240,9 @@ def build_services(components: Components) -> Services:
         retention_ms=config.idempotency.retention_s * 1000,
         drops=retention,
     )
-    unique = UniqueIndexBuilder(
-        components.catalog, gateway.transaction_service, gateway.scanner, changes.remove_dropped
-    )
-    copies = GlobalIndexBuilder(components.catalog, gateway.transaction_service, gateway.scanner)
+    indexing = IndexBuilder(gateway.routing.replicas, components.catalog, components.step_sizes)
+    builds = IndexBuildResumer(gateway, indexing, changes.remove_dropped, clock)
+    gateway.jobs.register(builds)
     constraints = ConstraintRecovery(gateway, components.local, changes.remove_dropped)
     components.status.constraints = lambda: constraints.report
     rules = DocumentRules(limits.json_depth_max, limits.strict_json)
@@ -319,7 +320,7 @@ def build_services(components: Components) -> Services:
             auto_create_collections=config.catalog.auto_create_collections,
             strict_json=limits.strict_json,
         ),
-        IndexHandlers(gateway, changes, verifier, unique, copies, search_status, clock, strict_json=limits.strict_json),
+        IndexHandlers(gateway, changes, verifier, builds, search_status, clock, strict_json=limits.strict_json),
         SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
         SystemHandlers(components.topology, components.standing, components.why_not_ready, components.instruments),
         admin,
@@ -408,13 +409,7 @@ def build_services(components: Components) -> Services:
         "drop-retention": partial(retention.run, changes.finish_drops),
         "import-sweep": imports.sweep,
         "import-namespaces": imports.follow_namespaces,
-        "index-builds": partial(
-            index_builds.run,
-            components.catalog,
-            [unique.run_once, copies.run_once],
-            lambda: components.coordinator() == me,
-            partial(gateway.routing.pacer, "index_build"),
-        ),
+        "indexing": partial(build_indexes, indexing, gateway.routing),
         "constraint-recovery": constraints.run_once,
         "intent-recovery": gateway.transaction_recovery.resolve_intents,
         "transaction-expiry": gateway.transaction_recovery.expire_records,

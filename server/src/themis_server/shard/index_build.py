@@ -5,7 +5,7 @@ The definitions and the build cursors are in the shard's replicated state, so a 
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog import Catalog, Collection
@@ -20,29 +20,38 @@ from themis_server.storage import keys
 
 
 class IndexBuilder:
-    """The background job that builds indexes. Event loop only."""
+    """The part of index builds that runs in the shards led here. Event loop only."""
 
     def __init__(self, replicas: Replicas, catalog: Catalog, sizes: StepSizes) -> None:
         self._replicas = replicas
         self._catalog = catalog
         self._sizes = sizes
         self._worklist = Worklist(replicas, catalog, lambda collection: collection.id in catalog.indexes, INDEXES)
+        self._unfinished: dict[tuple[int, int], list[int]] = {}
+        """By group and collection, the numbers of the indexes that the last step has left incomplete."""
+        self.is_paused: Callable[[int, int], bool] = lambda _collection, _number: False
+
+    def unfinished(self) -> set[tuple[int, int]]:
+        """Return the collection ids and numbers of the indexes that need more than one step, apart from moves."""
+        return {(collection, number) for (_, collection), numbers in self._unfinished.items() for number in numbers}
 
     async def steps(self) -> AsyncIterator[int]:
         """Run one step in each unfinished shard, and yield its group. Failures are retried on the next run."""
         led, indexes = self._worklist.led(), self._catalog.indexes
         due = self._worklist.due() + [(replica, one) for replica in led for one in self._arriving(replica)]
+        pairs = {(replica.group, one.id) for replica, one in due}
+        self._unfinished = {pair: numbers for pair, numbers in self._unfinished.items() if pair in pairs}
         is_idle = True
         for replica, collection, revision in [(replica, one, indexes[one.id].revision) for replica, one in due]:
             try:
-                has_worked = await _step(replica, collection, revision, self._sizes)
+                has_worked = await self._step(replica, collection, revision)
             except ThemisServerError:
                 is_idle = False
                 continue
             if has_worked:
                 is_idle = False
                 yield replica.group
-            else:
+            elif (replica.group, collection.id) not in self._unfinished:  # else it is paused
                 self._worklist.finish(replica, collection)
         if is_idle:
             self._sizes.forget()
@@ -57,21 +66,30 @@ class IndexBuilder:
             catalog.by_id[n] for n in stored if n in catalog.by_id and n in catalog.indexes and not owned.may_hold(n)
         ]
 
-
-async def _step(replica: Replica, collection: Collection, revision: int, sizes: StepSizes) -> bool:
-    """Advance a collection's indexes in one shard by one step; return whether there was anything to do."""
-    if replica.view.rules < COMPUTED_INDEXES and any([index.is_computed for index in collection.indexes]):
-        return False  # it is due again when the rules change
-    for index in collection.global_indexes:
-        if await _step(replica, collection.copies_of(index), revision, sizes):
+    async def _step(self, replica: Replica, collection: Collection, revision: int) -> bool:
+        """Advance a collection's indexes in one shard by one step; return whether there was anything to do."""
+        if replica.view.rules < COMPUTED_INDEXES and any([index.is_computed for index in collection.indexes]):
+            return False  # it is due again when the rules change
+        for index in collection.global_indexes:
+            if await self._step(replica, collection.copies_of(index), revision):
+                return True
+        if replica.indexes(collection.id).revision < revision:
+            command = SetIndexes(collection.id, revision, collection.namespace, collection.indexes)
+            await replica.propose(encode_command(command))
             return True
-    layout = replica.indexes(collection.id)
-    if layout.revision < revision:
-        command = SetIndexes(collection.id, revision, collection.namespace, collection.indexes)
-        await replica.propose(encode_command(command))
-        return True
-    incomplete = next((built for built in layout.built if not built.is_complete), None)
-    if incomplete is None:
-        return False
-    await replica.propose(encode_command(sizes.next_step(collection.id, incomplete.index.number)))
-    return True
+        is_moving = replica.view.move_phase == Phase.IMPORTING  # the cutover awaits every index, also a paused one
+        left = _incomplete(replica, collection)
+        due = next((number for number in left if is_moving or not self.is_paused(collection.id, number)), None)
+        try:
+            if due is not None:
+                await replica.propose(encode_command(self._sizes.next_step(collection.id, due)))
+                left = _incomplete(replica, collection)
+        finally:
+            self._unfinished.pop((replica.group, collection.id), None)
+            if left and not is_moving:
+                self._unfinished[replica.group, collection.id] = left
+        return due is not None
+
+
+def _incomplete(replica: Replica, collection: Collection) -> list[int]:
+    return [built.index.number for built in replica.indexes(collection.id).built if not built.is_complete]

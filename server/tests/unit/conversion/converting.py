@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from server.tests.unit.gateway.index_steps import UniqueSteps
 from server.tests.unit.gateway.references import CASCADE, Shop, foreign_key
 from server.tests.unit.inprocess import InProcess
 from themis_server.conversion.converter import Converter
@@ -9,7 +10,6 @@ from themis_server.conversion.records import ConversionRecords
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
-from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
 from themis_server.maintenance.min_version import MinVersion
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
@@ -46,9 +46,7 @@ class Tenant(Shop):
         self.converter = Converter(
             gateway, node.changes, self.records, versions, _NoDrain(), _no_search_indexes, node.clock
         )
-        self._unique = UniqueIndexBuilder(
-            node.catalog, gateway.transaction_service, node.scanner, node.changes.remove_dropped
-        )
+        self._unique = UniqueSteps(node.catalog, gateway.transaction_service, node.scanner, node.changes.remove_dropped)
 
     async def _change(self, transition):
         topology = transition(self.node.topology.current)

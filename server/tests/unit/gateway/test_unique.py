@@ -8,13 +8,13 @@ from collections import Counter
 import orjson
 import pytest
 
+from server.tests.unit.gateway.index_steps import UniqueSteps
 from server.tests.unit.inprocess import SHARDS, InProcess, prefix, refused, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster, document, get, put
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.resolve import Action
-from themis_server.gateway.transactions import index_builds
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.unique import builder, constraint
@@ -38,9 +38,7 @@ VIOLATION = ErrorCode.UNIQUE_VIOLATION
 
 
 def builder_of(node):
-    return builder.UniqueIndexBuilder(
-        node.catalog, node.gateway.transaction_service, node.scanner, node.changes.remove_dropped
-    )
+    return UniqueSteps(node.catalog, node.gateway.transaction_service, node.scanner, node.changes.remove_dropped)
 
 
 def users(node):
@@ -436,7 +434,6 @@ async def churn(cluster, seed, *, contested):
 @pytest.mark.parametrize("seed", range(2))
 async def test_claims_equal_values_after_a_build_and_writes_from_all_nodes(seed, monkeypatch):
     monkeypatch.setattr(builder, "STEP_DOCUMENTS", 5)
-    monkeypatch.setattr(index_builds, "_RETRY_S", 0)
     async with InProcessCluster() as cluster:
         assert await churn(cluster, seed, contested=15) > 0
 
@@ -468,7 +465,6 @@ async def test_the_checks_catch_a_writer_that_does_not_validate_the_absence_of_a
 async def test_the_model_catches_writers_that_never_release(monkeypatch):
     stage = Transaction.stage
     monkeypatch.setattr(Transaction, "stage", lambda self, write: write.op == DELETE or stage(self, write))
-    monkeypatch.setattr(index_builds, "_RETRY_S", 0)
     async with InProcessCluster() as cluster:
         with pytest.raises(AssertionError, match="claims and values differ"):
             await churn(cluster, 0, contested=5)

@@ -5,10 +5,10 @@ from itertools import permutations
 
 import pytest
 
+from server.tests.unit.gateway.index_steps import UniqueSteps
 from server.tests.unit.gateway.references import EDGES, address, foreign_key, shop_on_one_node
 from server.tests.unit.inprocess import refused
 from themis_server.errors import ErrorCode
-from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
@@ -28,7 +28,7 @@ async def unique(shop, name, *fields):
     node, wanted = shop.node, IndexRecord(0, "u", "persistent", fields, False, 0, uniqueness=Uniqueness.RELEASING)
     await indexes.create(node.catalog, await shop.collection(name), wanted, lambda _: NO_EXTRAS)
     service = node.gateway.transaction_service
-    builder = UniqueIndexBuilder(node.catalog, service, node.scanner, node.changes.remove_dropped)
+    builder = UniqueSteps(node.catalog, service, node.scanner, node.changes.remove_dropped)
     while await builder.run_once():
         pass
     return indexes.get_index(node.catalog, await shop.collection(name), "u")

@@ -34,12 +34,11 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.sampling import sample_fields_of
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
-from themis_server.gateway.transactions.global_indexes.builder import GlobalIndexBuilder
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
-from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
 from themis_server.gateway.transactions.unique.claims import IndexClaims
 from themis_server.gateway.transactions.unique.verifier import verify_claims
 from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field, parse_path
+from themis_server.maintenance.index_builds import IndexBuildResumer
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection, TransactionExtras
 from themis_server.metadata.catalog_records import GEO, CopyState, IndexRecord, Uniqueness
@@ -60,8 +59,7 @@ class IndexHandlers:
         gateway: Gateway,
         changes: CatalogChanges,
         verifier: IndexVerifier,
-        unique: UniqueIndexBuilder,
-        copies: GlobalIndexBuilder,
+        builds: IndexBuildResumer,
         search_status: SearchIndexStatus,
         clock: Clock,
         *,
@@ -71,8 +69,7 @@ class IndexHandlers:
         self._catalog = gateway.catalog_sync.catalog
         self._changes = changes
         self._verifier = verifier
-        self._unique = unique
-        self._copies = copies
+        self._builds = builds
         self._search_status = search_status
         self._clock = clock
         self._strict_json = strict_json
@@ -104,11 +101,7 @@ class IndexHandlers:
             if (status := searches.get(index.number)) is not None:
                 described.append(_search_index_model(index, *status))
                 continue
-            fraction = entries.get(index.number, 0.0)
-            if index.uniqueness is not None:
-                fraction = min(fraction, await self._unique.progress(handle, index))
-            if index.copies:
-                fraction = min(fraction, await self._copies.progress(handle, index))
+            fraction = await self._builds.progress(handle, index, entries.get(index.number, 0.0))
             described.append(_index_model(index, fraction))
         return described
 

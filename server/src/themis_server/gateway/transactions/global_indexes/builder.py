@@ -12,9 +12,9 @@ from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.index_progress import build_progress
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.scan import Scanner
-from themis_server.gateway.transactions import index_builds
+from themis_server.gateway.transactions import build_cursor
+from themis_server.gateway.transactions.build_cursor import CURSOR_UUID
 from themis_server.gateway.transactions.global_indexes.constraint import put_copy
-from themis_server.gateway.transactions.index_builds import CURSOR_UUID
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.transaction import DerivedWrite, Transaction
 from themis_server.gateway.transactions.unique.claims import conditional_write
@@ -28,8 +28,7 @@ from themis_server.storage.placement import placement_key
 
 STEP_DOCUMENTS: Final = 500
 _STEP_BYTES: Final = 4 << 20
-_PARALLEL_MAX: Final = 4
-"""A step mostly waits for round trips and commits, which concurrent steps share."""
+_POLL_S: Final = 0.1
 
 
 class _Cursor(msgspec.Struct, rename={"after": "_key", "documents": "_id", "is_finished": "_rev"}):
@@ -55,23 +54,14 @@ class GlobalIndexBuilder:
         self._fenced: set[int] = set()
         """The hidden ids of the builds whose state `BACKFILL` this node has fenced."""
 
-    async def run_once(self) -> bool:
-        """Advance each unfinished build by one step; return whether there was any."""
-        builds = [
-            (collection.id, index.number)
-            for collection in self._catalog.by_id.values()
-            for index in collection.global_indexes
-            if index.copy_state != CopyState.READY
-        ]
-        return await index_builds.step_each(builds, self._step, _PARALLEL_MAX)
-
     async def progress(self, handle: CollectionHandle, index: IndexRecord) -> float:
         """Return the fraction of a collection that is copied: 1 only if the index is ready."""
         if index.copy_state != CopyState.BACKFILL:
             return float(index.copy_state == CopyState.READY)
-        return await index_builds.progress(self._scanner, handle, index.copies, lambda one: _cursor_of(one).documents)
+        return await build_cursor.progress(self._scanner, handle, index.copies, lambda one: _cursor_of(one).documents)
 
-    async def _step(self, collection_id: int, number: int) -> None:
+    async def step(self, collection_id: int, number: int) -> None:
+        """Advance the build of an index by one step, if it is unfinished."""
         collection, revision = self._catalog.by_id.get(collection_id), self._catalog.revision
         if collection is None:
             return
@@ -81,7 +71,7 @@ class GlobalIndexBuilder:
         if index.copy_state == CopyState.DELETE_ONLY:
             # The shards get the local index of the copies while there are none, so it needs no backfill.
             if (await build_progress(self._service.shards, collection.copies_of(index)))[number] < 1:
-                await asyncio.sleep(index_builds.POLL_S)
+                await asyncio.sleep(_POLL_S)
                 return
             await self._service.fence(collection, revision)
             async with self._catalog_lock:

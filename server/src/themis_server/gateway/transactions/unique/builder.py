@@ -22,8 +22,8 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.scan import Scanner
-from themis_server.gateway.transactions import index_builds
-from themis_server.gateway.transactions.index_builds import CURSOR_UUID
+from themis_server.gateway.transactions import build_cursor
+from themis_server.gateway.transactions.build_cursor import CURSOR_UUID
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.unique.aliases import AliasFinder, read_claims
@@ -85,23 +85,14 @@ class UniqueIndexBuilder:
         self._fenced: set[int] = set()
         """The claim ids of the builds whose state `CLAIMING` this node has fenced."""
 
-    async def run_once(self) -> bool:
-        """Advance each unfinished build by one step; return whether there was any. A failed step is left for later."""
-        builds = [
-            (collection.id, index.number)
-            for collection in self._catalog.by_id.values()
-            for index in collection.unique
-            if index.uniqueness != Uniqueness.HOLDS
-        ]
-        return await index_builds.step_each(builds, self._step)
-
     async def progress(self, handle: CollectionHandle, index: IndexRecord) -> float:
         """Return the fraction of a collection whose values are claimed: 1 only if uniqueness holds."""
         if index.uniqueness != Uniqueness.CLAIMING:
             return float(index.uniqueness == Uniqueness.HOLDS)
-        return await index_builds.progress(self._scanner, handle, index.claims, lambda one: _cursor_of(one).documents)
+        return await build_cursor.progress(self._scanner, handle, index.claims, lambda one: _cursor_of(one).documents)
 
-    async def _step(self, collection_id: int, number: int) -> None:
+    async def step(self, collection_id: int, number: int) -> None:
+        """Advance the build of an index by one step, if it is unfinished."""
         collection, revision = self._catalog.by_id.get(collection_id), self._catalog.revision
         index = None if collection is None else next((one for one in collection.unique if one.number == number), None)
         if collection is None or index is None or index.uniqueness == Uniqueness.HOLDS:

@@ -1,0 +1,166 @@
+"""The build of an index as a job. It fills the claims and copies, and waits for the shards' leaders to add entries."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Iterator, Sequence
+from typing import Final
+
+from themis_server.clock import Clock
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.transactions.global_indexes.builder import GlobalIndexBuilder
+from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
+from themis_server.jobs.execution import Execution
+from themis_server.jobs.ownership import Affinity
+from themis_server.jobs.record import Job, JobAction, job_conflict, job_id
+from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
+from themis_server.metadata import indexes
+from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.foreign_key_changes import check_index_drop
+from themis_server.shard.index_build import IndexBuilder
+
+_PARALLEL_MAX: Final = 4
+"""A step mostly waits for round trips and commits, which concurrent steps share."""
+_MEASURE_EVERY_S: Final = 1.0
+
+
+class IndexBuildResumer(Resumer):
+    """`remove_dropped` removes the data of collection ids that the catalog has dropped. Event loop only."""
+
+    kind = "index_build"
+    affinity = Affinity.CONTROLLER
+    paced_as = "index_build"
+    restarts_after_pause = True
+
+    def __init__(
+        self,
+        gateway: Gateway,
+        local: IndexBuilder,
+        remove_dropped: Callable[[Sequence[int]], Awaitable[None]],
+        clock: Clock,
+    ) -> None:
+        self._catalog = catalog = gateway.catalog_sync.catalog
+        self._scanner = gateway.scanner
+        self._local = local
+        self._remove_dropped = remove_dropped
+        self._now_s = clock.monotonic_s
+        self._unique = UniqueIndexBuilder(catalog, gateway.transaction_service, gateway.scanner, remove_dropped)
+        self._copies = GlobalIndexBuilder(catalog, gateway.transaction_service, gateway.scanner)
+        self._stepping, self._polling = asyncio.Semaphore(_PARALLEL_MAX), asyncio.Semaphore(_PARALLEL_MAX)
+        self._claiming = asyncio.Lock()
+        """The builds of unique indexes would race for the one record of their collection's indexes."""
+        self._unbuilt: dict[int, list[Job]] = {}
+        """By collection, the jobs for its unfinished claims and copies."""
+        self._changed = set(catalog.by_id)
+        catalog.subscribers.append(self._changed)
+        local.is_paused = lambda collection_id, number: gateway.jobs.is_paused(job_id(self.kind, collection_id, number))
+
+    def discover(self) -> Iterator[Job]:
+        """Yield the builds that the catalog has as unfinished, and those of the shards that are led here."""
+        while self._changed:
+            self._unbuilt.pop(collection_id := self._changed.pop(), None)
+            if (collection := self._catalog.by_id.get(collection_id)) is not None:
+                routed = (*collection.unique, *collection.global_indexes)
+                if unbuilt := [self._job(collection, index) for index in routed if not index.is_built]:
+                    self._unbuilt[collection_id] = unbuilt
+        for jobs in self._unbuilt.values():
+            yield from jobs
+        for collection_id, number in self._local.unfinished():
+            if (found := self._index(collection_id, number)) is not None and found[1].failure is None:
+                yield self._job(*found)
+
+    async def resume(self, execution: Execution) -> None:
+        """Take steps until the index is ready."""
+        if self._find(execution.job) is None:
+            await self._catalog.confirm_all()
+        measured_s = self._now_s()
+        while (found := self._find(execution.job)) is not None:
+            collection, index = found
+            if (failure := index.failure or (index.violation if index.is_built else None)) is not None:
+                raise JobFailedError(failure.detail)
+            if index.is_built:
+                async with self._polling:
+                    if await self._measure(execution, collection, index) == 1:
+                        return
+                    await execution.sleep(_MEASURE_EVERY_S)
+                continue
+            async with self._stepping:
+                await execution.sleep(0)  # the wait for its turn was no work, and it may have been paused
+                if index.claims:
+                    async with self._claiming:
+                        await self._unique.step(collection.id, index.number)
+                await self._copies.step(collection.id, index.number)
+                if self._now_s() >= measured_s + _MEASURE_EVERY_S and self._find(execution.job) == found:
+                    await self._measure(execution, collection, index)
+                    measured_s = self._now_s()
+                await execution.checkpoint()
+        raise JobCanceledError("the index was dropped, or its collection was dropped, truncated or converted")
+
+    def can_pause(self, job: Job) -> bool:
+        """Whether it is a build of its own. Writers wait for one after a recovery, or within a conversion."""
+        found = self._find(job)
+        return found is not None and not (found[0].record.staged_for or found[1].recovery or found[1].failure)
+
+    async def steer(self, job: Job, action: JobAction) -> None:
+        """Cancel a build by dropping its index."""
+        if action != "cancel" or (found := self._find(job)) is None:
+            return
+        collection, index = found
+        if collection.record.staged_for or index.recovery:
+            raise job_conflict(f"the job {job.id} is part of a restore, a conversion or a recovery; wait for it")
+        if index.is_built and (await self._scanner.index_progress(_handle(collection))).get(index.number) == 1:
+            raise job_conflict(f"it is too late to cancel the job {job.id}; drop the index {index.name} instead")
+        if (found := self._find(job)) is None:
+            return
+        try:
+            unused = check_index_drop(self._catalog, *found)
+        except ThemisServerError as error:
+            raise job_conflict(error.detail) from error
+        if collection.namespace in self._catalog.converting:
+            raise job_conflict(f"cannot cancel the job {job.id} while its namespace is being converted; wait for that")
+        await self._remove_dropped(await indexes.drop(self._catalog, found[0], index.name, unused))
+
+    async def progress(self, handle: CollectionHandle, index: IndexRecord, entries: float) -> float:
+        """Return the built fraction of an index, given that of its local entries: 1 only if it is ready."""
+        claims = 1.0 if index.uniqueness is None else await self._unique.progress(handle, index)
+        return min(entries, claims, await self._copies.progress(handle, index) if index.copies else 1.0)
+
+    async def _measure(self, execution: Execution, collection: Collection, index: IndexRecord) -> float:
+        handle = _handle(collection)
+        entries = await self._scanner.index_progress(handle)
+        fraction = await self.progress(handle, index, entries[index.number])
+        # Counted once, or the writes of clients would pass for progress.
+        total = execution.job.total or sum((await self._scanner.count(handle))[0].values())
+        execution.report(int(fraction * total), total, "building" if fraction else "waiting for the shards")
+        if not fraction and any([0 < other < 1 for other in entries.values()]):  # a shard builds one index at a time
+            await execution.await_other_jobs(0)
+        return fraction
+
+    def _job(self, collection: Collection, index: IndexRecord) -> Job:
+        return Job(
+            job_id(self.kind, collection.id, index.number),
+            self.kind,
+            f"build the index {index.name}",
+            collection.namespace,
+            collection.name,
+            collection.id,
+            unit="documents",
+            payload={"index": index.number},
+        )
+
+    def _find(self, job: Job) -> tuple[Collection, IndexRecord] | None:
+        return self._index(job.collection_id, int(job.payload["index"]))
+
+    def _index(self, collection_id: int, number: int) -> tuple[Collection, IndexRecord] | None:
+        if (collection := self._catalog.by_id.get(collection_id)) is None:
+            return None
+        defined = indexes.indexes_of(self._catalog, collection)
+        return next(((collection, index) for index in defined if index.number == number), None)
+
+
+def _handle(collection: Collection) -> CollectionHandle:
+    return CollectionHandle(BACKGROUND, collection.prefix.text, Action.READ, collection)
