@@ -15,7 +15,6 @@ from themis_server.shard.catalog_sync import CatalogSync
 from themis_server.shard.log_retention import LogTrimmer
 from themis_server.shard.point_compaction import PointCompactor
 from themis_server.shard.replicas import Replicas
-from themis_server.shard.schema_validation import SchemaScanner
 from themis_server.shard.size_backfill import SizeBackfill
 from themis_server.shard.ttl import Delete, TtlSweeper
 from themis_server.storage.engine import Engine
@@ -25,7 +24,6 @@ _TRIM_EVERY_S: Final = 60.0
 _MEASURE_EVERY_S: Final = 10.0
 _EXPIRE_EVERY_S: Final = 5.0
 _PACK_EVERY_S: Final = 15.0
-_CONFORM_EVERY_S: Final = 0.2
 _PAUSE_S: Final = 0.015
 """Between rounds while work remains."""
 
@@ -53,7 +51,6 @@ class ShardMaintenance:
         self._expiring = TtlSweeper(replicas, catalog, delete_expired)
         self._log_trimmer = LogTrimmer(replicas, catalog)
         self._packing = PointCompactor(replicas, catalog, state.snapshot)
-        self._conforming = SchemaScanner(replicas, catalog)
 
     def tasks(self) -> dict[str, Callable[[], Awaitable[None]]]:
         """Return the tasks, by their names."""
@@ -63,7 +60,6 @@ class ShardMaintenance:
             "expiring": self._expire,
             "change-log-retention": self._trim_logs,
             "packing": self._pack,
-            "conforming": self._conform,
         }
 
     async def _sync_shards(self) -> None:
@@ -101,12 +97,3 @@ class ShardMaintenance:
         while True:
             await asyncio.sleep(_PACK_EVERY_S)
             await self._packing.run_once(self._clock.unix_ms())
-
-    async def _conform(self) -> None:
-        """Activate new schemas and validate existing documents."""
-        try:
-            while True:
-                has_more = await self._conforming.run_once(self._clock.monotonic_s())
-                await asyncio.sleep(_PAUSE_S if has_more else _CONFORM_EVERY_S)
-        finally:
-            self._conforming.cancel()

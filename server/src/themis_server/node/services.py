@@ -96,7 +96,6 @@ from themis_server.indexes.fulltext import analyzers
 from themis_server.jobs.registry import JobRegistry
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery
 from themis_server.maintenance.expiry import ExpiryWriter
-from themis_server.maintenance.index_builds import IndexBuildResumer
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.local_cache import LocalCache
 from themis_server.metadata.store import MetadataStore
@@ -106,10 +105,10 @@ from themis_server.node.access import AccessServices, build_access
 from themis_server.node.admission import AdmissionService
 from themis_server.node.conversion import build_conversions
 from themis_server.node.governance import build_governance
-from themis_server.node.index_builder import build_indexes
 from themis_server.node.job_registry import build_registry
 from themis_server.node.key_management import build_key_management
 from themis_server.node.resharding import build_resharding
+from themis_server.node.shard_jobs import build_shard_jobs
 from themis_server.node.transaction_metrics import watch_transactions
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
@@ -121,7 +120,6 @@ from themis_server.security.data_keys import DataKeys
 from themis_server.security.keyring import Keyring
 from themis_server.security.pem import TlsFilesError
 from themis_server.security.rights import Principal
-from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes
 from themis_server.shard.write_hold import WriteHold
 from themis_server.storage.engine import ReadView
@@ -240,9 +238,7 @@ def build_services(components: Components) -> Services:
         retention_ms=config.idempotency.retention_s * 1000,
         drops=retention,
     )
-    indexing = IndexBuilder(gateway.routing.replicas, components.catalog, components.step_sizes)
-    builds = IndexBuildResumer(gateway, indexing, changes.remove_dropped, clock)
-    gateway.jobs.register(builds)
+    shard_jobs = build_shard_jobs(components, gateway, changes)
     constraints = ConstraintRecovery(gateway, components.local, changes.remove_dropped)
     components.status.constraints = lambda: constraints.report
     rules = DocumentRules(limits.json_depth_max, limits.strict_json)
@@ -320,7 +316,9 @@ def build_services(components: Components) -> Services:
             auto_create_collections=config.catalog.auto_create_collections,
             strict_json=limits.strict_json,
         ),
-        IndexHandlers(gateway, changes, verifier, builds, search_status, clock, strict_json=limits.strict_json),
+        IndexHandlers(
+            gateway, changes, verifier, shard_jobs.builds, search_status, clock, strict_json=limits.strict_json
+        ),
         SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
         SystemHandlers(components.topology, components.standing, components.why_not_ready, components.instruments),
         admin,
@@ -397,7 +395,6 @@ def build_services(components: Components) -> Services:
     jobs: dict[str, Callable[[], Awaitable[None]]] = {
         "jobs": gateway.jobs.run,
         "catalog-lease": gateway.catalog_lease.run,
-        "foreign-key-validation": gateway.references.run,
         **resharding.jobs,
         "min-version": partial(conversions.versions.restore, components.catalog),
         **access.jobs,
@@ -409,7 +406,7 @@ def build_services(components: Components) -> Services:
         "drop-retention": partial(retention.run, changes.finish_drops),
         "import-sweep": imports.sweep,
         "import-namespaces": imports.follow_namespaces,
-        "indexing": partial(build_indexes, indexing, gateway.routing),
+        **shard_jobs.tasks,
         "constraint-recovery": constraints.run_once,
         "intent-recovery": gateway.transaction_recovery.resolve_intents,
         "transaction-expiry": gateway.transaction_recovery.expire_records,

@@ -91,6 +91,7 @@ _Counts = tuple[
     list[tuple[int, SchemaReport | None]] | None,
     list[ReferenceReport],
     bool,
+    int,
 ]
 PartT = TypeVar("PartT", bound=_Part)
 ReadingT = TypeVar("ReadingT", bound=_ReadingPart)
@@ -168,7 +169,7 @@ class LocalHost:
                 statistics = [replica.stats(collection) for collection in part.collections]
                 layouts = map(replica.indexes, part.collections if part.with_indexes else ())
                 built = [{build.index.number: build.progress for build in layout.built} for layout in layouts]
-                schemas, references = None, []
+                schemas, references, scanned = None, [], 0
                 if part.with_schemas:
                     schemas = [
                         (replica.schema(number), replica.reports.schemas.get(number)) for number in part.collections
@@ -176,6 +177,7 @@ class LocalHost:
                     references = [
                         one for one in replica.reports.references.values() if one.collection in part.collections
                     ]
+                    scanned = sum([sum(replica.reports.scanned.get(one, {}).values()) for one in part.collections])
                 pairs = zip(part.collections, statistics, strict=True)
                 dropped = any(replica.is_dropped(number) for number, stats in pairs if not stats.entities)
                 return (
@@ -185,19 +187,30 @@ class LocalHost:
                     schemas,
                     references,
                     dropped,
+                    scanned,
                 )
 
             return read_storage
 
         def to_result(data: _Counts, served: ReadGrant) -> CountResult:
-            has_versions, statistics, built, schemas, references, dropped = data
+            has_versions, statistics, built, schemas, references, dropped, scanned = data
             counts = [stats.entities for stats in statistics]
             if not has_versions:
                 return CountResult(served.role, served.lag_ms, served.version, counts)
             versions = [stats.version for stats in statistics]
             sizes = [stats.size_bytes if stats.is_complete else None for stats in statistics]
             return CountResult(
-                served.role, served.lag_ms, served.version, counts, versions, sizes, built, schemas, references, dropped
+                served.role,
+                served.lag_ms,
+                served.version,
+                counts,
+                versions,
+                sizes,
+                built,
+                schemas,
+                references,
+                dropped,
+                scanned,
             )
 
         return await self._each_read(request, make_reader, to_result)

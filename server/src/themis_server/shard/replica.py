@@ -84,6 +84,8 @@ class ValidationReports(NamedTuple):
     """By collection (see `shard.schema_validation`)."""
     references: dict[tuple[int, int], ReferenceReport]
     """By collection and revision (see `gateway.transactions.foreign_keys.validation`)."""
+    scanned: dict[int, dict[int, int]]
+    """How many documents the unreported scans have passed: by collection, and that revision or 0 for the schema."""
 
 
 def owned_rows(storage: BatchReader, shards: Iterable[tuple[int, ShardOwnership]]) -> BatchReader:
@@ -129,7 +131,7 @@ class Replica:
         self._lock_queue = LockQueue(shard_id, view, pending.applied, clock)
         self._voter = ReadOnlyVoter(group, engine, view)
         self._prefixes: dict[int, bytes] = {}
-        self._reports = ValidationReports(0, {}, {})
+        self._reports = ValidationReports(0, {}, {}, {})
         self._before_collection = keys.entity_prefix(group, 0)[:-_COLLECTION_BYTES]
 
     # Writing
@@ -488,6 +490,7 @@ class Replica:
                 owned.epoch,
                 {number: one for number, one in old.schemas.items() if owned.is_unmoved(number, old.epoch)},
                 {key: one for key, one in old.references.items() if owned.is_unmoved(one.collection, old.epoch)},
+                {},
             )
         return self._reports
 

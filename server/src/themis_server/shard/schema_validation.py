@@ -7,6 +7,7 @@ are held in memory only, so a new leader scans again.
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable
 from contextlib import suppress
 from itertools import islice
 from typing import Final
@@ -16,7 +17,7 @@ import msgspec
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
 from themis_server.metadata import schema_calls
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.schemas import Schema
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
@@ -46,6 +47,8 @@ class _Scan(msgspec.Struct):
     """The collection's version when the scan began."""
     shard_version: int
     """Intents up to this version may have been validated against an earlier schema, so the scan waits for them."""
+    is_repeat: bool
+    documents: int = 0
     after: bytes = b""
     violations: int = 0
     first: list[bytes] = []
@@ -53,7 +56,7 @@ class _Scan(msgspec.Struct):
 
 
 class SchemaScanner:
-    """The background job that activates schemas and scans for violations. Event loop only."""
+    """Activates schemas and scans for violations in the shards led here. Event loop only."""
 
     def __init__(self, replicas: Replicas, catalog: Catalog) -> None:
         self._replicas = replicas
@@ -63,6 +66,11 @@ class SchemaScanner:
         """By group, collection and the epoch of the shard's ranges."""
         self._steps: dict[str, asyncio.Task[bool]] = {}
         """By namespace, so that one whose documents are slow to validate does not delay the schemas of others."""
+        self.is_paused: Callable[[Collection], bool] = lambda _: False
+
+    def unfinished(self) -> set[int]:
+        """Return the ids of the collections whose first scan needs more than one step."""
+        return {key[1] for key, scan in self._scans.items() if scan.documents and scan.ended_s is None}
 
     def cancel(self) -> None:
         """End the steps that are still running."""
@@ -90,7 +98,7 @@ class SchemaScanner:
                     schema.revision, 0, []
                 ):
                     self._worklist.finish(replica, collection)
-                else:
+                elif not self.is_paused(collection):
                     due.setdefault(collection.namespace, []).append((replica, number, schema))
         begun = {name: asyncio.create_task(self._step(name, due[name], now_s)) for name in due.keys() - self._steps}
         self._steps |= begun
@@ -113,8 +121,9 @@ class SchemaScanner:
         scan_key = replica.group, number, reports.epoch
         scan = self._scans.get(scan_key)
         if scan is None or scan.revision != schema.revision or _needs_rescan(scan, replica, number, now_s):
+            is_repeat = number in reports.schemas and reports.schemas[number].revision == schema.revision
             scan = self._scans[scan_key] = _Scan(
-                schema.revision, replica.stats(number).version, replica.view.version, first=[]
+                schema.revision, replica.stats(number).version, replica.view.version, is_repeat, first=[]
             )
         if scan.ended_s is not None:
             return False
@@ -136,7 +145,11 @@ class SchemaScanner:
                     scan.first.append(uuid)
             scan.after = uuid + b"\0"
         if len(page) == _ENTITIES or size >= _BYTES:
+            if not scan.is_repeat:
+                scan.documents += len(page)
+                reports.scanned.setdefault(number, {})[0] = scan.documents
             return True
+        reports.scanned.get(number, {}).pop(0, None)
         scan.ended_s = now_s
         reports.schemas[number] = SchemaReport(schema.revision, scan.violations, scan.first)
         return False

@@ -318,6 +318,8 @@ class CountResult(msgspec.Struct, array_like=True, frozen=True, tag="c"):
     """With `schemas`: the results of the scans for the collections' foreign keys."""
     dropped: bool = False
     """Whether the shard has dropped one of the collections."""
+    scanned: int = 0
+    """With `schemas`: how many documents the scans that have no result yet have passed."""
 
 
 class PointsResult(msgspec.Struct, array_like=True, frozen=True, tag="w"):

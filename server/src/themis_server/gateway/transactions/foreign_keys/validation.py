@@ -7,7 +7,7 @@ From then on no write adds a violation. As for schemas, the results are only in 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
+from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import product
 from typing import Any, Final, NamedTuple
@@ -42,8 +42,6 @@ _ENTITIES: Final = 200
 """Children validated per step."""
 _PAGE_BYTES: Final = 256 << 10
 _READ_BYTES_MAX: Final = 64 << 20
-_EVERY_S: Final = 0.2
-_PAUSE_S: Final = 0.015
 _RESCAN_S: Final = 5.0
 """Children with violations are scanned again after this long, if they or their parents have been written to."""
 _INDEX_POLLS: Final = 40
@@ -72,6 +70,7 @@ class _Scan:
 
     versions: list[list[int] | None]
     """Of the child and parent collections in each shard, when it began."""
+    documents: int = 0
     after: bytes | None = None
     violations: int = 0
     first: list[bytes] = field(default_factory=list)
@@ -96,6 +95,7 @@ class ReferenceValidator:
         self._fenced: set[_Definition] = set()
         self._scans: dict[tuple[int, int, _Definition], _Scan] = {}
         """By group, the epoch of the shard's ranges, and definition."""
+        self.is_paused: Callable[[Collection], bool] = lambda _: False
 
     # For catalog changes
 
@@ -141,12 +141,11 @@ class ReferenceValidator:
                 violated.update(report.violated)
         return ReferenceStatus(is_checked, violations, sorted(first)[:FIRST_MAX], frozenset(violated))
 
-    # The background job
+    # The scans
 
-    async def run(self) -> None:
-        """Validate until canceled."""
-        while True:
-            await asyncio.sleep(_PAUSE_S if await self.run_once() else _EVERY_S)
+    def unfinished(self) -> set[int]:
+        """Return the ids of the collections whose first scan needs more than one step."""
+        return {key[2][0] for key, scan in self._scans.items() if scan.documents and scan.ended_s is None}
 
     async def run_once(self) -> bool:
         """Run one step of each unfinished scan in the shards led here; return whether work remains."""
@@ -176,6 +175,9 @@ class ReferenceValidator:
         for replica in self._shards.routing.replicas.by_shard.values():
             for obsolete in replica.reports.references.keys() - definitions:
                 del replica.reports.references[obsolete]
+            for number, scanned in replica.reports.scanned.items():
+                for revision in [one for one in scanned if one and (number, one) not in definitions]:
+                    del scanned[revision]
 
     async def _step(self, replica: Replica, definition: _Definition) -> bool:
         reports, place = replica.reports, self._shards.routing.placement(replica.shard_id)
@@ -193,6 +195,8 @@ class ReferenceValidator:
         if definition not in self._fenced:
             await self._fence([number], revision)
             self._fenced.add(definition)
+        if self.is_paused(child):
+            return False
         if scan is None or scan.ended_s is not None:
             counts = self._shards.responses(await self._shards.count([number, *_parents(keys)], STRONG))
             versions = [counted.versions for _, counted in counts]
@@ -208,7 +212,11 @@ class ReferenceValidator:
                 scan.first += [uuid][: FIRST_MAX - len(scan.first)]
         if page.more:
             scan.after = page.pairs[-1][0]
+            if definition not in reports.references:
+                scan.documents += len(page.pairs)
+                reports.scanned.setdefault(number, {})[revision] = scan.documents
             return True
+        reports.scanned.get(number, {}).pop(revision, None)
         scan.ended_s = self._now_s()
         reports.references[definition] = ReferenceReport(
             number, revision, scan.violations, scan.first, sorted(scan.violated)
