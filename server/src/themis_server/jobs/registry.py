@@ -27,7 +27,7 @@ ANNOUNCE_AFTER_S: Final = 1.0
 _FLUSH_EVERY_S: Final = 0.25
 _BRIEF_S: Final = 1.0
 _EXPIRE_EVERY_S: Final = 10.0
-_STEER_ATTEMPTS: Final = 10
+_STEER_RETRIES: Final = 10
 _REQUESTED: Final[dict[JobAction, JobState]] = {"pause": "paused", "resume": "running", "cancel": "canceling"}
 
 _log: Final = get_logger(__name__).limited(burst=3, interval_s=60.0)
@@ -295,12 +295,13 @@ class JobRegistry:
 
 async def _steer_kind(resumer: Resumer, job: Job, action: JobAction) -> None:
     """The job's own steps change the same catalog records, so the request may lose a few races."""
-    for left in reversed(range(_STEER_ATTEMPTS)):
+    for _ in range(_STEER_RETRIES):
         try:
             return await resumer.steer(job, action)
         except ThemisServerError as error:
-            if error.code != ErrorCode.METADATA_CONFLICT or not left:
+            if error.code != ErrorCode.METADATA_CONFLICT:
                 raise
+    return await resumer.steer(job, action)
 
 
 def _loss(job: Job, node: str) -> str:

@@ -10,7 +10,7 @@ import msgspec
 
 from themis_server.errors import ThemisServerError
 from themis_server.jobs.record import Job
-from themis_server.metadata.store import Compacted, Delete, MetadataStore, Put
+from themis_server.metadata.store import FREES_SPACE, Compacted, Delete, MetadataStore, Put
 from themis_server.observability.log import get_logger
 
 ROOT: Final = "/jobs/"
@@ -72,10 +72,10 @@ class JobTable:
     async def swap(self, jobs: Sequence[Job], removed: Sequence[str] = ()) -> bool:
         """Store and remove records if the copy of each is current; else bring it up to date, and return False."""
         changes = {job.id: msgspec.json.encode(job) for job in jobs} | dict.fromkeys(removed)
-        revision = await self._store.transaction(
-            {ROOT + one: self._revisions.get(one, 0) for one in changes},
-            [Delete(ROOT + one) if data is None else Put(ROOT + one, data) for one, data in changes.items()],
-        )
+        ops = [Delete(ROOT + one) if data is None else Put(ROOT + one, data) for one, data in changes.items()]
+        if any([job.state != self.jobs.get(job.id, job).state or job.state == "canceling" for job in jobs]):
+            ops.append(FREES_SPACE)  # an operator must be able to stop the job that has filled the disk
+        revision = await self._store.transaction({ROOT + one: self._revisions.get(one, 0) for one in changes}, ops)
         if revision is None:
             await self.load()
             return False

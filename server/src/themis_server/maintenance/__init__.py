@@ -4,6 +4,8 @@ Must not know: HTTP, query plans.
 
     moves/                  moves hash ranges between shards
     verify/                 checks the rows of a shard, and compares its replicas
+    index_builds            the job that builds an index
+    validations             the job that validates existing documents
     shard_usage             the size and load of shards
     shard_reaper            deletes removed shards
     min_version             the version below which no replica serves reads

@@ -155,6 +155,7 @@ class CascadeJob:
             if preflight.obstacle is not None:
                 context.obstacles.put(self._root, preflight.obstacle)
             return
+        await self._execution.sleep(0)  # a paused delete can still be canceled
         await self._confirm(traversal)
         await self._store(replace(self._record(), is_decided=True, documents=0))
 

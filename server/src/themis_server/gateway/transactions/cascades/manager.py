@@ -161,10 +161,11 @@ class CascadeManager:
 
 
 def _unfinished(record: CascadeRecord) -> CascadeError:
+    documents = record.documents
     state = (
-        f"has deleted or changed {record.documents:,} documents so far, and will finish in the background"
+        f"has deleted or changed {documents:,} documents so far, and will finish in the background"
         if record.is_decided
-        else f"has checked {record.documents:,} documents so far, and will go on in the background unless one restricts it"
+        else f"has checked {documents:,} documents so far, and will go on in the background unless one restricts it"
     )
     delay = f" (delayed: {record.delay})" if record.delay else ""
     detail = f"the cascading delete of {record.id} {state}{delay}; repeat the request to wait for it"
