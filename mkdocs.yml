@@ -179,6 +179,7 @@ nav:
       - Range moves: internals/moves.md
       - Change images: internals/change-images.md
       - Large cascades: internals/cascades.md
+      - Jobs: internals/jobs.md
       - Conversion: internals/conversion.md
       - Space reclamation: internals/space.md
       - Query execution: internals/queries.md

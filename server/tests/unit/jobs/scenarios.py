@@ -1,0 +1,202 @@
+"""For each kind of job: some work on `app/users`, and what must hold when it is done or canceled."""
+
+import asyncio
+from types import SimpleNamespace
+from typing import ClassVar
+
+from server.tests.unit.gateway import test_global_indexes, test_unique
+from server.tests.unit.gateway.references import CASCADE, foreign_key
+from themis_server.admin.rebalance.operations import RebalanceOperations
+from themis_server.admin.rebalance.records import RebalanceRecords
+from themis_server.admin.rebalance.resumer import RebalanceResumer
+from themis_server.admin.rebalance.status import ProgressReader
+from themis_server.conversion.resumer import ConversionResumer
+from themis_server.errors import ErrorCode
+from themis_server.maintenance.moves.service import MoveService
+from themis_server.metadata import indexes
+from themis_server.metadata.catalog import stored_ids
+from themis_server.metadata.fencing import Fence
+from themis_server.metadata.rebalance import job as rebalances
+from themis_server.metadata.topology import shard_id
+from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.storage.placement import slot_of
+
+USERS = {f"u{n}": {"v": n} for n in range(16)}
+
+
+class Scenario:
+    """The outcomes are the final state of the job, or the error that refuses the request."""
+
+    kind = ""
+    thresholds: ClassVar = {}
+    outcome, can_cancel = "done", True
+    writes_while_paused = False
+    after_drop, after_rename = "canceled", "done"
+
+    def wire(self, world):
+        """Register the kind, unless the world has it; return further background loops."""
+        return []
+
+    async def begin(self, world):
+        assert not await world.db.batch({f"users/{key}": row for key, row in USERS.items()})
+
+    async def check(self, world, *, is_done):
+        assert await world.db.rows("users") == USERS
+        stored = {int.from_bytes(key[3:7]) for key, _ in world.state.scan(b"E", b"F")}
+        assert stored <= set(stored_ids(world.catalog.by_prefix.values())), "it has left rows behind"
+
+
+class LocalIndex(Scenario):
+    kind = "index_build"
+    thresholds: ClassVar = {"shard.step_sizes._INITIAL_SIZE": 1}
+
+    async def begin(self, world):
+        await super().begin(world)
+        await self.declare(world)
+
+    async def declare(self, world):
+        await test_global_indexes.declare(world, "v", is_global=False)
+
+    async def check(self, world, *, is_done):
+        await super().check(world, is_done=is_done)
+        users = await world.db.collection("users")
+        assert [index.is_built for index in indexes.indexes_of(world.catalog, users)] == [True] * is_done
+        if is_done:
+            assert await world.scanner.index_progress(world.handle(users)) == {1: 1}
+            await self.check_index(world)
+
+    async def check_index(self, world):
+        pass
+
+
+class UniqueIndex(LocalIndex):
+    thresholds: ClassVar = {"gateway.transactions.unique.builder.STEP_DOCUMENTS": 6}
+
+    async def declare(self, world):
+        await test_unique.declare(world, "v", sparse=True)
+
+    async def check_index(self, world):
+        assert len(await test_unique.check(world)) == len(USERS)
+
+
+class GlobalIndex(LocalIndex):
+    thresholds: ClassVar = {"gateway.transactions.global_indexes.builder.STEP_DOCUMENTS": 6}
+
+    async def declare(self, world):
+        await test_global_indexes.declare(world, "v")
+
+    async def check_index(self, world):
+        assert await test_global_indexes.check(world) == len(USERS)
+
+
+class SchemaValidation(Scenario):
+    kind, can_cancel = "validation", False
+    thresholds: ClassVar = {"shard.schema_validation._ENTITIES": 1, "node.shard_jobs._SCAN_PAUSE_MIN_S": 0.3}
+
+    async def begin(self, world):
+        await super().begin(world)
+        await world.db.define("users", schema={"required": ["v"]})
+
+    async def check(self, world, *, is_done):
+        status = await world.gateway.schemas.status(await world.db.collection("users"))
+        assert (status.is_checked, status.violations) == (True, 0)
+
+
+class ReferenceValidation(Scenario):
+    kind, can_cancel = "validation", False
+    outcome = after_rename = "failed"
+    thresholds: ClassVar = {
+        "gateway.transactions.foreign_keys.validation._ENTITIES": 1,
+        "node.shard_jobs._SCAN_PAUSE_MIN_S": 0.3,
+    }
+
+    async def begin(self, world):
+        await super().begin(world)
+        await world.db.put("teams/3")
+        await world.db.define("users", foreign_key("v", "teams", CASCADE))
+
+    async def check(self, world, *, is_done):
+        assert (await world.db.status("users")).violations == 15
+        assert "15 violations" in world.job.error
+
+
+class Cascade(Scenario):
+    kind, after_rename = "cascade", ErrorCode.REQUIRED_BY_CONSTRAINT
+    thresholds: ClassVar = {
+        "gateway.transactions.transaction.WRITES_MAX": 8,
+        "gateway.transactions.service._CHUNK_ITEMS": 8,
+    }
+    rows: ClassVar = {key: {"team": "a"} for key in list(USERS)[:10]}
+
+    async def begin(self, world):
+        await world.db.put("teams/a")
+        assert not await world.db.batch({f"users/{key}": row for key, row in self.rows.items()})
+        await world.db.define("users", foreign_key("team", "teams", CASCADE))
+        await world.db.validate()
+        self.request = asyncio.gather(world.db.delete("teams/a"), return_exceptions=True)
+        await world.until(lambda: world.job)
+
+    async def check(self, world, *, is_done):
+        found = [await world.db.rows(name) for name in ("teams", "users")]
+        assert found == ([{}, {}] if is_done else [{"a": {}}, self.rows])
+        await world.db.put("teams/a")
+
+
+class Conversion(Scenario):
+    kind = "conversion"
+    thresholds: ClassVar = {"conversion.copier.PAGE_ENTITIES": 6}
+    after_drop = after_rename = ErrorCode.NAMESPACE_CONVERTING
+
+    def wire(self, world):
+        world.jobs.register(ConversionResumer(world.catalog, world.db.converter, world.db.records))
+        return []
+
+    async def begin(self, world):
+        await super().begin(world)
+        await world.db.records.start("app", "colocated")
+
+    async def check(self, world, *, is_done):
+        await super().check(world, is_done=is_done)
+        assert (slot_of((await world.db.collection("users")).id) is not None) == is_done
+        await world.db.put("users/new")
+
+
+class Rebalance(Scenario):
+    kind, after_drop = "rebalance", "done"
+    writes_while_paused = True  # a paused move asks its shards for their state through their logs
+
+    def wire(self, world):
+        class Health(SimpleNamespace):
+            topology = property(lambda _: world.topology.current)
+
+        manager = TopologyManager(world.store, world.topology, Fence(), lambda: world.me)
+        moves = MoveService(world.shards, manager.change, world.state.snapshot, world.clock)
+        self.records, health = RebalanceRecords(world.store, manager), Health(is_ready=lambda _: True)
+        self.operations = RebalanceOperations(self.records, None, health, world.clock)
+        progress = ProgressReader(health, moves.progress, world.clock)
+        world.jobs.register(RebalanceResumer(self.operations, self.records, progress, world.topology, lambda _: None))
+        return [moves.run, self.records.follow]
+
+    async def begin(self, world):
+        await super().begin(world)
+        plan = rebalances.Job("rebalance", (rebalances.Step(1, 2, world.topology.shard_map.ranges(shard_id(1)).pairs),))
+        await self.records.change(
+            lambda topology, last: (topology, rebalances.start(last, plan, world.clock.unix_ms(), 1))
+        )
+
+    async def check(self, world, *, is_done):
+        await super().check(world, is_done=is_done)
+        assert (shard_id(1) not in world.topology.current.owners) == is_done
+        assert not any(move.is_active for move in world.topology.current.moves)
+
+
+SCENARIOS = [
+    LocalIndex,
+    UniqueIndex,
+    GlobalIndex,
+    SchemaValidation,
+    ReferenceValidation,
+    Cascade,
+    Conversion,
+    Rebalance,
+]

@@ -1,0 +1,126 @@
+"""What every kind of job must survive. A new kind adds a scenario."""
+
+import asyncio
+from functools import partial
+
+import pytest
+
+from server.tests.unit.inprocess import refused
+from server.tests.unit.jobs.scenarios import SCENARIOS
+from server.tests.unit.jobs.world import simulate
+from themis_server.errors import ErrorCode
+from themis_server.jobs.record import job_conflict
+from themis_server.metadata import collection_changes
+from themis_server.metadata.catalog import NO_EXTRAS
+from tools.matrices import sample
+
+pytestmark = pytest.mark.parametrize("kind", SCENARIOS)
+
+
+async def steer(world, action):
+    await world.until(lambda: world.job)
+    await world.jobs.steer(world.job.id, action)
+
+
+async def drop_namespace(world):
+    async def change(_):
+        await world.changes.drop_namespace("app", force=True, extras=NO_EXTRAS)
+        return 200, b""
+
+    await world.changes.once(None, b"", change)
+
+
+async def finish(world):
+    await world.settle()
+    entries, world.last_entry = world.entries, None
+    # Work that ends before its first record is stored may leave none.
+    assert world.job is None or world.job.state == world.scenario.outcome, world.job
+    await world.scenario.check(world, is_done=True)
+    return entries
+
+
+def test_it_finishes_after_a_kill_at_each_log_entry(kind):
+    async def run(last_entry, world):
+        world.last_entry = last_entry
+        return await finish(world)
+
+    for entry in sample(range(simulate(kind(), finish))):
+        simulate(kind(), partial(run, entry + 1))
+
+
+@pytest.mark.parametrize("restarts", [False, True])
+def test_a_paused_job_waits_until_it_is_resumed(kind, restarts):
+    async def run(world):
+        await steer(world, "pause")
+        if restarts:
+            await world.restart()
+        await asyncio.sleep(5)
+        entries = world.entries
+        await asyncio.sleep(3)
+        assert world.job.state == "paused"
+        assert world.entries == entries or kind.writes_while_paused
+        await steer(world, "resume")
+        await asyncio.sleep(0.25)
+        assert world.job.state == "running", "it has done its work during the pause"
+        await finish(world)
+
+    simulate(kind(), run)
+
+
+@pytest.mark.parametrize("is_paused", [False, True])
+def test_a_canceled_job_cleans_up_after_a_kill_at_each_log_entry(kind, is_paused):
+    async def run(entry, world):
+        if not kind.can_cancel:
+            await refused(steer(world, "cancel"), job_conflict("").code)
+            await finish(world)
+            return 0
+        if is_paused:
+            await steer(world, "pause")
+            await asyncio.sleep(3)
+        await steer(world, "cancel")
+        world.entries, world.last_entry = 0, entry
+        await world.settle()
+        entries, world.last_entry = world.entries, None
+        assert world.job.state == "canceled"
+        await world.scenario.check(world, is_done=False)
+        return entries
+
+    entries = simulate(kind(), partial(run, None))
+    for entry in sample(range(entries if is_paused else 0)):
+        simulate(kind(), partial(run, entry + 1))
+
+
+@pytest.mark.parametrize("is_paused", [False, True])
+def test_a_drop_is_refused_or_ends_the_job(kind, is_paused):
+    async def run(world):
+        await steer(world, "pause" if is_paused and kind.after_drop == "canceled" else "resume")
+        drop = drop_namespace(world)
+        if isinstance(kind.after_drop, ErrorCode):
+            await refused(drop, kind.after_drop)
+            await finish(world)
+            return
+        await drop
+        await world.settle()
+        assert world.job.state == kind.after_drop
+        assert not list(world.state.scan(b"E", b"F"))
+
+    simulate(kind(), run)
+
+
+def test_a_rename_is_refused_or_the_job_follows_it(kind):
+    async def rename(world, old, new):
+        await collection_changes.rename(world.catalog, world.catalog.collection("app", old), new, NO_EXTRAS)
+        await world.gateway.pending_fences.complete(world.catalog.collection("app", new))
+
+    async def run(world):
+        await world.until(lambda: world.job)
+        if isinstance(kind.after_rename, ErrorCode):
+            await refused(rename(world, "users", "people"), kind.after_rename)
+        else:
+            await rename(world, "users", "people")
+            await world.settle()
+            assert (world.job.state, world.job.collection or "people") == (kind.after_rename, "people")
+            await rename(world, "people", "users")
+        await finish(world)
+
+    simulate(kind(), run)

@@ -1,0 +1,159 @@
+"""What single kinds of job promise beyond the contract."""
+
+import asyncio
+
+import pytest
+
+from server.tests.unit.gateway.references import CASCADE, foreign_key
+from server.tests.unit.inprocess import refused
+from server.tests.unit.jobs.scenarios import Cascade, Conversion, LocalIndex, Rebalance, SchemaValidation, UniqueIndex
+from server.tests.unit.jobs.test_contract import finish, steer
+from server.tests.unit.jobs.world import simulate
+from server.tests.unit.maintenance.test_constraint_recovery import marked, started
+from themis_server.errors import ErrorCode
+from themis_server.gateway.transactions.cascades import job as cascade_job
+from themis_server.jobs.record import job_conflict
+from themis_server.metadata import indexes
+from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.rebalance import job as rebalances
+from themis_server.statemachine.command import WriteOp
+
+CONFLICT = job_conflict("").code
+
+
+@pytest.mark.parametrize("kind", [LocalIndex, SchemaValidation])
+def test_work_in_the_shards_finishes_while_the_metadata_takes_no_write(kind):
+    async def run(world):
+        world.lost = lambda group: group == 0
+        await world.until(lambda: world.job and world.job.state == "done")
+        await world.scenario.check(world, is_done=True)
+
+    simulate(kind(), run)
+
+
+@pytest.mark.parametrize("kind", [LocalIndex, SchemaValidation])
+def test_the_leader_of_a_shard_tells_the_controller_of_its_work(kind):
+    async def run(world):
+        world.controller = "another"
+        await asyncio.sleep(5)
+        assert (world.job.state, world.jobs.executions) == ("running", {})
+        world.controller = world.me.node_id
+        await finish(world)
+        assert (world.job.done, world.job.total) == (16, 16)
+
+    scenario = kind()
+    scenario.thresholds = {**kind.thresholds, "jobs.registry.ANNOUNCE_AFTER_S": 0.1}
+    simulate(scenario, run)
+
+
+def test_a_duplicate_fails_the_job_of_a_unique_index():
+    async def run(world):
+        await world.db.put("users/twin", v=3)
+        await world.settle()
+        assert world.job.state == "failed"
+        assert "twin" in world.job.error
+
+    simulate(UniqueIndex(), run)
+
+
+def test_a_cancellation_drops_no_index_that_is_ready():
+    async def run(world):
+        await steer(world, "pause")
+        await world.db.build_indexes()
+        await refused(steer(world, "cancel"), CONFLICT)
+        await world.scenario.check(world, is_done=True)
+
+    simulate(LocalIndex(), run)
+
+
+def test_a_cancellation_drops_no_index_that_a_foreign_key_needs():
+    async def run(world):
+        await steer(world, "pause")
+        await world.db.define("users", foreign_key("v", "teams", CASCADE), build=False)
+        assert "foreign key" in (await refused(steer(world, "cancel"), CONFLICT)).detail
+
+    simulate(LocalIndex(), run)
+
+
+def test_a_rebuild_after_a_recovery_is_neither_paused_nor_canceled():
+    async def run(world):
+        await world.settle()
+        users = await world.db.collection("users")
+        await indexes.rebuild(world.catalog, users, users.unique[0], "plan", lambda _: NO_EXTRAS)
+        await world.until(lambda: world.job.is_active)
+        for action in ("pause", "cancel"):
+            await refused(steer(world, action), CONFLICT)
+        await finish(world)
+
+    simulate(UniqueIndex(), run)
+
+
+def test_a_canceled_cascade_refuses_its_requests_and_their_retries_but_not_a_new_one():
+    async def run(world):
+        await steer(world, "pause")
+        joined = asyncio.create_task(world.db.write(WriteOp.DELETE, "teams/a", key="key"))
+        await asyncio.sleep(2)
+        await steer(world, "cancel")
+        for request in (joined, world.db.write(WriteOp.DELETE, "teams/a", key="key")):
+            assert "canceled" in (await refused(request, ErrorCode.TRANSACTION_TOO_LARGE)).detail
+        assert len(await world.db.rows("users")) == 10
+        await world.db.delete("teams/a")
+        await finish(world)
+
+    simulate(Cascade(), run)
+
+
+def test_a_cascade_cannot_be_canceled_after_its_decision():
+    async def run(world):
+        await world.until(lambda: world.job.phase == "deleting")
+        await refused(steer(world, "cancel"), CONFLICT)
+        await finish(world)
+
+    simulate(Cascade(), run)
+
+
+@pytest.mark.parametrize("is_upgraded", [True, False])
+def test_a_cascade_renews_its_catalog_record_only_for_older_nodes(is_upgraded, monkeypatch):
+    async def run(world):
+        world.jobs.membership = world.jobs.membership._replace(all_have_registry=lambda: is_upgraded)
+        revisions = set()
+        while (teams := world.catalog.collection("app", "teams")).record.cascades:
+            revisions.add(teams.revision)
+            await asyncio.sleep(0.01)
+        assert (len(revisions) == 2) == is_upgraded  # its start and its decision
+
+    monkeypatch.setattr(cascade_job, "_RENEW_S", 0)
+    simulate(Cascade(), run)
+
+
+def test_the_command_for_conversions_cancels_a_paused_job():
+    async def run(world):
+        await steer(world, "pause")
+        await asyncio.sleep(3)
+        await world.db.records.cancel("app")
+        await world.settle()
+        assert world.job.state == "canceled"
+        await world.scenario.check(world, is_done=False)
+
+    simulate(Conversion(), run)
+
+
+def test_a_recovery_resumes_a_paused_conversion():
+    async def run(world):
+        await steer(world, "pause")
+        await started(world, marked()).run_once()
+        await finish(world)
+
+    simulate(Conversion(), run)
+
+
+def test_the_job_of_a_rebalance_follows_the_commands_for_rebalances():
+    async def run(world):
+        await world.scenario.operations.steer(rebalances.pause)
+        await world.until(lambda: world.job and world.job.state == "paused")
+        await asyncio.sleep(1)
+        await world.scenario.operations.steer(rebalances.resume)
+        await world.until(lambda: world.job.state == "running")
+        await finish(world)
+
+    simulate(Rebalance(), run)
