@@ -698,6 +698,26 @@ errors:
     example:
       detail: Rebalance 3 is running; wait for it to end, or cancel it.
       instance: /api/admin/rebalance
+  - code: job_not_found
+    status: 404
+    title: Job not found
+    meaning: There is no job with this id.
+    cause: The id is wrong, the job belongs to another tenant, or it has ended and its record has expired.
+    remedy: List the jobs (`themis-admin jobs`).
+    retryable: "no"
+    example:
+      detail: There is no job 'cascade-5f0c2a91be47'.
+      instance: /api/jobs/cascade-5f0c2a91be47
+  - code: job_conflict
+    status: 409
+    title: Job conflict
+    meaning: The request does not fit the state of the job. Nothing was changed.
+    cause: The job has ended, or it cannot be paused or canceled at this point.
+    remedy: Follow `detail`, or wait for the job to end.
+    retryable: "no"
+    example:
+      detail: "Cannot pause the job cascade-5f0c2a91be47: it is done."
+      instance: /api/jobs/cascade-5f0c2a91be47/pause
   - code: conversion_conflict
     status: 409
     title: Conversion conflict

@@ -96,6 +96,8 @@ tags:
     description: |
       Edges are entities of model graph whose `_from` and `_to` hold a URN or an id such as `airports/JFK`. These operations
       run common graph searches without AQL. A named graph groups related collections.
+  - name: Jobs
+    description: Long-running work, such as index builds, imports, backups and rebalances. A tenant sees only its own.
   - name: Access
     description: Users, their roles in namespaces, their tokens, whether the cluster enforces them, quotas, and the audit log.
   - name: Cluster
@@ -134,6 +136,7 @@ x-themis-error-groups:
   $catalogue_write: [metadata_conflict]
   $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
   $import: [import_not_found, node_unreachable]
+  $job_read: [not_ready, data_damaged, no_leader, node_unreachable, metadata_unavailable]
   $restore: [namespace_converting, invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, restore_conflict, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $access_write: [metadata_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, outcome_unknown, disk_full]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
@@ -3651,6 +3654,114 @@ paths:
               examples:
                 people:
                   value: {items: [{row: 2, reason: another document is called Ann, record: '{"name":"Ann"}'}]}
+  /jobs:
+    get:
+      operationId: listJobs
+      tags: [Jobs]
+      summary: List the unfinished and the recently finished jobs.
+      description: Only those that the caller may see. An operator sees all, without what may quote data.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: {name: list_jobs, result: items}
+      x-themis-errors: [$every, $job_read]
+      responses:
+        '200':
+          description: The jobs, the newest first.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/JobList'}
+              examples:
+                typical: {value: {items: [{job_id: index_build-5d41402abc4b, kind: index_build, description: the index by_email, namespace: shop, collection: users, node_id: node-1, state: running, done: 120000, total: 800000, unit: documents, eta_s: 95, started_at: '2026-12-23T08:15:31.004Z', advanced_at: '2026-12-23T08:15:48.120Z', actions: [pause, cancel]}]}}
+  /jobs/{job_id}:
+    parameters:
+      - $ref: '#/components/parameters/JobId'
+    get:
+      operationId: getJob
+      tags: [Jobs]
+      summary: Get the progress or the outcome of a job.
+      description: The progress of a job on another node is about two seconds old.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: get_job
+      x-themis-errors: [$every, $path, $job_read, job_not_found]
+      responses:
+        '200':
+          description: The job.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Job'}
+              examples:
+                typical: {$ref: '#/components/examples/Job'}
+  /jobs/{job_id}/pause:
+    parameters:
+      - $ref: '#/components/parameters/JobId'
+    post:
+      operationId: pauseJob
+      tags: [Jobs]
+      summary: Pause a job.
+      description: It stops after its current step. It may need more than the role reader; see `actions`.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: pause_job
+      x-themis-errors: [$every, $path, $access_write, topology_conflict, job_not_found, job_conflict]
+      responses:
+        '200':
+          description: The job.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Job'}
+              examples:
+                typical: {$ref: '#/components/examples/Job'}
+  /jobs/{job_id}/resume:
+    parameters:
+      - $ref: '#/components/parameters/JobId'
+    post:
+      operationId: resumeJob
+      tags: [Jobs]
+      summary: Resume a paused job.
+      description: A running job is left as it is. It may need more than the role reader; see `actions`.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: resume_job
+      x-themis-errors: [$every, $path, $access_write, topology_conflict, job_not_found, job_conflict]
+      responses:
+        '200':
+          description: The job.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Job'}
+              examples:
+                typical: {$ref: '#/components/examples/Job'}
+  /jobs/{job_id}/cancel:
+    parameters:
+      - $ref: '#/components/parameters/JobId'
+    post:
+      operationId: cancelJob
+      tags: [Jobs]
+      summary: Cancel a job.
+      description: It is `canceling` until it has cleaned up. Canceling an index build drops the index. It may need more than the role reader; see `actions`.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: cancel_job
+      x-themis-errors: [$every, $path, $access_write, topology_conflict, job_not_found, job_conflict]
+      responses:
+        '200':
+          description: The job.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Job'}
+              examples:
+                typical: {$ref: '#/components/examples/Job'}
   /topology:
     get:
       operationId: getTopology
@@ -5950,6 +6061,13 @@ components:
       required: true
       schema: {type: string, minLength: 1, maxLength: 256, pattern: '^[A-Za-z0-9._-]+$'}
       example: node-1-7f3a9c01-2
+    JobId:
+      name: job_id
+      in: path
+      description: The id of the job.
+      required: true
+      schema: {$ref: '#/components/schemas/Name'}
+      example: index_build-5d41402abc4b
     QueryId:
       name: query_id
       in: path
@@ -6251,6 +6369,8 @@ components:
       example: GET, HEAD, PUT, PATCH, DELETE
 
   examples:
+    Job:
+      value: {job_id: index_build-5d41402abc4b, kind: index_build, description: the index by_email, namespace: shop, collection: users, node_id: node-1, state: running, done: 120000, total: 800000, unit: documents, eta_s: 95, started_at: '2026-12-23T08:15:31.004Z', advanced_at: '2026-12-23T08:15:48.120Z', actions: [pause, cancel]}
     PlacementStatus:
       summary: A conversion under way.
       value: {namespace: shop, placement: hashed, dedicated: false, state: copying, copied_entities: 4000, total_entities: 9500, target: colocated}
@@ -8450,6 +8570,50 @@ components:
     EntityNameText: {type: string, minLength: 1, maxLength: 254, description: A name of an entity.}
     ReadLevel: {type: string, enum: [strong, bounded, eventual, snapshot], description: The read consistency level.}
     QueryIdText: {type: string, description: 'An id of a query: 1 to 128 letters, digits, `.`, `_` and `-`.', minLength: 1, maxLength: 128, pattern: '^[A-Za-z0-9._-]+$'}
+
+    Job:
+      type: object
+      description: A piece of long-running work.
+      required: [job_id, kind, state, done, started_at, advanced_at, actions]
+      properties:
+        job_id: {description: Its id. That of a detached query is the id of the query., $ref: '#/components/schemas/Name'}
+        kind:
+          type: string
+          description: >-
+            `backup`, `cascade`, `conversion`, `import`, `index_build`, `key_rotation`, `query`, `rebalance`, `repair`,
+            `restore` or `validation`. Later releases may add kinds.
+        description: {type: string, description: What it works on.}
+        namespace: {type: string, description: Its tenant; missing for work on the cluster.}
+        collection: {type: string, description: 'Its collection, if it has one.'}
+        user: {type: string, description: Who started an import or a query.}
+        node_id: {description: 'The node that runs it, or ran it last.', $ref: '#/components/schemas/NodeId'}
+        state:
+          type: string
+          enum: [running, paused, canceling, done, failed, canceled]
+          description: '`canceling`: it is cleaning up, and will be `canceled` or `failed`.'
+        phase: {type: string, description: What it is doing or waiting for.}
+        done: {description: How much of its work it has done., $ref: '#/components/schemas/Count'}
+        total: {description: An estimate of all its work; missing if unknown., $ref: '#/components/schemas/Count'}
+        unit: {type: string, description: What `done` and `total` count.}
+        eta_s: {description: An estimate of the seconds until its phase ends., $ref: '#/components/schemas/Count'}
+        error: {type: string, description: 'Why it has ended early or, while it runs, why its last attempt failed.'}
+        notes: {type: string, description: 'What to know of the result, one note on each line.'}
+        started_at: {type: string, format: date-time, description: When it began (RFC 3339).}
+        advanced_at: {type: string, format: date-time, description: When it last made progress or changed its state.}
+        ended_at: {type: string, format: date-time, description: When it ended.}
+        actions:
+          type: array
+          description: What the caller may ask of it. A job that is about to end can still refuse.
+          items: {type: string, description: '`pause`, `resume` or `cancel`.'}
+    JobList:
+      type: object
+      description: Jobs.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: The jobs.
+          items: {$ref: '#/components/schemas/Job'}
 
     Topology:
       type: object

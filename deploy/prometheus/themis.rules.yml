@@ -251,6 +251,14 @@ groups:
         annotations:
           summary: The scheduled backup is more than an hour overdue.
           runbook: docs/operate/monitoring.md#themisbackupold
+      - alert: ThemisJobStuck
+        # A query may compute for long without reading or writing, and has its own time limit.
+        expr: max by (job, kind) (themis_job_stalled_seconds{kind!="query"}) > 1800
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A job of the kind {{ $labels.kind }} has made no progress for half an hour."
+          runbook: docs/operate/monitoring.md#themisjobstuck
       - alert: ThemisAuditFailing
         expr: themis_audit_failing == 1
         for: 1m

@@ -151,6 +151,30 @@ tests:
               summary: The scheduled backup is more than an hour overdue.
               runbook: docs/operate/monitoring.md#themisbackupold
 
+  - name: a restore that stands still, as two nodes see it, and a long query
+    interval: 1m
+    input_series:
+      - series: 'themis_job_stalled_seconds{job="themis", instance="a", kind="restore"}'
+        values: "0+60x40 0x10"
+      - series: 'themis_job_stalled_seconds{job="themis", instance="b", kind="restore"}'
+        values: "0+60x40 0x10"
+      - series: 'themis_job_stalled_seconds{job="themis", instance="a", kind="query"}'
+        values: "0+60x50"
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: ThemisJobStuck
+        exp_alerts: []
+      - eval_time: 40m
+        alertname: ThemisJobStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, job: themis, kind: restore}
+            exp_annotations:
+              summary: A job of the kind restore has made no progress for half an hour.
+              runbook: docs/operate/monitoring.md#themisjobstuck
+      - eval_time: 45m
+        alertname: ThemisJobStuck
+        exp_alerts: []
+
   - name: a large shard that changes its leader and is then rebalanced, and a small cluster that may be uneven
     interval: 1m
     input_series:

@@ -52,6 +52,7 @@ _GROUPS: Final = (
     _Group("LoginCalls", "/access/(login|logout|caller)", "The client's methods for logins."),
     _Group("FileCalls", "/imports|/query/exports", "The client's methods for files: exports and imports."),
     _Group("DetachedQueryCalls", "/query/detached", "The client's methods for detached queries."),
+    _Group("JobCalls", "/jobs", "The client's methods for jobs."),
     _Group("SeriesCalls", "/timeseries", "The client's methods for time series."),
     _Group("QuotaCalls", "/access/(quotas|audit)", "The client's methods for quotas and the audit log."),
     _Group("TokenCalls", "/access/tokens", "The client's methods for sessions and API tokens."),

@@ -39,6 +39,7 @@ _FEATURES = (
     "changes",
     "placement",
     "detached_queries",
+    "jobs",
     "scripts",
     "many_shards",
     "change_images",

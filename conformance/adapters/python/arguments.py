@@ -117,6 +117,11 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
     "query_status": (("query_id",), {"timeout"}),
     "query_rows": (("query_id",), {"timeout"}),
     "detached_queries": ((), {"timeout"}),
+    "list_jobs": ((), {"timeout"}),
+    "get_job": (("job_id",), {"timeout"}),
+    "pause_job": (("job_id",), {"timeout"}),
+    "resume_job": (("job_id",), {"timeout"}),
+    "cancel_job": (("job_id",), {"timeout"}),
     "merge_session": (("token",), set()),
     "forget_session": ((), set()),
 }

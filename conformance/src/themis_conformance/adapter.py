@@ -50,6 +50,7 @@ FEATURES: Final = (
     "documents",
     "placement",
     "detached_queries",
+    "jobs",
     "scripts",
     "many_shards",
     "change_images",

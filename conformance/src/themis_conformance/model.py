@@ -303,5 +303,10 @@ CALL_FEATURES = {
     "query_status": "detached_queries",
     "query_rows": "detached_queries",
     "detached_queries": "detached_queries",
+    "list_jobs": "jobs",
+    "get_job": "jobs",
+    "pause_job": "jobs",
+    "resume_job": "jobs",
+    "cancel_job": "jobs",
 }
 """Maps each op of `call` to the adapter feature that it requires."""

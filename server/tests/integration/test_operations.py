@@ -25,6 +25,7 @@ from server.tests.integration.document_cases import DOCUMENT_CASES, upsert
 from server.tests.integration.file_cases import FILE_CASES
 from server.tests.integration.graph_cases import GRAPH_CASES
 from server.tests.integration.index_cases import INDEX_CASES
+from server.tests.integration.job_cases import JOB_CASES, JOB_CONTROLS
 from server.tests.integration.key_cases import KEY_CASES
 from server.tests.integration.query_cases import QUERY_CASES
 from server.tests.integration.rebalance_cases import OF_A_REBALANCE, REBALANCE_CASES, RESHARDING_WRITES
@@ -50,6 +51,7 @@ CASES = [
     *SERIES_CASES,
     *AGENT_CASES,
     *BACKUP_CASES,
+    *JOB_CASES,
     *REBALANCE_CASES,
     *ACCESS_CASES,
 ]
@@ -339,7 +341,7 @@ def test_a_full_disk_refuses_every_write_that_adds_data(fleet: Fleet) -> None:
     codes = {operation: _code(write(SpecClient(node.port))) for operation, write in writes.items()}
     assert codes == dict.fromkeys(codes, "disk_full") | dict.fromkeys(USE_THE_RESERVE, "")
     declared = {operation for operation, spec in operations().items() if "disk_full" in spec.codes}
-    assert declared - NEEDS_OTHER_NODES - RESHARDING_WRITES == set(codes)
+    assert declared - NEEDS_OTHER_NODES - RESHARDING_WRITES - set(JOB_CONTROLS) == set(codes)
     stage.client.port = node.port
     stage.client.call("createImport", {"file_name": "a.csv", "size": 1 << 30}, expect="import_limit")
     stage.client.call("getEntity", urn=kept, expect=200)

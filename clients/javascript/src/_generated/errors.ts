@@ -446,6 +446,18 @@ export const ErrorCode = {
    */
   REBALANCE_CONFLICT: "rebalance_conflict",
   /**
+   * 404: There is no job with this id.
+   *
+   * Remedy: List the jobs (`themis-admin jobs`).
+   */
+  JOB_NOT_FOUND: "job_not_found",
+  /**
+   * 409: The request does not fit the state of the job. Nothing was changed.
+   *
+   * Remedy: Follow `detail`, or wait for the job to end.
+   */
+  JOB_CONFLICT: "job_conflict",
+  /**
    * 409: The request does not fit the state of the namespace. Nothing was
    * changed.
    *
@@ -1273,6 +1285,20 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "rebalance_conflict",
     status: 409,
     title: "Rebalance conflict",
+    retryable: "no",
+    itemOnly: false,
+  },
+  job_not_found: {
+    code: "job_not_found",
+    status: 404,
+    title: "Job not found",
+    retryable: "no",
+    itemOnly: false,
+  },
+  job_conflict: {
+    code: "job_conflict",
+    status: 409,
+    title: "Job conflict",
     retryable: "no",
     itemOnly: false,
   },

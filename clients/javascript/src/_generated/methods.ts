@@ -62,6 +62,7 @@ import {
   IndexScope,
   IndexType,
   type IndexVerified,
+  type Job,
   type JoinToken,
   type JoinTokenCreated,
   type LeaderTransferred,
@@ -127,6 +128,8 @@ import {
   isIndex,
   isIndexList,
   isIndexVerified,
+  isJob,
+  isJobList,
   isJoinTokenCreated,
   isJoinTokenList,
   isJoinTokenRevoked,
@@ -212,6 +215,7 @@ export type {
   IndexSuggestion,
   IndexVerified,
   ItemError,
+  Job,
   JoinToken,
   JoinTokenCreated,
   LeaderTransferred,
@@ -2602,6 +2606,87 @@ export abstract class OperationMethods {
       path: {
         import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
       },
+    });
+  }
+
+  /**
+   * List the unfinished and the recently finished jobs.
+   *
+   * Only those that the caller may see. An operator sees all, without what may
+   * quote data.
+   */
+  async listJobs(options: CallOptions = {}): Promise<Job[]> {
+    checkOptionNames(options, CALL_OPTIONS);
+    const response = await invoke(this.#core, "listJobs", isJobList, options);
+    return [...response.items];
+  }
+
+  /**
+   * Get the progress or the outcome of a job.
+   *
+   * The progress of a job on another node is about two seconds old.
+   *
+   * @param jobId The id of the job.
+   * @throws NotFoundError: There is no job with this id.
+   */
+  async getJob(jobId: string, options: CallOptions = {}): Promise<Job> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "getJob", isJob, options, {
+      path: { job_id: checkName(jobId, "job id") },
+    });
+  }
+
+  /**
+   * Pause a job.
+   *
+   * It stops after its current step. It may need more than the role reader; see
+   * `actions`.
+   *
+   * @param jobId The id of the job.
+   * @throws NotFoundError: There is no job with this id.
+   * @throws ConflictError: The request does not fit the state of the job.
+   * Nothing was changed.
+   */
+  async pauseJob(jobId: string, options: CallOptions = {}): Promise<Job> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "pauseJob", isJob, options, {
+      path: { job_id: checkName(jobId, "job id") },
+    });
+  }
+
+  /**
+   * Resume a paused job.
+   *
+   * A running job is left as it is. It may need more than the role reader; see
+   * `actions`.
+   *
+   * @param jobId The id of the job.
+   * @throws NotFoundError: There is no job with this id.
+   * @throws ConflictError: The request does not fit the state of the job.
+   * Nothing was changed.
+   */
+  async resumeJob(jobId: string, options: CallOptions = {}): Promise<Job> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "resumeJob", isJob, options, {
+      path: { job_id: checkName(jobId, "job id") },
+    });
+  }
+
+  /**
+   * Cancel a job.
+   *
+   * It is `canceling` until it has cleaned up. Canceling an index build drops
+   * the index. It may need more than the role reader; see `actions`.
+   *
+   * @param jobId The id of the job.
+   * @throws NotFoundError: There is no job with this id.
+   * @throws ConflictError: The request does not fit the state of the job.
+   * Nothing was changed.
+   */
+  async cancelJob(jobId: string, options: CallOptions = {}): Promise<Job> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "cancelJob", isJob, options, {
+      path: { job_id: checkName(jobId, "job id") },
     });
   }
 

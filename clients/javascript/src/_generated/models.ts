@@ -3351,6 +3351,78 @@ export interface QueryLanguage {
   readonly functions: readonly QueryFunction[];
 }
 
+/** A piece of long-running work. */
+export interface Job {
+  /** Its id. That of a detached query is the id of the query. */
+  readonly job_id: string;
+
+  /**
+   * `backup`, `cascade`, `conversion`, `import`, `index_build`, `key_rotation`,
+   * `query`, `rebalance`, `repair`, `restore` or `validation`. Later releases
+   * may add kinds.
+   */
+  readonly kind: string;
+
+  /** What it works on. */
+  readonly description?: string;
+
+  /** Its tenant; missing for work on the cluster. */
+  readonly namespace?: string;
+
+  /** Its collection, if it has one. */
+  readonly collection?: string;
+
+  /** Who started an import or a query. */
+  readonly user?: string;
+
+  /** The node that runs it, or ran it last. */
+  readonly node_id?: string;
+
+  /** `canceling`: it is cleaning up, and will be `canceled` or `failed`. */
+  readonly state: string;
+
+  /** What it is doing or waiting for. */
+  readonly phase?: string;
+
+  /** How much of its work it has done. */
+  readonly done: number;
+
+  /** An estimate of all its work; missing if unknown. */
+  readonly total?: number;
+
+  /** What `done` and `total` count. */
+  readonly unit?: string;
+
+  /** An estimate of the seconds until its phase ends. */
+  readonly eta_s?: number;
+
+  /** Why it has ended early or, while it runs, why its last attempt failed. */
+  readonly error?: string;
+
+  /** What to know of the result, one note on each line. */
+  readonly notes?: string;
+
+  /** When it began (RFC 3339). */
+  readonly started_at: string;
+
+  /** When it last made progress or changed its state. */
+  readonly advanced_at: string;
+
+  /** When it ended. */
+  readonly ended_at?: string;
+
+  /**
+   * What the caller may ask of it. A job that is about to end can still refuse.
+   */
+  readonly actions: readonly string[];
+}
+
+/** Jobs. */
+export interface JobList {
+  /** The jobs. */
+  readonly items: readonly Job[];
+}
+
 /** A server process. */
 export interface Node {
   /** Its id. */

@@ -84,6 +84,11 @@ export type OperationId =
   | "startImport"
   | "cancelImport"
   | "listImportRejects"
+  | "listJobs"
+  | "getJob"
+  | "pauseJob"
+  | "resumeJob"
+  | "cancelJob"
   | "getTopology"
   | "getVersion"
   | "getReady"
@@ -780,6 +785,46 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     operationId: "listImportRejects",
     method: "GET",
     path: "/imports/{import_id}/rejects",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  listJobs: {
+    operationId: "listJobs",
+    method: "GET",
+    path: "/jobs",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  getJob: {
+    operationId: "getJob",
+    method: "GET",
+    path: "/jobs/{job_id}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  pauseJob: {
+    operationId: "pauseJob",
+    method: "POST",
+    path: "/jobs/{job_id}/pause",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  resumeJob: {
+    operationId: "resumeJob",
+    method: "POST",
+    path: "/jobs/{job_id}/resume",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  cancelJob: {
+    operationId: "cancelJob",
+    method: "POST",
+    path: "/jobs/{job_id}/cancel",
     idempotent: true,
     isKeyed: false,
     isRead: false,

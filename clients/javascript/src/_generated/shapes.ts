@@ -81,6 +81,8 @@ import type {
   IndexSuggestion,
   IndexVerified,
   ItemError,
+  Job,
+  JobList,
   JoinToken,
   JoinTokenCreated,
   JoinTokenList,
@@ -779,6 +781,32 @@ export const isFileImport: Shape<FileImport> = record<FileImport>({
 export const isRejectList: Shape<RejectList> = record<RejectList>({
   items: list(isRejectedRow),
   cursor: optional(text),
+});
+
+export const isJob: Shape<Job> = record<Job>({
+  job_id: text,
+  kind: text,
+  description: optional(text),
+  namespace: optional(text),
+  collection: optional(text),
+  user: optional(text),
+  node_id: optional(text),
+  state: text,
+  phase: optional(text),
+  done: integer,
+  total: optional(integer),
+  unit: optional(text),
+  eta_s: optional(integer),
+  error: optional(text),
+  notes: optional(text),
+  started_at: text,
+  advanced_at: text,
+  ended_at: optional(text),
+  actions: list(text),
+});
+
+export const isJobList: Shape<JobList> = record<JobList>({
+  items: list(isJob),
 });
 
 export const isNode: Shape<Node> = record<Node>({

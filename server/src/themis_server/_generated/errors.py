@@ -213,6 +213,12 @@ class ErrorCode(StrEnum):
     REBALANCE_CONFLICT = "rebalance_conflict"
     """409: Rebalance conflict"""
 
+    JOB_NOT_FOUND = "job_not_found"
+    """404: Job not found"""
+
+    JOB_CONFLICT = "job_conflict"
+    """409: Job conflict"""
+
     CONVERSION_CONFLICT = "conversion_conflict"
     """409: Conversion conflict"""
 
@@ -980,6 +986,24 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The request does not fit the state of the rebalance. Nothing was changed.",
         cause="Another rebalance has not ended, or there is none to pause, resume, cancel or roll back.",
         remedy="Check adminRebalanceStatus (`themis-admin rebalance-status`); wait for the rebalance, or cancel it.",
+        retryable="no",
+    ),
+    ErrorCode.JOB_NOT_FOUND: ErrorInfo(
+        code=ErrorCode.JOB_NOT_FOUND,
+        status=404,
+        title="Job not found",
+        meaning="There is no job with this id.",
+        cause="The id is wrong, the job belongs to another tenant, or it has ended and its record has expired.",
+        remedy="List the jobs (`themis-admin jobs`).",
+        retryable="no",
+    ),
+    ErrorCode.JOB_CONFLICT: ErrorInfo(
+        code=ErrorCode.JOB_CONFLICT,
+        status=409,
+        title="Job conflict",
+        meaning="The request does not fit the state of the job. Nothing was changed.",
+        cause="The job has ended, or it cannot be paused or canceled at this point.",
+        remedy="Follow `detail`, or wait for the job to end.",
         retryable="no",
     ),
     ErrorCode.CONVERSION_CONFLICT: ErrorInfo(

@@ -138,6 +138,8 @@ __all__ = [
     "InfluxdbResults",
     "InfluxdbVersion",
     "ItemError",
+    "Job",
+    "JobList",
     "JoinToken",
     "JoinTokenCreate",
     "JoinTokenCreated",
@@ -3027,6 +3029,76 @@ class QueryLanguage(msgspec.Struct, kw_only=True, frozen=True):
 
     functions: list[QueryFunction]
     """The functions, by name."""
+
+
+class Job(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A piece of long-running work."""
+
+    job_id: str
+    """Its id. That of a detached query is the id of the query."""
+
+    kind: str
+    """`backup`, `cascade`, `conversion`, `import`, `index_build`, `key_rotation`, `query`, `rebalance`, `repair`,
+    `restore` or `validation`. Later releases may add kinds.
+    """
+
+    description: str | None = None
+    """What it works on."""
+
+    namespace: str | None = None
+    """Its tenant; missing for work on the cluster."""
+
+    collection: str | None = None
+    """Its collection, if it has one."""
+
+    user: str | None = None
+    """Who started an import or a query."""
+
+    node_id: str | None = None
+    """The node that runs it, or ran it last."""
+
+    state: Literal["running", "paused", "canceling", "done", "failed", "canceled"]
+    """`canceling`: it is cleaning up, and will be `canceled` or `failed`."""
+
+    phase: str | None = None
+    """What it is doing or waiting for."""
+
+    done: int
+    """How much of its work it has done."""
+
+    total: int | None = None
+    """An estimate of all its work; missing if unknown."""
+
+    unit: str | None = None
+    """What `done` and `total` count."""
+
+    eta_s: int | None = None
+    """An estimate of the seconds until its phase ends."""
+
+    error: str | None = None
+    """Why it has ended early or, while it runs, why its last attempt failed."""
+
+    notes: str | None = None
+    """What to know of the result, one note on each line."""
+
+    started_at: datetime.datetime
+    """When it began (RFC 3339)."""
+
+    advanced_at: datetime.datetime
+    """When it last made progress or changed its state."""
+
+    ended_at: datetime.datetime | None = None
+    """When it ended."""
+
+    actions: list[str]
+    """What the caller may ask of it. A job that is about to end can still refuse."""
+
+
+class JobList(msgspec.Struct, kw_only=True, frozen=True):
+    """Jobs."""
+
+    items: list[Job]
+    """The jobs."""
 
 
 class Node(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):

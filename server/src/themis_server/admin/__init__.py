@@ -6,6 +6,7 @@ Knows nothing about HTTP or queries.
     node_status  the peer methods that each node serves for them
     shard_state  merges the nodes' responses into the state of one shard
     join_tokens  creates, lists, revokes and checks join tokens
+    job_access   who may see and control a job
     rebalance    adds, removes and rebalances shards
     users        users, their grants, and the access mode
     credentials  logins, sessions and API tokens

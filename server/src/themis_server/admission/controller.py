@@ -14,7 +14,20 @@ from themis_server.admission.limiter import INITIAL_SHARE, PERIOD_S, WINDOW_S, Q
 from themis_server.clock import Clock
 
 JobKind: TypeAlias = Literal[
-    "move", "index_build", "backup", "scrub", "verification", "reclamation", "conversion", "validation", "cascade"
+    "move",
+    "index_build",
+    "backup",
+    "scrub",
+    "verification",
+    "reclamation",
+    "conversion",
+    "validation",
+    "cascade",
+    "restore",
+    "key_rotation",
+    "repair",
+    "import",
+    "query",
 ]
 LoadSensor: TypeAlias = Callable[[], AbstractContextManager[Callable[[], Sequence[QueueLoad]]]]
 """Measures during a block, and yields a function that returns the load since its last call."""

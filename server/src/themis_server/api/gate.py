@@ -25,7 +25,8 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
-_ALSO_FOR_OPERATORS: Final = frozenset({"queryRunning", "querySlow", "queryStop"})
+_JOB_CONTROLS: Final = frozenset({"pauseJob", "resumeJob", "cancelJob"})
+_ALSO_FOR_OPERATORS: Final = _JOB_CONTROLS | {"listJobs", "getJob", "queryRunning", "querySlow", "queryStop"}
 _ALSO_FOR_WRITERS: Final = frozenset({"createCollection"})
 """Their handlers require an admin for what a writer may not do."""
 
@@ -53,6 +54,7 @@ class _Rule:
         identifies = operation.path.startswith("/access/") and role != "public"
         least = "writer" if operation.operation_id in _ALSO_FOR_WRITERS else role
         has_namespace = operation.path.startswith("/namespaces/{namespace}")
+        controls_job = operation.operation_id in _JOB_CONTROLS
         return cls(
             is_public=role == "public",
             role=None if scope is None else cast(Role, least),
@@ -62,7 +64,7 @@ class _Rule:
             admits_operators=role == "operator" or operation.operation_id in _ALSO_FOR_OPERATORS,
             changes=changes,
             identifies=identifies,
-            is_administration=changes and (identifies or role in ("admin", "operator")),
+            is_administration=changes and (identifies or role in ("admin", "operator") or controls_job),
         )
 
     def missing_in(self, rights: Rights, namespace: str) -> str | None:

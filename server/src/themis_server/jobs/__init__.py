@@ -6,6 +6,7 @@ Must not know: any kind of job. See docs/internals/jobs.md.
 
     record      a job as it is stored and shown
     resumer     what a kind supplies
+    in_process  the base of the kinds whose input is in one process
     execution   one job on its node: retries, pacing, pause, cancellation
     ownership   which node runs a job
     table       the stored records, and this node's copy of them

@@ -13,13 +13,11 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import TEXT_CHARS_MAX, Job, JobState
-from themis_server.jobs.resumer import JobCanceledError, JobFailedError, JobInterruptedError, Resumer
+from themis_server.jobs.resumer import JobCanceledError, JobDoneError, JobFailedError, JobInterruptedError, Resumer
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 
 POLL_S: Final = 0.1
-_RETRY_MIN_S: Final = 0.05
-_RETRY_MAX_S: Final = 2.0
 _ETA_AFTER_S: Final = 1.0
 _WAITING_EVERY_MS: Final = 60_000
 
@@ -110,6 +108,8 @@ class Execution:
                 await self._retry(self.resumer.clean_up)
         except JobInterruptedError:
             return
+        except JobDoneError:
+            is_done = True
         if is_done:
             self.job = replace(self.job, error="", has_failed=False, done=max(self.job.done, self.job.total), phase="")
         self._enter("done" if is_done else "failed" if self.job.has_failed else "canceled")
@@ -132,13 +132,14 @@ class Execution:
         return True
 
     async def _retry(self, work: Callable[[Execution], Awaitable[None]]) -> None:
-        delay_s, is_clean_up = _RETRY_MIN_S, self._attempt is None
+        delay_min_s, delay_max_s = self.resumer.retry_s
+        delay_s, is_clean_up = delay_min_s, self._attempt is None
         while True:
             await self._wait_while_paused()
             done = self.job.done
             try:
                 return await work(self)
-            except JobInterruptedError:
+            except (JobInterruptedError, JobDoneError):
                 raise
             except (JobFailedError, JobCanceledError) as error:
                 if not is_clean_up:
@@ -152,7 +153,7 @@ class Execution:
                 raise JobFailedError(why)
             if not self.job.has_failed:
                 self.job = replace(self.job, error=why[:TEXT_CHARS_MAX], eta_s=None)
-            delay_s = _RETRY_MIN_S if self.job.done > done else min(2 * delay_s, _RETRY_MAX_S)
+            delay_s = delay_min_s if self.job.done > done else min(2 * delay_s, delay_max_s)
             await asyncio.sleep(delay_s)
 
     def _describe(self, error: Exception) -> str:

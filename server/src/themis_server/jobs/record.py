@@ -33,6 +33,7 @@ class Job(msgspec.Struct, frozen=True, omit_defaults=True):
     collection_id: int = 0
     """If set, `collection` follows a rename."""
     user: str = ""
+    user_id: str = ""
     unit: str = ""
     """What `done` and `total` count."""
     payload: dict[str, str | int] = {}
@@ -48,6 +49,8 @@ class Job(msgspec.Struct, frozen=True, omit_defaults=True):
     eta_s: int | None = None
     error: str = ""
     """Why it has ended early; or why its last attempt failed, until it advances again."""
+    notes: str = ""
+    """What to know of its result, one note on each line."""
     has_failed: bool = False
     """Whether `canceling` leads to `failed`."""
     started_ms: int = 0
@@ -66,6 +69,11 @@ def job_id(kind: str, *identity: str | int | bytes) -> str:
     return f"{kind}-{hashlib.blake2b(msgspec.json.encode(identity), digest_size=6).hexdigest()}"
 
 
+def job_not_found(unknown_id: str) -> ThemisServerError:
+    """Return the error for a job that does not exist, or that the caller may not see."""
+    return ThemisServerError(ErrorCode.JOB_NOT_FOUND, f"there is no job {unknown_id!r}; `themis-admin jobs` lists them")
+
+
 def job_conflict(detail: str) -> ThemisServerError:
     """Return the error for a request that does not fit the state of a job."""
-    return ThemisServerError(ErrorCode.PRECONDITION_FAILED, detail)
+    return ThemisServerError(ErrorCode.JOB_CONFLICT, detail)

@@ -14,7 +14,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.jobs import retention
 from themis_server.jobs.execution import POLL_S, Execution
 from themis_server.jobs.ownership import Affinity, Membership, Ownership
-from themis_server.jobs.record import TEXT_CHARS_MAX, Job, JobAction, JobState, job_conflict
+from themis_server.jobs.record import TEXT_CHARS_MAX, Job, JobAction, JobState, job_conflict, job_not_found
 from themis_server.jobs.resumer import Resumer
 from themis_server.jobs.table import BATCH_JOBS, JobTable
 from themis_server.metadata.catalog import Catalog
@@ -99,6 +99,13 @@ class JobRegistry:
         jobs = filter(None, map(self.cached, {*self._table.jobs, *self.executions, *self._discovered}))
         return sorted(jobs, key=lambda job: (-job.started_ms, job.id))
 
+    def actions(self, job: Job) -> list[JobAction]:
+        """Return the requests that a job takes in its state."""
+        if job.state not in ("running", "paused") or (resumer := self.resumers.get(job.kind)) is None:
+            return []
+        toggle: list[JobAction] = ["resume"] if job.state == "paused" else ["pause"] if resumer.can_pause(job) else []
+        return [*toggle, "cancel"] if resumer.can_cancel(job) else toggle
+
     # For operators. These raise the errors of the metadata store.
 
     async def all(self) -> list[Job]:
@@ -111,7 +118,7 @@ class JobRegistry:
         """Return a job, or raise job_not_found."""
         await self._table.confirm(job_id)
         if (job := self.cached(job_id)) is None:
-            raise ThemisServerError(ErrorCode.ENTITY_NOT_FOUND, f"there is no job {job_id!r}")
+            raise job_not_found(job_id)
         return job
 
     async def steer(self, job_id: str, action: JobAction) -> Job:
@@ -124,6 +131,8 @@ class JobRegistry:
             raise job_conflict(f"cannot {action} the job {job_id}: it is {job.state}")
         if (resumer := self.resumers.get(job.kind)) is None or not self.membership.all_have_registry():
             raise job_conflict(f"cannot {action} the job {job_id} during an upgrade; finish the upgrade first")
+        if action == "cancel" and not resumer.can_cancel(job):
+            raise job_conflict(f"cannot cancel the job {job_id}: it cannot be left half done; wait for it to end")
         await _steer_kind(resumer, job, action)
         if action == "pause" and not resumer.can_pause(job):
             raise job_conflict(f"cannot pause the job {job_id} at this point; wait for it to end")

@@ -22,6 +22,10 @@ class JobCanceledError(Exception):
     """Ends a job as canceled, after its clean-up; for example because its collection is gone."""
 
 
+class JobDoneError(Exception):
+    """Ends a job as done, also from a clean-up that finds that the interruption came too late."""
+
+
 class JobInterruptedError(Exception):
     """Ends an attempt without an error. The job's owner, which may be another node by now, begins the next."""
 
@@ -32,6 +36,8 @@ class Resumer(ABC):
     kind: str
     affinity: Affinity
     paced_as: JobKind
+    retry_s: tuple[float, float] = (0.05, 2.0)
+    """The shortest and the longest wait after a failed attempt."""
     keeps_state: bool = False
     """Whether the kind pauses and cancels by itself, in `steer`. The record then mirrors the state in `discover`."""
     restarts_after_pause: bool = False
@@ -60,6 +66,10 @@ class Resumer(ABC):
 
     def can_pause(self, job: Job) -> bool:
         """Whether a pause is accepted, and still holds. A job whose subject is gone must go on, to its end."""
+        return True
+
+    def can_cancel(self, job: Job) -> bool:
+        """Whether a cancellation is accepted, unless `steer` refuses it."""
         return True
 
     async def steer(self, job: Job, action: JobAction) -> None:

@@ -35,6 +35,7 @@ from themis_server.api.handlers.graph import GraphHandlers
 from themis_server.api.handlers.imports import ImportHandlers
 from themis_server.api.handlers.indexes import IndexHandlers
 from themis_server.api.handlers.influxql import InfluxqlHandlers
+from themis_server.api.handlers.jobs import JobHandlers
 from themis_server.api.handlers.query import QueryHandlers
 from themis_server.api.handlers.saved_queries import SavedQueryHandlers
 from themis_server.api.handlers.schemas import SchemaHandlers
@@ -105,6 +106,7 @@ from themis_server.node.access import AccessServices, build_access
 from themis_server.node.admission import AdmissionService
 from themis_server.node.conversion import build_conversions
 from themis_server.node.governance import build_governance
+from themis_server.node.job_metrics import watch_jobs
 from themis_server.node.job_registry import build_registry
 from themis_server.node.key_management import build_key_management
 from themis_server.node.resharding import build_resharding
@@ -221,6 +223,7 @@ def build_services(components: Components) -> Services:
         default_placement=config.catalog.default_placement,
     )
     watch_transactions(gateway, components.instruments)
+    watch_jobs(gateway.jobs, components.instruments, clock)
     admission = AdmissionService(components)
     schedule = None
     if config.backup.destination:
@@ -305,6 +308,7 @@ def build_services(components: Components) -> Services:
         access.handlers,
         access.oidc_handlers,
         feeds,
+        JobHandlers(gateway),
         EntityHandlers(gateway, rules),
         BatchHandlers(gateway, rules, limits),
         TransactionHandlers(gateway, rules, limits),

@@ -253,6 +253,15 @@ BACKUP_INTERVAL: Final = MetricSpec(
 BACKUP_FAILURES: Final = MetricSpec(
     "themis_backup_failures_total", Kind.COUNTER, "Scheduled backups on this node that failed, or whose expiry did."
 )
+JOBS: Final = MetricSpec(
+    "themis_jobs", Kind.GAUGE, "Unfinished jobs of the whole cluster, by state: running, paused.", ("kind", "state")
+)
+JOB_STALLED: Final = MetricSpec(
+    "themis_job_stalled_seconds",
+    Kind.GAUGE,
+    "The longest time for which a job of the cluster has made no progress, unless it is paused.",
+    ("kind",),
+)
 ENCRYPTION_BYTES: Final = MetricSpec(
     "themis_encryption_bytes",
     Kind.GAUGE,

@@ -130,6 +130,8 @@ class Instruments:
         self.backup_last_success: Final = gauge(definitions.BACKUP_LAST_SUCCESS).labels()
         self.backup_interval: Final = gauge(definitions.BACKUP_INTERVAL).labels()
         self.backup_failures: Final = counter(definitions.BACKUP_FAILURES).labels()
+        self.jobs: Final = gauge(definitions.JOBS)
+        self.job_stalled: Final = gauge(definitions.JOB_STALLED)
         self.encryption_bytes: Final = gauge(definitions.ENCRYPTION_BYTES)
         self.encryption_key_since: Final = gauge(definitions.ENCRYPTION_KEY_SINCE)
         self.shard_bytes: Final = gauge(definitions.SHARD_BYTES)

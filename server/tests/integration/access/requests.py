@@ -105,6 +105,12 @@ class Stage:
         wait_for(lambda: self.owner.ok("GET", f"/query/detached/{query_id}")["state"] == "succeeded", "its end")
         return {"query_id": query_id}
 
+    def job(self) -> dict[str, str]:
+        """Run a job to its end. test_jobs.py has the rules for the other kinds."""
+        job_id = self.detached()["query_id"]
+        wait_for(lambda: not self.exists or "ended_at" in self.owner.ok("GET", f"/jobs/{job_id}"), "its end")
+        return {"job_id": job_id}
+
     def upload(self) -> dict[str, str]:
         path = "/imports/" + self.owner.ok("POST", "/imports", {"file_name": f"{MARKER}.json", "size": 7})["import_id"]
         self.owner.ok("POST", f"{path}/parts", _PART)
@@ -254,6 +260,8 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "queryStop": lambda s: Request(at=s.cursor()),
     "querySlow": _slow,
     "startQuery": _start_query,
+    **dict.fromkeys(("listJobs", "getJob"), lambda s: Request(at=s.job())),
+    **dict.fromkeys(("pauseJob", "resumeJob", "cancelJob"), lambda s: Request(at=s.job(), error="job_conflict")),
     "listDetachedQueries": lambda s: Request(at=s.detached()),
     "getDetachedQuery": lambda s: Request(at=s.detached()),
     "listDetachedQueryRows": lambda s: Request(at=s.detached()),

@@ -34,6 +34,7 @@ NOT_RATE_LIMITED = {
     *("deleteEntity", "deleteByKey", "batchDelete", "dropCollection", "dropIndex", "dropSchema", "dropGraph"),
     *("dropSavedQuery", "queryNext", "queryClose", "queryRunning", "queryStop", "querySlow", "createImport"),
     *("listDetachedQueries", "getDetachedQuery", "listDetachedQueryRows"),
+    *("listJobs", "getJob", "pauseJob", "resumeJob", "cancelJob"),
     "renewTransaction",
     "rollbackTransaction",
     *("getImport", "deleteImport", "sendImportPart", "previewImport", "cancelImport", "listImportRejects"),

@@ -66,8 +66,8 @@ class Cluster:
 
 @pytest.fixture
 async def cluster(monkeypatch):
-    for name in ("POLL_S", "_RETRY_MIN_S"):
-        monkeypatch.setattr(execution, name, 0)
+    monkeypatch.setattr(execution, "POLL_S", 0)
+    monkeypatch.setattr(Resumer, "retry_s", (0, 0))
     async with InProcess() as node:
         yield (cluster := Cluster(node))
         for jobs in (cluster.a, *cluster.running.values()):
@@ -86,8 +86,8 @@ async def test_progress_and_the_last_error_reach_other_nodes_but_not_the_catalog
     assert (await cluster.node.store.list("/jobs/")).revision == revision
     assert (await cluster.settle(None)).state == "done"
     assert (cluster.node.catalog.generation, cluster.a.executions) == (generation, {})
-    await refused(cluster.b.steer(JOB.id, "cancel"), ErrorCode.PRECONDITION_FAILED)
-    await refused(cluster.b.get("count-2"), ErrorCode.ENTITY_NOT_FOUND)
+    await refused(cluster.b.steer(JOB.id, "cancel"), ErrorCode.JOB_CONFLICT)
+    await refused(cluster.b.get("count-2"), ErrorCode.JOB_NOT_FOUND)
 
 
 async def test_progress_does_not_overwrite_a_pause_that_the_owner_has_not_seen(cluster):
@@ -177,7 +177,7 @@ async def test_nothing_is_stored_or_steered_until_the_upgrade_has_ended(cluster)
     cluster.is_upgraded = False
     cluster.a.start(JOB)
     assert await cluster.settle(None) is None
-    await refused(cluster.a.steer(JOB.id, "pause"), ErrorCode.PRECONDITION_FAILED)
+    await refused(cluster.a.steer(JOB.id, "pause"), ErrorCode.JOB_CONFLICT)
     cluster.is_upgraded = True
     assert (await cluster.settle()).done == 1
 

@@ -73,6 +73,8 @@ from themis._generated.models import (
     IndexScope,
     IndexType,
     IndexVerified,
+    Job,
+    JobList,
     JoinToken,
     JoinTokenCreate,
     JoinTokenCreated,
@@ -2127,6 +2129,78 @@ class OperationMethods(Methods):
                 timeout,
                 path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
             )
+        )
+
+    def list_jobs(self, *, timeout: float | None = None) -> list[Job]:
+        """List the unfinished and the recently finished jobs.
+
+        Only those that the caller may see. An operator sees all, without what may quote data.
+        """
+        answer = self._run(call_operation(self._core, "listJobs", JobList, timeout))
+        return answer.items
+
+    def get_job(self, job_id: str, *, timeout: float | None = None) -> Job:
+        """Get the progress or the outcome of a job.
+
+        The progress of a job on another node is about two seconds old.
+
+        Args:
+            job_id: The id of the job.
+
+        Raises:
+            NotFound: There is no job with this id.
+        """
+        return self._run(
+            call_operation(self._core, "getJob", Job, timeout, path={"job_id": check_name(job_id, "job_id")})
+        )
+
+    def pause_job(self, job_id: str, *, timeout: float | None = None) -> Job:
+        """Pause a job.
+
+        It stops after its current step. It may need more than the role reader; see `actions`.
+
+        Args:
+            job_id: The id of the job.
+
+        Raises:
+            NotFound: There is no job with this id.
+            Conflict: The request does not fit the state of the job. Nothing was changed.
+        """
+        return self._run(
+            call_operation(self._core, "pauseJob", Job, timeout, path={"job_id": check_name(job_id, "job_id")})
+        )
+
+    def resume_job(self, job_id: str, *, timeout: float | None = None) -> Job:
+        """Resume a paused job.
+
+        A running job is left as it is. It may need more than the role reader; see `actions`.
+
+        Args:
+            job_id: The id of the job.
+
+        Raises:
+            NotFound: There is no job with this id.
+            Conflict: The request does not fit the state of the job. Nothing was changed.
+        """
+        return self._run(
+            call_operation(self._core, "resumeJob", Job, timeout, path={"job_id": check_name(job_id, "job_id")})
+        )
+
+    def cancel_job(self, job_id: str, *, timeout: float | None = None) -> Job:
+        """Cancel a job.
+
+        It is `canceling` until it has cleaned up. Canceling an index build drops the index. It may need more than the
+        role reader; see `actions`.
+
+        Args:
+            job_id: The id of the job.
+
+        Raises:
+            NotFound: There is no job with this id.
+            Conflict: The request does not fit the state of the job. Nothing was changed.
+        """
+        return self._run(
+            call_operation(self._core, "cancelJob", Job, timeout, path={"job_id": check_name(job_id, "job_id")})
         )
 
     def version(self, *, timeout: float | None = None) -> VersionInfo:

@@ -4,6 +4,7 @@ parser.py    subcommands and their flags
 client.py    HTTP client with failover between endpoints
 cluster.py   subcommands that inspect and change a cluster
 resharding.py  subcommands that add, remove, rebalance and verify shards
+jobs.py      the subcommand that lists and controls jobs
 waiting.py   --wait: polls until an operation has completed
 access.py    subcommands for users, grants, tokens and the access mode
 namespaces.py  subcommands for namespaces

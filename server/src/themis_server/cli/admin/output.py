@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple, TypeAlias
 
-__all__ = ["Column", "Format", "printable", "render", "table"]
+__all__ = ["Column", "Format", "format_duration", "printable", "render", "table"]
 
 Format: TypeAlias = Literal["table", "wide", "json", "yaml"]
 
@@ -46,6 +46,14 @@ def table(rows: Sequence[Mapping[str, Any]], columns: Sequence[Column], *, wide:
 def printable(text: str) -> str:
     """Escape what a terminal would obey instead of showing: control codes, line breaks and changes of direction."""
     return "".join([c if c.isprintable() else c.encode("unicode_escape").decode() for c in text])
+
+
+def format_duration(seconds: int) -> str:
+    """Round a time to its largest unit."""
+    for unit, length_s in (("days", 86_400), ("hours", 3600), ("minutes", 60)):
+        if seconds >= 2 * length_s:
+            return f"{round(seconds / length_s)} {unit}"
+    return "1 second" if seconds <= 1 else f"{seconds} seconds"
 
 
 def _text(value: object) -> str:

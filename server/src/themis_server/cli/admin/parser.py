@@ -20,6 +20,7 @@ from themis_server.cli.admin import (
     conversion,
     encryption,
     indexes,
+    jobs,
     namespaces,
     queries,
     quotas,
@@ -136,6 +137,7 @@ def _parser() -> argparse.ArgumentParser:
     )
     command.add_argument("count", metavar="N", type=int, help="replicas per shard; an odd number is recommended")
 
+    jobs.add_arguments(_add_api_command(commands, "jobs", "list, pause, resume, cancel or wait for jobs", jobs.run))
     _add_resharding(commands)
     _add_backups(commands)
     summary = f"fetch the cluster's CA into --ca (default: THEMIS_CA, else {trust.DEFAULT_FILE})"

@@ -12,7 +12,7 @@ from urllib.parse import quote, urlsplit
 
 from themis_server._generated.placement import HASH_MAX
 from themis_server.cli.admin.client import AdminError, Client, ResponseError, TlsFiles, UnreachableError
-from themis_server.cli.admin.output import render
+from themis_server.cli.admin.output import format_duration, render
 from themis_server.cli.output import print_text
 
 _REBALANCE: Final = "/api/admin/rebalance"
@@ -261,20 +261,13 @@ def _describe_move(move: Mapping[str, Any]) -> str:
 def _progress(part: Mapping[str, Any]) -> str:
     copied, total = part["copied_bytes"], part["total_bytes"]
     text = f"{min(100 * copied // max(total, 1), 99)}% complete ({_size(copied)} / {_size(total)})"
-    return text if part.get("eta_s") is None else f"{text}, ETA: {_duration(part['eta_s'])}"
+    return text if part.get("eta_s") is None else f"{text}, ETA: {format_duration(part['eta_s'])}"
 
 
 def _size(size_bytes: int) -> str:
     power = min((len(str(size_bytes)) - 1) // 3, len(_UNITS) - 1)
     value = size_bytes / 1000**power
     return f"{value:.{1 if power and value < 10 else 0}f}{_UNITS[power]}"
-
-
-def _duration(seconds: int) -> str:
-    for unit, length_s in (("days", 86_400), ("hours", 3600), ("minutes", 60)):
-        if seconds >= 2 * length_s:
-            return f"{round(seconds / length_s)} {unit}"
-    return "1 second" if seconds <= 1 else f"{seconds} seconds"
 
 
 # Verification

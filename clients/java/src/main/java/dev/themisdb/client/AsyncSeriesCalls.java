@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The client's methods for time series. */
-abstract class AsyncSeriesCalls extends AsyncDetachedQueryCalls {
+abstract class AsyncSeriesCalls extends AsyncJobCalls {
 
   AsyncSeriesCalls() {}
 

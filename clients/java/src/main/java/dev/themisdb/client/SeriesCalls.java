@@ -11,7 +11,7 @@ import dev.themisdb.client.generated.SeriesFound;
 import java.util.List;
 
 /** The client's methods for time series. */
-abstract class SeriesCalls extends DetachedQueryCalls {
+abstract class SeriesCalls extends JobCalls {
 
   SeriesCalls() {}
 

@@ -504,6 +504,20 @@ public enum ErrorCode {
   REBALANCE_CONFLICT("rebalance_conflict", 409, "Rebalance conflict", Retryable.NO, false),
 
   /**
+   * 404: There is no job with this id.
+   *
+   * <p>What to do: List the jobs ({@code themis-admin jobs}).
+   */
+  JOB_NOT_FOUND("job_not_found", 404, "Job not found", Retryable.NO, false),
+
+  /**
+   * 409: The request does not fit the state of the job. Nothing was changed.
+   *
+   * <p>What to do: Follow {@code detail}, or wait for the job to end.
+   */
+  JOB_CONFLICT("job_conflict", 409, "Job conflict", Retryable.NO, false),
+
+  /**
    * 409: The request does not fit the state of the namespace. Nothing was changed.
    *
    * <p>What to do: Check getPlacement ({@code themis-admin namespace placement}), and wait for what

@@ -1353,6 +1353,76 @@ public enum Operation {
       Routing.ANY,
       true),
 
+  /** List the unfinished and the recently finished jobs. */
+  LIST_JOBS(
+      "listJobs",
+      "GET",
+      "/jobs",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Get the progress or the outcome of a job. */
+  GET_JOB(
+      "getJob",
+      "GET",
+      "/jobs/{job_id}",
+      List.of("job_id"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Pause a job. */
+  PAUSE_JOB(
+      "pauseJob",
+      "POST",
+      "/jobs/{job_id}/pause",
+      List.of("job_id"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Resume a paused job. */
+  RESUME_JOB(
+      "resumeJob",
+      "POST",
+      "/jobs/{job_id}/resume",
+      List.of("job_id"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Cancel a job. */
+  CANCEL_JOB(
+      "cancelJob",
+      "POST",
+      "/jobs/{job_id}/cancel",
+      List.of("job_id"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** Read the topology, or wait for a newer one. */
   GET_TOPOLOGY(
       "getTopology",

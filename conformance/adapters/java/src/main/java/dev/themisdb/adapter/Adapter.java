@@ -57,6 +57,7 @@ public final class Adapter {
     "indexes",
     "placement",
     "detached_queries",
+    "jobs",
     "scripts",
     "many_shards",
     "change_images",
