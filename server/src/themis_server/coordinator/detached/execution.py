@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable
+from functools import partial
 from typing import Any, Final
 
 import msgspec
 from msgspec.structs import replace
 
 from themis_server.coordinator import failures
+from themis_server.coordinator.detached.job import QueryJobs, job_of, outcome_of
 from themis_server.coordinator.detached.status import DetachedStatus, StatusRecord
 from themis_server.coordinator.detached.stored_rows import StoredRows
 from themis_server.coordinator.query_info import describe
 from themis_server.coordinator.running_query import RunningQuery
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.jobs.execution import Execution
 from themis_server.observability.log import get_logger
 
 _CHECKPOINT_S: Final = 2.0
@@ -41,6 +44,8 @@ class DetachedExecution:
         self._request_digest = request_digest
         self._node_id = node_id
         self._now_s = now_s
+        self._is_recorded = False
+        self.job: Execution | None = None
         self.rows = rows
         self.user_id = query.request.principal.user_id
 
@@ -62,25 +67,33 @@ class DetachedExecution:
             frozenset(query.data.namespaces),
         )
 
-    def stop(self, error: ThemisServerError) -> None:
-        """Stop the query, unless it has ended."""
-        if isinstance(self._source, RunningQuery):
-            self._source.stop(error)
+    def start(self, jobs: QueryJobs, record: StatusRecord) -> asyncio.Task[None]:
+        """Run the query as a job, whose task ends once the outcome is recorded."""
+        assert isinstance(self._source, RunningQuery)
+        work = asyncio.create_task(self._execute(self._source), name="detached-query-rows")
+        steps, clean_up = partial(self._follow, work, record), partial(self._stop, work, record)
+        self.job, task = jobs.start(job_of(self.status()), steps, clean_up)
+        return task
 
-    async def run(self, query: RunningQuery, record: StatusRecord) -> None:
-        """Run the query, and return once its outcome is recorded."""
-        work = asyncio.create_task(self._execute(query), name="detached-query-rows")
-        while True:
+    async def _stop(self, work: asyncio.Task[None], record: StatusRecord, execution: Execution) -> None:
+        if isinstance(self._source, RunningQuery):
+            job = execution.job
+            self._source.stop(failures.stopped(job.error) if job.has_failed else failures.stopped())
+        await self._follow(work, record, execution)
+
+    async def _follow(self, work: asyncio.Task[None], record: StatusRecord, execution: Execution) -> None:
+        while not self._is_recorded:
             await asyncio.wait([work], timeout=_CHECKPOINT_S)
             status = self.status()
+            phase = "waiting for a worker" if status.state == "waiting" else f"{status.documents_read:,} documents read"
+            execution.report(status.writes_executed, phase=phase)
             try:
                 await record.update(status)
+                self._is_recorded = not status.is_active
             except ThemisServerError as error:
-                _log.warning("query.status.unrecorded", query_id=query.query_id, code=error.code)
+                _log.warning("query.status.unrecorded", query_id=status.info.query_id, code=error.code)
                 await asyncio.sleep(_CHECKPOINT_S)
-                continue
-            if not status.is_active:
-                return
+        raise outcome_of(self.status(), execution.job)
 
     async def _execute(self, query: RunningQuery) -> None:
         try:

@@ -20,6 +20,7 @@ from themis_server.coordinator import failures
 from themis_server.coordinator.cluster_queries import Handler
 from themis_server.coordinator.data_service import DataServices
 from themis_server.coordinator.detached.execution import DetachedExecution
+from themis_server.coordinator.detached.job import QueryJobs
 from themis_server.coordinator.detached.status import DetachedStatus, StatusRecord
 from themis_server.coordinator.detached.stored_rows import RESULT_BYTES_MAX, StoredRows
 from themis_server.coordinator.query_access import may_read_text, rights_revoked
@@ -64,7 +65,7 @@ class DetachedQueries:
         self._executions: dict[str, DetachedExecution] = {}
         self._expiries: dict[str, asyncio.TimerHandle] = {}
         """Of the finished queries, in the order in which they ended."""
-        self._tasks: set[asyncio.Task[None]] = set()
+        self._jobs = QueryJobs(data.gateway)
         self._is_closing = False
 
     def handlers(self) -> dict[str, Handler]:
@@ -130,10 +131,9 @@ class DetachedQueries:
                 query.stop(failures.stopped())
         if not is_created:
             return None
-        task = asyncio.create_task(execution.run(query, record), name="detached-query")
-        self._tasks.add(task)
-        task.add_done_callback(self._tasks.discard)
-        task.add_done_callback(lambda _: self._retain(query_id))
+        execution.start(self._jobs, record).add_done_callback(lambda _: self._retain(query_id))
+        if not self._gateway.catalog_sync.is_store_down:
+            await self._gateway.jobs.flush_briefly()  # so that every node knows the id that the caller gets
         return execution.status()
 
     def _retain(self, query_id: str) -> None:
@@ -153,12 +153,11 @@ class DetachedQueries:
     async def close(self) -> None:
         """Stop the queries, and let them record their outcomes."""
         self._is_closing = True
-        for execution in self._executions.values():
-            execution.stop(failures.stopped("the node was shut down"))
-        if self._tasks:
-            await asyncio.wait(self._tasks, timeout=_CLOSE_S)
-        for task in self._tasks:
-            task.cancel()
+        jobs = [one.job for one in self._executions.values() if one.job is not None]
+        for job in jobs:
+            job.cancel("the node was shut down", has_failed=True)
+        if tasks := [job.task for job in jobs if job.task is not None]:
+            await asyncio.wait(tasks, timeout=_CLOSE_S)
 
     # For clients
 

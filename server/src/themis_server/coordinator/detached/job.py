@@ -1,0 +1,59 @@
+"""Detached queries as jobs. A job's record has neither the text nor the messages of its query, which may quote data."""
+
+from __future__ import annotations
+
+from themis_server.coordinator.detached.status import DetachedStatus, StatusRecord
+from themis_server.gateway.facade import Gateway
+from themis_server.jobs.execution import Execution
+from themis_server.jobs.in_process import InProcessJobs
+from themis_server.jobs.record import Job, JobAction, job_conflict
+from themis_server.jobs.resumer import JobCanceledError, JobDoneError, JobFailedError
+
+
+class QueryJobs(InProcessJobs):
+    """The kind `query`."""
+
+    def __init__(self, gateway: Gateway) -> None:
+        super().__init__(gateway.jobs, "query")
+        self._records = gateway.records
+
+    def can_pause(self, job: Job) -> bool:
+        """It never can."""
+        return False
+
+    async def steer(self, job: Job, action: JobAction) -> None:
+        """Refuse a pause."""
+        if action == "pause":
+            raise job_conflict("a query cannot be paused, since it holds a worker and perhaps locks; cancel it instead")
+
+    async def clean_up_lost(self, execution: Execution) -> None:
+        """End the job as the query's own record says, which may be the newer one."""
+        if (status := await StatusRecord(self._records, execution.job.id).read()) is not None:
+            execution.report(max(status.writes_executed, execution.job.done))
+            raise outcome_of(status, execution.job)
+
+
+def job_of(status: DetachedStatus) -> Job:
+    """Return the job of a new query, under the query's id."""
+    info = status.info
+    return Job(
+        info.query_id,
+        "query",
+        namespace=info.namespace,
+        namespace_created_ms=info.namespace_created_ms or 0,
+        user=info.principal.user,
+        user_id=info.principal.user_id,
+        unit="writes",
+    )
+
+
+def outcome_of(status: DetachedStatus, job: Job) -> Exception:
+    """Return what ends the job of a query that no longer runs."""
+    if status.state == "succeeded":
+        return JobDoneError()
+    written = f"after at least {job.done:,} writes, which are not rolled back"
+    if status.error is None or (status.state == "stopped" and job.has_failed):
+        return JobFailedError(f"its node {job.node} stopped {written}; check the data before running it again")
+    if status.state == "stopped":
+        return JobCanceledError(f"it was stopped {written}")
+    return JobFailedError(f"{status.error[0].value} {written}; the status of the query has the details")
