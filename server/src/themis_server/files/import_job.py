@@ -1,10 +1,15 @@
-"""One import: its file is uploaded once and can then be previewed or loaded repeatedly, each time by a child."""
+"""One import: its file is uploaded once and can then be previewed or loaded repeatedly, each time by a child.
+
+Each load is a job. Its record does not have the messages of the child, which may quote the file.
+"""
 
 from __future__ import annotations
 
 import asyncio
+import secrets
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from functools import partial
 from typing import NamedTuple
 
 import msgspec
@@ -17,6 +22,10 @@ from themis_server.files.children import ChildLauncher
 from themis_server.files.messages import ImportStatus, Read
 from themis_server.files.spool import Spool, remove
 from themis_server.files.upload import Upload
+from themis_server.jobs.execution import Execution
+from themis_server.jobs.in_process import InProcessJobs
+from themis_server.jobs.record import Job, job_id
+from themis_server.jobs.resumer import JobCanceledError, JobDoneError, JobFailedError
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
@@ -33,6 +42,7 @@ class ImportResources(NamedTuple):
     slots: FairSemaphore
     part_bytes: int
     runtime_s: float
+    loads: InProcessJobs
 
 
 class ImportJob:
@@ -62,6 +72,8 @@ class ImportJob:
         self.status = ImportStatus("receiving" if request.size else "received")
         self._task: Read | None = None
         self._work: asyncio.Task[None] | None = None
+        self._load: Execution | None = None
+        """The job whose task is `_work`; None for a preview."""
         self._lock = asyncio.Lock()
         self._is_deleted = False
         self.touch()
@@ -123,14 +135,31 @@ class ImportJob:
             if collection is not None:
                 self.namespace = namespace
             self._task, self.status = task, ImportStatus("reading" if collection is None else "loading")
-            self._work = asyncio.create_task(self._run(task, principal), name="import")
+            if collection is None:
+                self._load, self._work = None, asyncio.create_task(self._run(task, principal), name="import-preview")
+                return
+            job = Job(
+                job_id("import", secrets.token_bytes()),
+                "import",
+                f"the file {self._file_name}",
+                namespace.name,
+                collection,
+                user=principal.user,
+                user_id=principal.user_id,
+                unit="rows",
+            )
+            steps = partial(self._run_load, task, principal)
+            self._load, self._work = self._resources.loads.start(job, steps, self._clean_up_load)
 
     def follow_namespace(self, current: NamespaceId) -> None:
         """Note which namespace has the name that it loads into; a load fails if its own was dropped."""
+        load = self._load
         if self.namespace == (current.name, 0):  # the load has created it
             self.namespace = current
-        elif self.namespace != current and self._work is not None and self.status.state == "loading":
-            self._work.cancel()
+            if load is not None:
+                load.job = msgspec.structs.replace(load.job, namespace_created_ms=current.created_ms)
+        elif self.namespace != current and load is not None and self.status.state == "loading":
+            load.cancel("its namespace was dropped", has_failed=True)
             self._update_status(ImportStatus("failed", error=f"The namespace {current.name} was dropped."))
 
     async def cancel(self) -> None:
@@ -154,13 +183,30 @@ class ImportJob:
 
     async def _cancel(self) -> None:
         await self._end_work()
+        self._mark_canceled()
+
+    def _mark_canceled(self) -> None:
         if self.status.is_busy:
             self.status = ImportStatus("cancelled", progress=self.status.progress)
 
     async def _end_work(self) -> None:
         if self._work is not None:
-            self._work.cancel()
+            (self._load or self._work).cancel()
             await asyncio.wait([self._work])
+
+    async def _run_load(self, task: Read, principal: Principal, _: Execution) -> None:
+        await self._run(task, principal)
+        if self.status.state != "done":
+            raise JobFailedError
+
+    async def _clean_up_load(self, load: Execution) -> None:
+        self._mark_canceled()
+        if self.status.state == "done":
+            raise JobDoneError
+        written = f"it had written at least {self.status.progress.written if self.status.progress else 0:,} rows"
+        if self.status.state == "cancelled":
+            raise JobCanceledError(f"{written}, which stay")
+        raise JobFailedError(f"{load.job.error or 'the status of the import says why it failed'}; {written}")
 
     async def _run(self, task: Read, principal: Principal) -> None:
         resources = self._resources
@@ -175,6 +221,10 @@ class ImportJob:
                     if not line.endswith(b"\n"):
                         raise ChildProcessError(f"its process exited with status {await child.status()}")
                     self._update_status(msgspec.json.decode(line, type=ImportStatus))
+                    if self._load is not None and self.status.is_busy:
+                        # Not paced: its writes are requests of a client, so it would give way to itself.
+                        await self._load.sleep(0)
+                        child.writer.write(b"\n")
         except TimeoutError:
             self._update_status(
                 ImportStatus("failed", error=f"Timed out after {resources.runtime_s:g} s (files.runtime_max_s).")
@@ -186,6 +236,11 @@ class ImportJob:
     def _update_status(self, status: ImportStatus) -> None:
         self.status = msgspec.structs.replace(status, progress=status.progress or self.status.progress)
         self.touch()
+        if self._load is not None and (progress := status.progress) is not None:
+            rows = progress.written + progress.unchanged + progress.skipped + progress.rejected
+            self._load.report(rows, round(rows / progress.share) if progress.share else 0)
+            if progress.rejected:
+                self._load.job = msgspec.structs.replace(self._load.job, notes=f"rows rejected: {progress.rejected:,}")
 
 
 def not_found() -> ThemisServerError:

@@ -19,7 +19,10 @@ class WriteCsv(msgspec.Struct, frozen=True, tag=True):
 
 
 class Read(msgspec.Struct, frozen=True, tag=True):
-    """Task: load a file into a collection or, without one, preview it. The child sends `ImportStatus` messages."""
+    """Task: load a file into a collection or, without one, preview it. The child sends `ImportStatus` messages.
+
+    After each in the state `loading` it waits for an empty line, which the node withholds while the job is paused.
+    """
 
     file: str
     name: str

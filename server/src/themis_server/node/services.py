@@ -94,6 +94,7 @@ from themis_server.gateway.series.writer import PointWriter
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.indexes.fulltext import analyzers
+from themis_server.jobs.in_process import InProcessJobs
 from themis_server.jobs.registry import JobRegistry
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery
 from themis_server.maintenance.expiry import ExpiryWriter
@@ -293,7 +294,7 @@ def build_services(components: Components) -> Services:
     def admit(sock: socket.socket, principal: Principal) -> None:
         edge.admit(sock, principal)  # `edge` is created last, from all handlers
 
-    exports, imports = _build_file_services(components, queries, admit)
+    exports, imports = _build_file_services(components, queries, gateway.jobs, admit)
     feeds = ChangeHandlers(gateway.feeds, gateway.access)
     resharding = build_resharding(components, gateway, workers)
     conversions = build_conversions(components, gateway, changes, queries, search_status.of)
@@ -449,7 +450,7 @@ def build_services(components: Components) -> Services:
 
 
 def _build_file_services(
-    components: Components, queries: QueryManager, admit: Callable[[socket.socket, Principal], None]
+    components: Components, queries: QueryManager, jobs: JobRegistry, admit: Callable[[socket.socket, Principal], None]
 ) -> tuple[Exports, Imports]:
     """Build the export and import services."""
     config, files = components.config, components.config.files
@@ -458,7 +459,12 @@ def _build_file_services(
     children = ChildLauncher(spool, files.memory_bytes_max, admit)
     part_bytes = min(_PART_BYTES_MAX, config.limits.body_bytes_max // 2)  # in base64 a part is a third longer
     resources = ImportResources(
-        spool, children, FairSemaphore(files.imports_running_max), part_bytes, files.runtime_max_s
+        spool,
+        children,
+        FairSemaphore(files.imports_running_max),
+        part_bytes,
+        files.runtime_max_s,
+        InProcessJobs(jobs, "import"),
     )
     imports = Imports(config.node.id, components.topology, components.node_calls, resources, files, queries.access)
     return Exports(queries, children, spool, files), imports

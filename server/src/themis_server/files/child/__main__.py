@@ -36,6 +36,8 @@ def main() -> None:
         def report(status: ImportStatus) -> None:
             out.write(msgspec.json.encode(status) + b"\n")
             out.flush()
+            if status.state == "loading":
+                sys.stdin.buffer.readline()
 
         if isinstance(task, WriteCsv):
             rows = map(exact_json.decode, sys.stdin.buffer)
