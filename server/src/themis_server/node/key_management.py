@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING
 from themis_server.admin.audit.recorder import Recorder
 from themis_server.admin.encryption.cluster import ClusterEncryption, LocalEncryption
 from themis_server.admin.encryption.rewriting import FileOwners
-from themis_server.admin.encryption.rotation import KeyRotator, PlaintextNode
+from themis_server.admin.encryption.rotation import DataKeyRotations, KeyRotator, PlaintextNode
 from themis_server.api.handlers.encryption import EncryptionHandlers
+from themis_server.jobs.registry import JobRegistry
 from themis_server.peer import Handler
 from themis_server.worker.pool import WorkerPool
 
@@ -27,9 +28,11 @@ class KeyManagement:
     jobs: Mapping[str, Callable[[], Awaitable[None]]]
 
 
-def build_key_management(components: Components, workers: WorkerPool, audit: Recorder) -> KeyManagement:
+def build_key_management(
+    components: Components, workers: WorkerPool, audit: Recorder, registry: JobRegistry
+) -> KeyManagement:
     """Build them, also for a plaintext node."""
-    config, jobs = components.config, {}
+    config, jobs, rotator = components.config, {}, None
     local: LocalEncryption = PlaintextNode(config)
     if components.keyring is not None:
         owners = FileOwners(
@@ -38,6 +41,7 @@ def build_key_management(components: Components, workers: WorkerPool, audit: Rec
             replace_workers=workers.replace_workers,
         )
         local = rotator = KeyRotator(config, components.keyring, owners, components.clock, components.instruments)
-        jobs["key-rotation"] = rotator.run
+        jobs["key-upkeep"] = rotator.maintain
+    registry.register(DataKeyRotations(rotator))
     cluster = ClusterEncryption(config.node.id, local, components.topology, components.node_calls)
     return KeyManagement(EncryptionHandlers(cluster, strict_json=config.limits.strict_json), cluster.handlers(), jobs)

@@ -300,7 +300,7 @@ def build_services(components: Components) -> Services:
     conversions = build_conversions(components, gateway, changes, queries, search_status.of)
     access = build_access(config, gateway, components.node_calls, clock)
     governance = build_governance(components, gateway, changes)
-    key_management = build_key_management(components, workers, governance.recorder)
+    key_management = build_key_management(components, workers, governance.recorder, gateway.jobs)
     families = (
         key_management.handlers,
         *governance.handlers,

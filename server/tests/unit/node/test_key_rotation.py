@@ -24,9 +24,12 @@ from themis_server.admin.audit.chain import Chain
 from themis_server.admin.audit.files import AuditFiles
 from themis_server.admin.audit.records import Record, time_of
 from themis_server.admin.encryption.rewriting import FileOwners
-from themis_server.admin.encryption.rotation import KeyRotator
+from themis_server.admin.encryption.rotation import DataKeyRotations, KeyRotator
+from themis_server.admission.controller import AdmissionController
 from themis_server.clock import SystemClock
 from themis_server.config import Config, Encryption, Node, Storage
+from themis_server.jobs.execution import Execution
+from themis_server.jobs.record import Job
 from themis_server.node import rollback_checkpoint
 from themis_server.node.history_file import HistoryFile
 from themis_server.node.stores import Stores
@@ -57,9 +60,14 @@ class Serving:
         assert self.stores.keyring is not None
         return list(self.stores.keyring.created_ms)
 
+    async def advance(self) -> None:
+        kind, clock = DataKeyRotations(self.rotator), SystemClock()
+        pacer = AdmissionController(clock).pacer(kind.paced_as, tuple)
+        await self.rotator.advance(Execution(Job("rotation", kind.kind), kind, pacer, clock))
+
     async def finish(self) -> None:
         for _ in range(ROUNDS_MAX):
-            await self.rotator.advance()
+            await self.advance()
 
     async def progress(self) -> str:
         keys = (await self.rotator.status()).keys
@@ -244,7 +252,7 @@ async def test_the_recovery_key_replaces_a_lost_master_key(path: Path, key: Encr
     recovery = Encryption(key_file=str(tmp_path / "recovery.key"))
     public_key = public_key_of(create_key_file(Path(recovery.key_file))).hex()
     with serving(path, Encryption(key_file=key.key_file, recovery_public_key=public_key)) as node:
-        await node.rotator.advance()
+        await node.advance()
     spare = Encryption(key_file=shutil.copy(recovery.key_file, str(tmp_path / "spare.key")))
     new = append_key(recovery, tmp_path / "new.key")
 
@@ -308,7 +316,7 @@ async def test_a_rotation_reports_a_disk_error_at_any_step_and_continues(path: P
         for failing in range(100):  # each attempt gets one step further  # noqa: B007
             steps = itertools.count()
             with before_each_step(fail, "fsync", "replace"):
-                await node.rotator.advance()
+                await node.advance()
             if node.keys == [2]:
                 break
             failures.add(await node.progress())

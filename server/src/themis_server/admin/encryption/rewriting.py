@@ -9,7 +9,6 @@ anything else            left alone: snapshots/ empties itself, and the rest is 
 
 from __future__ import annotations
 
-import asyncio
 import errno
 import re
 import shutil
@@ -19,7 +18,7 @@ from dataclasses import dataclass
 from fnmatch import fnmatch
 from functools import partial
 from pathlib import Path
-from typing import Final, Protocol
+from typing import Final, Protocol, TypeAlias
 
 from themis_server.admin.audit.chain import Chain
 from themis_server.admin.encryption.checkpoints import CHECKPOINTS
@@ -30,6 +29,9 @@ from themis_server.threads import finish_in_thread
 _WRITTEN_ONCE: Final = ("columns", "vectors", "words", "history", "tls", "first-login", CHECKPOINTS)
 _STAGED: Final = "snapshots"
 _OPEN_IN_ROCKSDB: Final = re.compile(r"[0-9]+\.log|MANIFEST-[0-9]+|CURRENT|LOG")
+
+Pause: TypeAlias = Callable[[int, float], Awaitable[None]]
+"""Called after each step, with the bytes that it wrote and the seconds that the rate limit demands."""
 
 
 class Database(Protocol):
@@ -66,16 +68,16 @@ class FileRewriter:
         self._compacted: set[Path] = set()
         """Tables that are obsolete, and stay only as long as a view pins them."""
 
-    async def rewrite(self, paths: Sequence[Path]) -> None:
+    async def rewrite(self, paths: Sequence[Path], pause: Pause) -> None:
         """Rewrite those of some files that can be now."""
         for name, database in self._owners.databases.items():
             if any([path.parent == self._root / name and _OPEN_IN_ROCKSDB.fullmatch(path.name) for path in paths]):
                 await finish_in_thread(database.start_new_logs)
         for path in paths:
             with suppress(FileNotFoundError):  # its owner has deleted it
-                await self._rewrite(path)
+                await self._rewrite(path, pause)
 
-    async def _rewrite(self, path: Path) -> None:
+    async def _rewrite(self, path: Path, pause: Pause) -> None:
         top = self._top(path)
         if self.is_disposable(path) or path in self._compacted:
             return
@@ -84,13 +86,13 @@ class FileRewriter:
                 await finish_in_thread(partial(self._check_space, path))
                 if written := await finish_in_thread(partial(database.rewrite_table, path.name)):
                     self._compacted.add(path)
-                    await self._throttle(written)
+                    await self._throttle(written, pause)
             elif not _OPEN_IN_ROCKSDB.fullmatch(path.name):
-                await self._copy(path)
+                await self._copy(path, pause)
         elif top == "audit":
-            await self._throttle(await finish_in_thread(partial(self._rewrite_audit_file, path)))
+            await self._throttle(await finish_in_thread(partial(self._rewrite_audit_file, path)), pause)
         elif any([fnmatch(top, pattern) for pattern in _WRITTEN_ONCE]):
-            await self._copy(path)
+            await self._copy(path, pause)
 
     def _rewrite_audit_file(self, path: Path) -> int:
         size, number = self._check_space(path), path.stem.rpartition("-")[2]
@@ -100,11 +102,11 @@ class FileRewriter:
                 return size
         return 0
 
-    async def _copy(self, path: Path) -> None:
+    async def _copy(self, path: Path, pause: Pause) -> None:
         await finish_in_thread(partial(self._check_space, path))
         with closing(reencrypt(path, self._keys)) as pieces:
             while size := await finish_in_thread(lambda: next(pieces, 0)):
-                await self._throttle(size)
+                await self._throttle(size, pause)
 
     def _check_space(self, path: Path) -> int:
         """Return the size of a file, if a second one fits without stopping the node's writes."""
@@ -117,8 +119,8 @@ class FileRewriter:
             )
         return size
 
-    async def _throttle(self, written_bytes: int) -> None:
-        await asyncio.sleep(written_bytes / self._bytes_per_s)
+    async def _throttle(self, written_bytes: int, pause: Pause) -> None:
+        await pause(written_bytes, written_bytes / self._bytes_per_s)
 
     def is_disposable(self, path: Path) -> bool:
         """Whether a file is a worker's info log, or was never finished."""

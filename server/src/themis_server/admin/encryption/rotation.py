@@ -1,12 +1,14 @@
 """Rotates the keys of this node.
 
 A master key rotation replaces the keyring once, atomically. A data key rotation adds a key, rewrites the files, and
-retires the old key. It records no progress: the keyring says that it is under way, and the headers say what is left.
+retires the old key. That is a job which needs no record: the keyring says that it is under way, and the headers say
+what is left.
 """
 
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -19,6 +21,11 @@ from themis_server.admin.encryption.rewriting import FileOwners, FileRewriter
 from themis_server.admin.encryption.status import node_status
 from themis_server.clock import Clock
 from themis_server.config import Config
+from themis_server.errors import not_ready
+from themis_server.jobs.execution import Execution
+from themis_server.jobs.ownership import Affinity
+from themis_server.jobs.record import Job, job_id
+from themis_server.jobs.resumer import Resumer
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.security.encrypted_files import HeaderError
@@ -51,6 +58,35 @@ class PlaintextNode:
         return models.NodeKeyRotation(node_id=self._node.id, outcome="failed", detail=detail)
 
 
+class DataKeyRotations(Resumer):
+    """The kind `key_rotation`. A plaintext node has no `rotator`, but shows and steers the jobs of the others."""
+
+    kind = paced_as = "key_rotation"
+    affinity = Affinity.NODE
+    retry_s = (_PAUSE_MIN_S, _PAUSE_MAX_S)
+
+    def __init__(self, rotator: KeyRotator | None) -> None:
+        self._rotator = rotator
+
+    def discover(self) -> list[Job]:
+        """Return the rotation that the keyring shows."""
+        return [] if self._rotator is None else list(self._rotator.unfinished())
+
+    def can_cancel(self, job: Job) -> bool:
+        """New files have the new key already."""
+        return False
+
+    async def resume(self, execution: Execution) -> None:
+        """Rewrite files, and wait for those that are in use, until the old key is retired."""
+        pause_s = _PAUSE_MIN_S
+        while self._rotator is not None and execution.job.id in [job.id for job in self.discover()]:
+            if failure := await self._rotator.advance(execution):
+                raise not_ready(failure)
+            if self.discover():
+                await execution.sleep(pause_s)
+                pause_s = min(2 * pause_s, _PAUSE_MAX_S)
+
+
 class KeyRotator:
     """The `LocalEncryption` of an encrypted node. Event loop only."""
 
@@ -65,6 +101,7 @@ class KeyRotator:
             self._root, keyring.keys, owners, self._settings.rotation_bytes_per_s, config.storage.disk_reserve_bytes
         )
         self._changing = asyncio.Lock()
+        self._advancing = asyncio.Lock()
         self._has_changed = asyncio.Event()
         self._activity = _REWRITING
         self._failure: str | None = None
@@ -77,7 +114,7 @@ class KeyRotator:
         return node_status(self._node_id, await self._measure(), self._keyring, self._activity, self._failure)
 
     async def rotate(self, kind: models.EncryptionKeyKind) -> models.NodeKeyRotation:
-        """Set the last configured key as the master key, or add a data key for `run` to rewrite the files with."""
+        """Set the last configured key as the master key, or add a data key for a job to rewrite the files with."""
         try:
             async with self._changing:
                 detail = await finish_in_thread(self._set_master_key if kind == "master" else self._add_data_key)
@@ -120,45 +157,64 @@ class KeyRotator:
             f"data key {keyring.add_data_key(self._clock.unix_ms())} encrypts new files; the others are being rewritten"
         )
 
-    async def run(self) -> None:
-        """Carry out data key rotations, also an interrupted one, and keep the metrics current; until canceled."""
-        pause_s = _PAUSE_MIN_S
+    def unfinished(self) -> Iterator[Job]:
+        """Yield the job of the data key rotation, if one is under way."""
+        if self._keyring.is_rotating:
+            number = max(self._keyring.created_ms)
+            identity = job_id("key_rotation", self._node_id, number)
+            yield Job(identity, "key_rotation", f"data key {number} of {self._node_id}", unit="bytes")
+
+    async def maintain(self) -> None:
+        """Keep the metrics and the keyrings of the checkpoints current, until canceled."""
         while True:
             self._has_changed.clear()
-            await self.advance()
+            failure = await self.advance(None)
             with suppress(TimeoutError):
-                async with asyncio.timeout(pause_s if self._keyring.is_rotating or self._failure else _MEASURE_EVERY_S):
+                async with asyncio.timeout(_PAUSE_MAX_S if failure else _MEASURE_EVERY_S):
                     await self._has_changed.wait()
-            pause_s = _PAUSE_MIN_S if self._has_changed.is_set() else min(2 * pause_s, _PAUSE_MAX_S)
 
-    async def advance(self) -> None:
-        """Do what can be done now. `status` reports a failure."""
+    async def advance(self, rotation: Execution | None) -> str | None:
+        """Do the upkeep, and what a rotation can do now; return why that failed, if it did."""
+        failure = None
         try:
-            async with self._changing:  # a checkpoint must have a key before any of its files does
-                await finish_in_thread(partial(update_checkpoints, self._keyring))
-                is_rotating = self._keyring.is_rotating
-            inventory = await self._measure()
-            await self._rewriter.remove_copies(path for file in inventory.encrypted.values() for path in file.paths)
-            if is_rotating and await self._rewrite(inventory):
-                await self._retire()
+            async with self._advancing:  # else the upkeep would remove the copy that a rotation is writing
+                async with self._changing:  # a checkpoint must have a key before any of its files does
+                    await finish_in_thread(partial(update_checkpoints, self._keyring))
+                    is_rotating = self._keyring.is_rotating
+                inventory = await self._measure()
+                await self._rewriter.remove_copies(path for file in inventory.encrypted.values() for path in file.paths)
+                if rotation is not None and is_rotating and await self._rewrite(inventory, rotation):
+                    self._has_changed.set()  # the upkeep completes a retirement that fails halfway
+                    await self._retire()
         except (EncryptionKeyError, EngineError, HeaderError, OSError) as error:
-            if str(error) != self._failure:
-                _log.warning("encryption.rotation.failed", why=str(error))
-            self._failure = str(error)
-        else:
-            self._failure = None
+            if (failure := str(error)) != self._failure:
+                _log.warning("encryption.rotation.failed", why=failure)
+        if failure or rotation is not None or not self._keyring.is_rotating:
+            self._failure = failure
+        return failure
 
-    async def _rewrite(self, inventory: Inventory) -> bool:
+    async def _rewrite(self, inventory: Inventory, rotation: Execution) -> bool:
         """Rewrite the files under old keys; return whether none is left."""
+
+        async def pause(written_bytes: int, at_least_s: float) -> None:
+            if written_bytes:
+                rotation.report(rotation.job.done + written_bytes, phase=_REWRITING)
+            await rotation.pacer.pause(at_least_s)
+            await rotation.sleep(0)
+
         rewriter, self._activity = self._rewriter, _REWRITING
-        before = self._old_files(inventory)
-        await rewriter.rewrite(before)
+        before, newest = self._old_files(inventory), self._keyring.keys.newest
+        old_bytes = sum([file.size_bytes for file in inventory.encrypted.values() if file.key_number != newest])
+        rotation.report(total=rotation.job.done + old_bytes)
+        await rewriter.rewrite(before, pause)
         left = self._old_files(await self._measure())
         if waiting := [path for path in left if not rewriter.is_disposable(path)]:
             if stuck := set(waiting).intersection(before):
                 self._activity = rewriter.explain(min(stuck))
+                rotation.report(phase=self._activity)
             return False
         self._activity = "waiting for the running queries and index builds to end"
+        rotation.report(phase=self._activity)
         await rewriter.release(left)
         # A file can evade one walk by being renamed or ingested, but none moves twice.
         for _ in range(2):
