@@ -153,7 +153,8 @@ class Execution:
                 raise JobFailedError(why)
             if not self.job.has_failed:
                 self.job = replace(self.job, error=why[:TEXT_CHARS_MAX], eta_s=None)
-            delay_s = delay_min_s if self.job.done > done else min(2 * delay_s, delay_max_s)
+            has_gained = self.job.done > done and not self.resumer.starts_over
+            delay_s = delay_min_s if has_gained else min(2 * delay_s, delay_max_s)
             await asyncio.sleep(delay_s)
 
     def _describe(self, error: Exception) -> str:

@@ -38,6 +38,8 @@ class Resumer(ABC):
     paced_as: JobKind
     retry_s: tuple[float, float] = (0.05, 2.0)
     """The shortest and the longest wait after a failed attempt."""
+    starts_over: bool = False
+    """Whether a failed attempt loses its progress, which then does not shorten that wait."""
     keeps_state: bool = False
     """Whether the kind pauses and cancels by itself, in `steer`. The record then mirrors the state in `discover`."""
     restarts_after_pause: bool = False

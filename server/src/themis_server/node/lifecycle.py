@@ -464,6 +464,7 @@ class Node:
         self._end_work, self._wait_for_scopes = services.stop_work, services.wait_for_scopes
         self._detached_queries = services.detached_queries
         self._registry = services.registry
+        self._repair.jobs.attach(services.registry)
         self._cleanups.append(self._registry.stop)
         self._admin = AdminReset(self.config.node.data_path, self._stores.keys, services.access.users, self._catalog)
         if self._port is not None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
+from functools import partial
 from typing import Final
 
 from themis_server.clock import Clock
@@ -16,10 +17,10 @@ from themis_server.node.stores import Stores
 from themis_server.observability.instruments import Instruments
 from themis_server.repair.donor import Donor
 from themis_server.repair.download import Downloader
+from themis_server.repair.job import MeteredThrottle, RepairJobs
 from themis_server.repair.scrub import Scrubber, state_ranges
 from themis_server.repair.service import RepairContext, RepairService
 from themis_server.replication.log import Log
-from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.statemachine import meta
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.storage.space import DiskSpace
@@ -61,14 +62,15 @@ class RepairComponents:
             clock=clock,
             instruments=instruments,
         )
-        throttle = Throttle(config.raft.snapshot_bytes_per_s, clock)
+        throttle = MeteredThrottle(config.raft.snapshot_bytes_per_s, clock)
         self.service = RepairService(context, Downloader(config.node.id, context.topology, calls, throttle), throttle)
+        self.jobs = RepairJobs(config.node.id, self.service.repair, throttle, routing.pacer("repair"), clock)
         donor = Donor(
             state, thread, lambda group: group in self.service.damaged_groups, config.raft.snapshot_chunk_bytes
         )
         self.handlers = donor.handlers
         self.tasks: dict[str, Callable[[], Awaitable[None]]] = {
-            "repair": self.service.run,
+            "repair": partial(self.service.watch, self.jobs.run),
             "spare-copy": self._keep_spare_copy,
         }
         if config.storage.scrub_interval_s:

@@ -10,4 +10,5 @@ its vote or an entry that it acknowledged. The package does not interpret keys a
     switchover  finds the moment to swap a database
     log_rewrite the simpler repair of the log database
     service     the procedure: survey, quarantine, copy, download, swap
+    job         runs it as a job
 """

@@ -13,7 +13,7 @@ replicas resume as they are: checksums keep them from serving wrong data, and th
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
@@ -22,6 +22,7 @@ from typing import Final, TypeVar
 
 from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
+from themis_server.errors import not_ready
 from themis_server.metadata.topology import Node, Topology, group_name
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
@@ -45,8 +46,7 @@ from themis_server.threads import finish_in_thread
 
 T = TypeVar("T")
 
-_RETRY_FIRST_S: Final = 0.5
-_RETRY_MAX_S: Final = 10.0
+_CHECK_EVERY_S: Final = 10.0
 _log = get_logger(__name__)
 
 
@@ -91,6 +91,8 @@ class RepairService:
         self.obstacle = ""
         """Why the repair cannot go on; empty if it can."""
         self._alarm = asyncio.Event()
+        self._has_tidied = asyncio.Event()
+        self._turns = cycle((context.log, context.state))  # neither repair may keep the other waiting
         self.repaired_ms = 0
         """When the last repair ended, in Unix milliseconds; 0 if there was none since startup."""
 
@@ -110,8 +112,8 @@ class RepairService:
     def _cause(self) -> str | None:
         return self._state.damage.cause or self._context.log.damage.cause
 
-    async def run(self) -> None:
-        """Repair whenever damage is found; until canceled."""
+    async def watch(self, run_job: Callable[[], Awaitable[None]]) -> None:
+        """Run the job that calls `repair` whenever damage is found; until canceled."""
         databases, is_damaged = (self._state, self._context.log), self._context.instruments.storage_damaged
         try:
             for database in databases:
@@ -119,16 +121,17 @@ class RepairService:
                 await finish_in_thread(partial(file_swap.delete_leftovers, database.path))
                 if file_swap.is_marked_damaged(database.path):
                     database.damage.report("found before the last restart")
+            self._has_tidied.set()
             while True:
                 if self._driver.quarantined:
                     self._state.damage.report("a replica cannot be loaded")
                 if self._cause() is not None:
                     _log.error("storage.damaged", why=self._cause())
                     is_damaged.set(1)
-                    await self._repair()
+                    await run_job()
                     is_damaged.set(0)
                 with suppress(TimeoutError):  # an installation can fail without setting off an alarm
-                    async with asyncio.timeout(_RETRY_MAX_S):
+                    async with asyncio.timeout(_CHECK_EVERY_S):
                         await self._alarm.wait()
                 self._alarm.clear()
         finally:
@@ -140,12 +143,13 @@ class RepairService:
         self._context.instruments.storage_repairs.inc()
         _log.warning("storage.repaired", rebuilt=[group_name(group) for group in sorted(rebuilt)])
 
-    async def _repair(self) -> None:
-        context, pause_s = self._context, _RETRY_FIRST_S
-        turns = cycle((context.log, self._state))  # neither repair may keep the other waiting
+    async def repair(self) -> None:
+        """Repair both databases; raises not_ready if that must be tried again."""
+        context = self._context
+        await self._has_tidied.wait()  # the registry may resume a job first
         while self._cause() is not None:
             try:
-                if next(database for database in turns if database.damage.cause is not None) is context.log:
+                if next(database for database in self._turns if database.damage.cause is not None) is context.log:
                     await rewrite_log(context.log, context.thread, self._throttle, context.fatal)
                     self._record_repair(())
                 else:
@@ -159,8 +163,7 @@ class RepairService:
                 _log.warning("repair.blocked", why=obstacle)
             self.obstacle = obstacle
             await self._on_driver(self._resume_suspended)
-            await asyncio.sleep(pause_s)
-            pause_s = min(2 * pause_s, _RETRY_MAX_S)
+            raise not_ready(obstacle or "more damage was found, so the repair starts over")
 
     async def _attempt(self) -> None:
         file_swap.mark_damaged(self._state.path)
