@@ -8,6 +8,7 @@ and a node does so only at the destination in its own configuration.
     encryption                      encrypts and authenticates the files, wherever they are written
     capture, increments             in a node: reads a backup from a snapshot
     stream                          carries it to `themis-admin`
+    backup_job                      in a node: runs that as a job
     storage, folder, s3             where the files are
     repository, writer              the backups at one destination
     lineage_store, history          which backup descends from which

@@ -1,7 +1,6 @@
-"""Scheduled backups. Every node with a destination runs this; a lease lets one of them take each backup.
+"""Scheduled backups. Every node with a destination runs this; a lock lets one of them start the job of each backup.
 
-/backups/lock       the node that is taking a backup, under its lease
-/backups/progress   BackupProgress of that backup, under the same lease
+/backups/lock       the node that is taking a backup, under a lease; nodes of release 0.5 take it too
 /backups/state      ScheduleState
 /backups/parent     what the next increment builds on, if the credentials cannot read the destination
 /backups/requested  exists while an operator waits for a backup to begin
@@ -11,12 +10,14 @@ from __future__ import annotations
 
 import asyncio
 from contextlib import aclosing, suppress
+from functools import partial
 from typing import Final
 
 import msgspec
 from msgspec.structs import replace
 
 from themis_server.backup import drops
+from themis_server.backup.backup_job import SCHEDULED, BackupJobs, backup_job, reported
 from themis_server.backup.capture import capture
 from themis_server.backup.definitions import describe
 from themis_server.backup.encryption import MASTER_KEY_WARNING, configured_keys, master_key_id
@@ -33,13 +34,15 @@ from themis_server.clock import Clock
 from themis_server.config import Backup
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.facade import Gateway
+from themis_server.jobs.execution import Execution
+from themis_server.jobs.registry import JobRegistry
+from themis_server.jobs.resumer import JobDoneError, JobFailedError
 from themis_server.metadata.store import Delete, MetadataStore, Put
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.security.keyring import Keyring
 
 _LOCK: Final = "/backups/lock"
-_PROGRESS: Final = "/backups/progress"
 _STATE: Final = "/backups/state"
 _REQUESTED: Final = "/backups/requested"
 _PARENT: Final = "/backups/parent"
@@ -49,6 +52,7 @@ _POLL_S: Final = 5.0
 _BUSY_S: Final = 1.0
 _RETRY_MS: Final = 60_000
 _RECENT: Final = 10
+_STOPPED: Final = "the node was shut down"
 
 _log = get_logger(__name__)
 
@@ -72,10 +76,12 @@ class ScheduleState(msgspec.Struct, frozen=True):
     """Why the last attempt that ended has failed, if it did."""
     recent: tuple[TakenBackup, ...] = ()
     """Newest first."""
+    canceled_ms: int = 0
+    """When the last attempt that an operator canceled began. It is not retried before the next backup is due."""
 
 
 class BackupProgress(msgspec.Struct):
-    """How far the running backup is. Stored."""
+    """How far the running backup is."""
 
     node_id: str
     entities: int = 0
@@ -112,12 +118,15 @@ async def is_backup_requested(store: MetadataStore) -> bool:
     return await store.get(_REQUESTED) is not None
 
 
-async def backup_progress(store: MetadataStore) -> BackupProgress | None:
+async def backup_progress(store: MetadataStore, registry: JobRegistry) -> BackupProgress | None:
     """Return the progress of the running backup, if there is one."""
-    if (progress := await store.get(_PROGRESS)) is not None:
-        return msgspec.json.decode(progress.data, type=BackupProgress)
-    lock = await store.get(_LOCK)
-    return None if lock is None else BackupProgress(lock.data.decode())
+    if (lock := await store.get(_LOCK)) is None:
+        return None
+    node_id = lock.data.decode()
+    for job in registry.all_cached():
+        if job.is_active and (job.description, job.node) == (SCHEDULED, node_id):
+            return BackupProgress(node_id, job.done, int(job.payload.get("size_bytes", 0)), job.total or None)
+    return BackupProgress(node_id)
 
 
 class BackupSchedule:
@@ -141,7 +150,10 @@ class BackupSchedule:
         self._keyring = keyring
         self._retention = Retention(config.retention_s, config.interval_s)
         self._has_written = False
-        self._progress = BackupProgress(node_id)
+        self.jobs = BackupJobs(gateway.jobs)
+        self._size_bytes = 0
+        self._outcome: ScheduleState | None = None
+        """The state after the current attempt, from the moment when its backup is whole."""
         self._storage: Storage | None = None
         self._woken = asyncio.Event()
         self._last_success = metrics.backup_last_success
@@ -170,7 +182,7 @@ class BackupSchedule:
         state, previous = await schedule_state(self._store)
         self._last_success.set(state.succeeded_ms / 1000)
         now_ms, pause_ms = self._clock.unix_ms(), self._config.interval_s * 1000
-        if state.succeeded_ms != state.attempted_ms:
+        if state.attempted_ms not in (state.succeeded_ms, state.canceled_ms):
             pause_ms = min(pause_ms, _RETRY_MS)
         # An attempt far in the future was made by a wrong clock, and must not stop the schedule.
         if abs(now_ms - state.attempted_ms) < pause_ms and not await is_backup_requested(self._store):
@@ -182,6 +194,7 @@ class BackupSchedule:
             state = replace(state, attempted_ms=now_ms)
             ops: list[Put | Delete] = [Put(_LOCK, self._node_id.encode(), lease), _put(state), Delete(_REQUESTED)]
             if (revision := await self._store.transaction({_LOCK: 0, _STATE: previous}, ops)) is not None:
+                self._size_bytes, self._outcome = 0, None
                 state = await self._while_leased(lease, state)
                 await self._store.transaction({_STATE: revision}, [_put(state)])
                 self._last_success.set(state.succeeded_ms / 1000)
@@ -192,28 +205,34 @@ class BackupSchedule:
 
     async def _while_leased(self, lease: int, state: ScheduleState) -> ScheduleState:
         """Make an attempt, and return the state after it."""
-        self._progress = BackupProgress(self._node_id)
-        work = asyncio.create_task(self._attempt(state), name="backup")
+        execution, work = self.jobs.start(backup_job(SCHEDULED), partial(self._run_job, state), self._clean_up)
         try:
             while not (await asyncio.wait([work], timeout=_RENEW_S))[0]:
+                execution.job = replace(execution.job, payload={"size_bytes": self._size_bytes})
                 if not await self._store.keep_lease(lease, _LEASE_S):
                     raise BackupError("this node lost its lease, so another takes over")
-                await self._publish_progress(lease)
-            return work.result()
         except (BackupError, ThemisServerError) as error:
-            return self._failed(state, str(error))
+            execution.cancel(str(error), has_failed=True)
         finally:
-            work.cancel()
+            execution.cancel(_STOPPED, has_failed=True)
             await asyncio.wait([work])
+        if execution.job.state == "canceled":
+            return replace(state, canceled_ms=state.attempted_ms, failure=f"{self._node_id}: it was canceled")
+        return self._outcome or self._failed(state, execution.job.error)
 
-    async def _publish_progress(self, lease: int) -> None:
+    async def _run_job(self, state: ScheduleState, execution: Execution) -> None:
         try:
-            async with asyncio.timeout(_BUSY_S):
-                await self._store.transaction({}, [Put(_PROGRESS, msgspec.json.encode(self._progress), lease)])
-        except (ThemisServerError, TimeoutError) as error:  # no reason to fail the backup, or to delay its lease
-            _log.info("backup.progress.delayed", why=repr(error))
+            self._outcome = await self._attempt(state, execution)
+        except (BackupError, ThemisServerError) as error:
+            raise JobFailedError(str(error)) from None
+        if self._outcome.failure:
+            raise JobFailedError(self._outcome.failure)
 
-    async def _attempt(self, state: ScheduleState) -> ScheduleState:
+    async def _clean_up(self, _: Execution) -> None:
+        if self._outcome is not None and not self._outcome.failure:
+            raise JobDoneError  # only the expiry of old backups was interrupted
+
+    async def _attempt(self, state: ScheduleState, execution: Execution) -> ScheduleState:
         began_ms = state.attempted_ms
         succeeded = replace(state, succeeded_ms=began_ms, failure="")
         keys = await asyncio.to_thread(configured_keys, self._config)  # each time, so a new key needs no restart
@@ -223,6 +242,7 @@ class BackupSchedule:
         definitions = describe(self._gateway.catalog_sync.catalog)
         if not definitions.collections and not definitions.queries and not await drops.retained(self._store):
             # A new cluster may be waiting for its restore: an empty backup must not become the newest one.
+            execution.job = replace(execution.job, notes="the cluster is empty, so no backup was taken")
             return succeeded
         if self._storage is None:
             self._storage = (await asyncio.to_thread(open_repository, self._config.destination)).storage
@@ -231,13 +251,13 @@ class BackupSchedule:
         try:
             basis = await asyncio.to_thread(self._basis, repository, own, state)
         except AccessDeniedError:
-            manifest = await self._write_without_reading(repository, began_ms)
+            manifest = await self._write_without_reading(repository, began_ms, execution)
         else:
-            manifest = await self._write(repository, basis)
+            manifest = await self._write(repository, basis, execution)
         _log.info("backup.taken", backup=manifest.id, parent=manifest.parent, key_id=keys[0].id if keys else None)
         await drops.release(self._store, manifest.drop_ids)
         taken = TakenBackup(manifest.id, began_ms, manifest.parent is None, manifest.size_bytes)
-        succeeded = replace(succeeded, recent=(taken, *state.recent)[:_RECENT])
+        self._outcome = succeeded = replace(succeeded, recent=(taken, *state.recent)[:_RECENT])
         if not self._config.retention_s:
             return succeeded
         try:
@@ -279,7 +299,7 @@ class BackupSchedule:
         # Rounded to the nearest backup, since an id is a little later than the start of its attempt.
         return (now_ms - full_ms) / 1000 + self._config.interval_s / 2 >= self._config.full_interval_s
 
-    async def _write_without_reading(self, repository: Repository, now_ms: int) -> Manifest:
+    async def _write_without_reading(self, repository: Repository, now_ms: int, execution: Execution) -> Manifest:
         """Take a backup with write-only credentials: the cluster remembers the parent, and cannot check its files."""
         place = self._config.destination, [key.id for key in repository.keys]
         basis, full_ms = None, now_ms
@@ -289,26 +309,24 @@ class BackupSchedule:
             is_usable = self._has_written and (parent.destination, parent.key_ids) == place
             if is_usable and not self._is_full_due(parent.full_ms, now_ms):
                 basis, full_ms = parent.basis, parent.full_ms
-        manifest = await self._write(repository, basis)
+        manifest = await self._write(repository, basis, execution)
         parent = _Parent(*place, now_ms if manifest.parent is None else full_ms, manifest.basis)
         await self._store.put(_PARENT, msgspec.json.encode(parent))
         self._has_written = True
         return manifest
 
-    async def _write(self, repository: Repository, basis: Basis | None) -> Manifest:
+    async def _write(self, repository: Repository, basis: Basis | None, execution: Execution) -> Manifest:
         writer = BackupWriter(repository)
+        captured = capture(self._gateway, self._store, self._clock, basis)
         try:
-            async with aclosing(capture(self._gateway, self._store, self._clock, basis)) as frames:
+            async with aclosing(reported(captured, execution, has_basis=basis is not None)) as frames:
                 async for frame in frames:
                     if isinstance(frame, Begin) and frame.why_full:
                         _log.warning("backup.chain.abandoned", why=frame.why_full)
                     if not isinstance(frame, Heartbeat):
                         await asyncio.to_thread(writer.add, frame)
-                    if isinstance(frame, Begin) and (basis is None or frame.why_full):
-                        self._progress.entities_total = frame.entities
-                    elif isinstance(frame, Content):
-                        self._progress.entities += frame.entities
-                        self._progress.size_bytes += len(frame.data)
+                    if isinstance(frame, Content):
+                        self._size_bytes += len(frame.data)
             return writer.result()
         finally:
             await asyncio.to_thread(writer.close)

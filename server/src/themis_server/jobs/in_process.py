@@ -29,7 +29,7 @@ class InProcessJobs(Resumer):
 
     def start(self, job: Job, steps: Steps, clean_up: Steps | None = None) -> tuple[Execution, asyncio.Task[None]]:
         """Run a job, and return it with its task. If it is canceled at once, only `clean_up` is called."""
-        execution = self._registry.start(job)
+        execution = self._registry.start(job, self)
         assert execution.task is not None
         self._steps[execution] = steps, clean_up
         execution.task.add_done_callback(lambda _: self._steps.pop(execution))

@@ -65,11 +65,11 @@ class JobRegistry:
         """Add a kind."""
         self.resumers[resumer.kind] = resumer
 
-    def start(self, job: Job) -> Execution:
+    def start(self, job: Job, resumer: Resumer | None = None) -> Execution:
         """Run a job on this node at once, unless it runs here already. Its record is stored in the background."""
         execution = self.executions.get(job.id)
         if execution is None or not execution.job.is_active:
-            resumer = self.resumers[job.kind]
+            resumer = resumer or self.resumers[job.kind]
             stored = self._table.active.get(job.id) if execution is None else None
             job = replace(stored or self._stamped(job), node=self.membership.me)
             execution = Execution(job, resumer, self._new_pacer(resumer.paced_as), self._clock)

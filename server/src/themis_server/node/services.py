@@ -45,6 +45,7 @@ from themis_server.api.handlers.transaction_queries import TransactionQueryHandl
 from themis_server.api.handlers.transactions import TransactionHandlers
 from themis_server.api.handlers.vector import VectorHandlers
 from themis_server.api.placement import PlacementHints
+from themis_server.backup.backup_job import BackupJobs
 from themis_server.backup.drop_retention import ScheduledDropRetention
 from themis_server.backup.restore import Restorer
 from themis_server.backup.schedule import BackupSchedule
@@ -361,6 +362,7 @@ def build_services(components: Components) -> Services:
         ),
         BackupHandlers(
             gateway,
+            BackupJobs(gateway.jobs) if schedule is None else schedule.jobs,
             Restorer(gateway, changes, components.store, clock),
             components.store,
             config,

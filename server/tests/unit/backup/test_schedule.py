@@ -82,17 +82,17 @@ async def test_a_backup_shows_its_progress_while_it_runs(tmp_path: Path, monkeyp
             await request_backup(node.store)
             assert await is_backup_requested(node.store)
             may_end.clear()
-            changes = node.store.watch("/backups/", (await node.store.list("/backups/")).revision)
             attempt = asyncio.create_task(schedule.run_once())
-            async for _ in changes:
-                if (progress := await backup_progress(node.store)) and progress.entities:
-                    break
+            while not (progress := await backup_progress(node.store, node.gateway.jobs)) or not progress.entities:
+                await asyncio.sleep(0.01)
+            await asyncio.sleep(0.02)  # the size is noted when the lease is renewed
+            progress = await backup_progress(node.store, node.gateway.jobs)
             assert not await is_backup_requested(node.store)
             may_end.set()
             await attempt
             taken = (await schedule_state(node.store))[0].recent[0]
             assert progress == BackupProgress("node-1", len(numbers), taken.size_bytes, total)
-            assert await backup_progress(node.store) is None
+            assert await backup_progress(node.store, node.gateway.jobs) is None
 
 
 async def test_a_failure_is_counted_and_retried_and_does_not_pass_for_a_backup(tmp_path: Path) -> None:

@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import aclosing, contextmanager
 from functools import partial
+from typing import Final
 
 import msgspec
 from aiohttp.http import HttpVersion11
@@ -16,6 +17,7 @@ from themis_server.api.call import BodyBudget, Call
 from themis_server.api.catalog import time_of
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
+from themis_server.backup.backup_job import STREAMED, BackupJobs, backup_job, finish_if_whole, reported
 from themis_server.backup.capture import capture
 from themis_server.backup.chunks import decode_json
 from themis_server.backup.encryption import master_key_id
@@ -31,8 +33,12 @@ from themis_server.config import Config, Limits
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
+from themis_server.jobs.execution import Execution
+from themis_server.jobs.resumer import JobFailedError
 from themis_server.metadata.store import MetadataStore
 from themis_server.security.keyring import Keyring
+
+_DISCONNECTED: Final = "its client has disconnected, so the backup is incomplete; take it again"
 
 
 class BackupHandlers:
@@ -41,6 +47,7 @@ class BackupHandlers:
     def __init__(
         self,
         gateway: Gateway,
+        jobs: BackupJobs,
         restorer: Restorer,
         store: MetadataStore,
         config: Config,
@@ -51,6 +58,7 @@ class BackupHandlers:
         self._config = config.backup
         self._refuses_plaintext = config.encryption.enabled or config.backup.has_key
         self._gateway = gateway
+        self._jobs = jobs
         self._restorer = restorer
         self._clock = clock
         self._keyring = keyring
@@ -86,7 +94,7 @@ class BackupHandlers:
     async def _described(self) -> bytes:
         # Read in the order that a backup passes through, so that it shows in at least one of the three.
         is_requested = await is_backup_requested(self._store)
-        progress = await backup_progress(self._store)
+        progress = await backup_progress(self._store, self._gateway.jobs)
         state, _ = await schedule_state(self._store)
         items = [
             models.ScheduledBackup(
@@ -126,19 +134,33 @@ class BackupHandlers:
         return response
 
     async def _stream(self, call: Call, basis: Basis | None, send: Callable[[bytes], Awaitable[None]]) -> bool:
-        key_id = master_key_id(self._keyring)
+        steps = partial(self._send_frames, call, basis, send)
+        execution, work = self._jobs.start(backup_job(STREAMED), steps, finish_if_whole)
         try:
-            try:
-                async with aclosing(capture(self._gateway, self._store, self._clock, basis)) as frames:
-                    async for frame in frames:
-                        await call.recheck()
-                        sent = replace(frame, master_key_id=key_id) if isinstance(frame, Begin) else frame
-                        await send(encode_frame(sent))
-            except (ThemisServerError, BackupError) as error:
-                await send(encode_frame(Failure(str(error))))
+            await asyncio.wait([work])
+            if execution.job.state != "done":
+                why = "the node was shut down" if work.cancelled() else execution.job.error or "its job was canceled"
+                await send(encode_frame(Failure(why)))
         except ConnectionError:
             return False
-        return True
+        finally:
+            execution.cancel(_DISCONNECTED, has_failed=True)
+        return execution.job.error != _DISCONNECTED
+
+    async def _send_frames(
+        self, call: Call, basis: Basis | None, send: Callable[[bytes], Awaitable[None]], execution: Execution
+    ) -> None:
+        key_id, captured = master_key_id(self._keyring), capture(self._gateway, self._store, self._clock, basis)
+        try:
+            async with aclosing(reported(captured, execution, has_basis=basis is not None)) as frames:
+                async for frame in frames:
+                    await call.recheck()
+                    sent = replace(frame, master_key_id=key_id) if isinstance(frame, Begin) else frame
+                    await send(encode_frame(sent))
+        except (ThemisServerError, BackupError) as error:
+            raise JobFailedError(str(error)) from None
+        except ConnectionError:
+            raise JobFailedError(_DISCONNECTED) from None
 
     async def restore(self, call: Call) -> Response:
         """Begin, resume or finish a restore."""
