@@ -137,7 +137,7 @@ x-themis-error-groups:
   $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
   $import: [import_not_found, node_unreachable]
   $job_read: [not_ready, data_damaged, no_leader, node_unreachable, metadata_unavailable]
-  $restore: [namespace_converting, invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, restore_conflict, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $restore: [namespace_converting, invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, restore_conflict, job_conflict, metadata_conflict, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $access_write: [metadata_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, outcome_unknown, disk_full]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
   $item_read: [namespace_converting, invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, data_damaged, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
@@ -5062,12 +5062,12 @@ paths:
         For `themis-admin backup restore`, which repeats it until the state is `done`. Creates a staging collection for each
         collection of the plan. Once all have their chunks and their indexes are ready, gives them their names, and adds the
         plan's users and grants. The bodies of a restore may have 8 MiB even if batches may not. Only a node of release 0.4
-        applies quotas to it.
+        applies quotas to it. While its job is paused, every request but a `first` gets job_conflict.
       x-themis-routing: all
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: admin, scope: cluster}
-      x-themis-errors: [$every, $restore, metadata_conflict, quota_exceeded]
+      x-themis-errors: [$every, $restore, quota_exceeded]
       parameters:
         - name: overwrite
           in: query
@@ -9853,6 +9853,7 @@ components:
       required: [restore_id, state, chunks, indexed, notes]
       properties:
         restore_id: {type: string, description: The same for the same plan.}
+        job_id: {type: string, description: Its job; missing until all nodes have release 0.6.}
         state: {type: string, enum: [loading, indexing, done], description: 'What it waits for: chunks, index builds or nothing.'}
         chunks:
           type: array

@@ -2,17 +2,26 @@
 
 from __future__ import annotations
 
-from server.tests.integration.backup_cases import begun
+from server.tests.integration.backup_cases import BYTES, CHUNK, plan
 from server.tests.integration.cases import Call, Case, Stage, call, name
 from server.tests.process import wait_for
 
 JOB_CONTROLS = ("pauseJob", "resumeJob", "cancelJob")
 
 
-def _running(stage: Stage) -> Call:
-    begun(stage)
-    jobs = stage.client.call("listJobs", expect=200).json()["items"]
-    return call(job_id=next(job["job_id"] for job in jobs if job["kind"] == "restore"))
+def _restore(stage: Stage, body: bytes) -> dict[str, str]:
+    return dict(stage.client.call("adminRestore", body, headers=BYTES, expect=200).json())
+
+
+def running_job(stage: Stage) -> Call:
+    """Return a request about a job that waits for its client."""
+    return call(job_id=_restore(stage, plan(name()))["job_id"])
+
+
+def _step_while_paused(stage: Stage, *, is_chunk: bool) -> Call:
+    status = _restore(stage, body := plan(name()))
+    stage.client.call("pauseJob", job_id=status["job_id"], expect=200)
+    return call(CHUNK, headers=BYTES, restore_id=status["restore_id"]) if is_chunk else call(body, headers=BYTES)
 
 
 def _done(stage: Stage) -> Call:
@@ -22,8 +31,10 @@ def _done(stage: Stage) -> Call:
 
 
 JOB_CASES = [
+    Case("adminRestore", "job_conflict", lambda stage: _step_while_paused(stage, is_chunk=False)),
+    Case("adminRestoreChunk", "job_conflict", lambda stage: _step_while_paused(stage, is_chunk=True)),
     Case("listJobs", 200, lambda _: call()),
-    *[Case(operation, 200, _running) for operation in ("getJob", *JOB_CONTROLS)],
+    *[Case(operation, 200, running_job) for operation in ("getJob", *JOB_CONTROLS)],
     *[Case(operation, "job_not_found", lambda _: call(job_id=name())) for operation in ("getJob", *JOB_CONTROLS)],
     *[Case(operation, "job_conflict", _done) for operation in JOB_CONTROLS],
 ]

@@ -25,7 +25,7 @@ from server.tests.integration.document_cases import DOCUMENT_CASES, upsert
 from server.tests.integration.file_cases import FILE_CASES
 from server.tests.integration.graph_cases import GRAPH_CASES
 from server.tests.integration.index_cases import INDEX_CASES
-from server.tests.integration.job_cases import JOB_CASES, JOB_CONTROLS
+from server.tests.integration.job_cases import JOB_CASES, JOB_CONTROLS, running_job
 from server.tests.integration.key_cases import KEY_CASES
 from server.tests.integration.query_cases import QUERY_CASES
 from server.tests.integration.rebalance_cases import OF_A_REBALANCE, REBALANCE_CASES, RESHARDING_WRITES
@@ -96,7 +96,7 @@ NOT_PROVOKED = {
 }
 
 USE_THE_RESERVE = {
-    "startQuery",
+    "startQuery", *JOB_CONTROLS,
     "deleteEntity", "deleteByKey", "batchDelete", "dropNamespace", "dropCollection", "truncateCollection",
     "renameCollection", "dropIndex", "dropGraph", "dropSavedQuery", "revokeToken", "logOut", "removeUser",
 }  # fmt: skip
@@ -335,13 +335,15 @@ def test_a_full_disk_refuses_every_write_that_adds_data(fleet: Fleet) -> None:
     stage = Stage(SpecClient(node.port))
     writes, kept = _writes(stage) | access_writes(stage), stage.new_entity()
     writes["startQuery"] = lambda client: client.call("startQuery", {"query": "RETURN 1"})
+    job = running_job(stage).parameters
+    writes |= {one: lambda client, one=one: client.call(one, at=job) for one in JOB_CONTROLS}
     assert node.stop() == 0
     node.settings["storage.disk_reserve_bytes"] = 1 << 40
     node.start()
     codes = {operation: _code(write(SpecClient(node.port))) for operation, write in writes.items()}
     assert codes == dict.fromkeys(codes, "disk_full") | dict.fromkeys(USE_THE_RESERVE, "")
     declared = {operation for operation, spec in operations().items() if "disk_full" in spec.codes}
-    assert declared - NEEDS_OTHER_NODES - RESHARDING_WRITES - set(JOB_CONTROLS) == set(codes)
+    assert declared - NEEDS_OTHER_NODES - RESHARDING_WRITES == set(codes)
     stage.client.port = node.port
     stage.client.call("createImport", {"file_name": "a.csv", "size": 1 << 30}, expect="import_limit")
     stage.client.call("getEntity", urn=kept, expect=200)

@@ -5170,6 +5170,9 @@ export interface RestoreStatus {
   /** The same for the same plan. */
   readonly restore_id: string;
 
+  /** Its job; missing until all nodes have release 0.6. */
+  readonly job_id?: string;
+
   /** What it waits for: chunks, index builds or nothing. */
   readonly state: string;
 

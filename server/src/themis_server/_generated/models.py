@@ -4874,11 +4874,14 @@ class BackupSchedule(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tr
     """The backup that is under way, if any."""
 
 
-class RestoreStatus(msgspec.Struct, kw_only=True, frozen=True):
+class RestoreStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """How far a restore is."""
 
     restore_id: str
     """The same for the same plan."""
+
+    job_id: str | None = None
+    """Its job; missing until all nodes have release 0.6."""
 
     state: Literal["loading", "indexing", "done"]
     """What it waits for: chunks, index builds or nothing."""

@@ -13,7 +13,9 @@ and a node does so only at the destination in its own configuration.
     repository, writer              the backups at one destination
     lineage_store, history          which backup descends from which
     verification, retention         which can be restored, and which may be deleted
-    plan, restore, publication      in a node: loads a backup into staging collections, then renames them
+    plan, staging, publication      in a node: loads a backup into staging collections, then renames them
+    restore, restore_job            in a node: takes those steps for the command, and without it
+    restore_state                   fences the two against each other, and against a pause or cancellation
     selection                       the part of a backup that is to be restored
     namespaces, access, sequences   in a node: restores namespaces, users, grants and sequences
     drops, drop_retention           in a node: keeps dropped collections until a scheduled backup has them

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
 import msgspec
@@ -14,7 +14,7 @@ from themis_server._generated.urn import InvalidUrn, UrnPrefix, parse_prefix
 from themis_server.backup.chunks import decode_json
 from themis_server.backup.definitions import CollectionDefinition, Definitions
 from themis_server.backup.errors import BackupError, DamagedBackupError
-from themis_server.backup.manifest import BackupId, File
+from themis_server.backup.manifest import BackupId, File, Manifest
 from themis_server.backup.repository import Repository
 from themis_server.backup.selection import Selection, select
 from themis_server.indexes.fulltext.analyzers import ANALYZERS
@@ -49,11 +49,15 @@ class Plan(msgspec.Struct, frozen=True):
     is_of_namespace: bool = False
     with_access: bool | msgspec.UnsetType = msgspec.UNSET
     """See `Selection`. It is unset rather than false, so that a restore that release 0.5 began keeps its id."""
+    files_digest: str | msgspec.UnsetType = msgspec.UNSET
+    """Lets the restore go on without its command. It proves that the caller could read the backup, so a node may take
+    the same files from its own destination. The commands of release 0.5 leave it out."""
 
     @property
     def id(self) -> str:
         """The same for the same plan, so that repeating a restore resumes it."""
-        return hashlib.sha256(msgspec.json.encode(self)).digest()[:_ID_BYTES].hex()
+        encoded = msgspec.json.encode(replace(self, files_digest=msgspec.UNSET))
+        return hashlib.sha256(encoded).digest()[:_ID_BYTES].hex()
 
 
 class PlannedRestore(NamedTuple):
@@ -85,23 +89,48 @@ def plan_restore(repository: Repository, backup: BackupId, selection: Selection)
     if selection.without_expiry:
         collections = [_without_expiry(one) for one in collections]
 
-    newest_first: dict[str, list[tuple[str, File]]] = {contents.identity: [] for _, contents in pairs}
+    chunks = _chunks(manifest, chain, [contents.identity for _, contents in pairs])
+    expectations = [Expectation(len(files), one.entities) for files, (_, one) in zip(chunks, pairs, strict=True)]
+    definitions = replace(definitions, collections=collections)
+    is_partial, is_of_namespace = selection.collection is not None, selection.namespace is not None
+    plan = Plan(manifest.id, manifest.release, definitions, expectations, is_partial, is_of_namespace)
+    plan = replace(plan, files_digest=_digest(chunks))
+    return PlannedRestore(replace(plan, with_access=True) if selection.with_access else plan, chunks, notes)
+
+
+def find_chunks(repository: Repository, plan: Plan) -> list[list[tuple[str, File]]]:
+    """Return the chunks of a plan that was made elsewhere; raises `BackupError` unless the repository has them."""
+    if (backup := BackupId.parse(plan.backup)) is None:
+        raise BackupError("the plan names no backup")
+    chain = repository.chain(backup)
+    manifest = next(chain)
+    definitions = decode_json(repository.read(manifest.id, manifest.definitions), Definitions)
+    by_id = dict(zip([one.record.id for one in definitions.all_collections], manifest.collections, strict=True))
+    wanted = [by_id[one.record.id].identity for one in plan.definitions.collections if one.record.id in by_id]
+    chunks = _chunks(manifest, chain, wanted)
+    if _digest(chunks) != plan.files_digest or list(map(len, chunks)) != [one.chunks for one in plan.expectations]:
+        raise BackupError(f"backup {backup} at {repository.storage.location} has other files than the command had")
+    return chunks
+
+
+def _digest(chunks: list[list[tuple[str, File]]]) -> str:
+    return hashlib.sha256(msgspec.json.encode(chunks)).hexdigest()
+
+
+def _chunks(manifest: Manifest, chain: Iterator[Manifest], identities: Sequence[str]) -> list[list[tuple[str, File]]]:
+    """Return the chunks of some collections of a backup. `chain` yields the backups that it builds on."""
+    newest_first: dict[str, list[tuple[str, File]]] = {identity: [] for identity in identities}
     unfinished, current = set(newest_first), manifest
     while True:
         found = [contents for contents in current.collections if contents.identity in unfinished]
         if len(found) != len(unfinished) or (current.parent is None and not all([one.is_whole for one in found])):
-            raise DamagedBackupError(f"backup {current.id} lacks a collection that {backup} builds on")
+            raise DamagedBackupError(f"backup {current.id} lacks a collection that {manifest.id} builds on")
         for contents in found:
             newest_first[contents.identity] += [(current.id, file) for file in reversed(contents.chunks)]
         if not (unfinished := {contents.identity for contents in found if not contents.is_whole}):
             break
         current = next(chain)
-    chunks = [files[::-1] for files in newest_first.values()]
-    expectations = [Expectation(len(files), one.entities) for files, (_, one) in zip(chunks, pairs, strict=True)]
-    definitions = replace(definitions, collections=collections)
-    is_partial, is_of_namespace = selection.collection is not None, selection.namespace is not None
-    plan = Plan(manifest.id, manifest.release, definitions, expectations, is_partial, is_of_namespace)
-    return PlannedRestore(replace(plan, with_access=True) if selection.with_access else plan, chunks, notes)
+    return [files[::-1] for files in newest_first.values()]
 
 
 def _expiry_notes(definition: CollectionDefinition, *, is_left_out: bool) -> Iterator[str]:

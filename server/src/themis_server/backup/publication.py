@@ -43,12 +43,15 @@ def conflict(detail: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.RESTORE_CONFLICT, detail)
 
 
+def replaced_by(catalog: Catalog, definitions: Definitions, own: Container[int]) -> list[Collection]:
+    """Return the collections that have names of a restore, and are not its `own`."""
+    holders = [catalog.collections.get(one.namespace, {}).get(one.name) for one in definitions.collections]
+    return [holder for holder in holders if holder is not None and holder.id not in own and holder.name != SEQUENCES]
+
+
 def check_free(catalog: Catalog, definitions: Definitions, own: Container[int], *, overwrite: bool) -> None:
     """Raise restore_conflict if a restore would replace what it must not. `own`: the ids of its collections."""
-    holders = [catalog.collections.get(one.namespace, {}).get(one.name) for one in definitions.collections]
-    replaced = [
-        holder for holder in holders if holder is not None and holder.id not in own and holder.name != SEQUENCES
-    ]
+    replaced = replaced_by(catalog, definitions, own)
     if overwrite:
         _check_unreferenced(catalog, definitions, replaced)
         return

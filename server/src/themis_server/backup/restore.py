@@ -1,53 +1,36 @@
-"""Restores a backup, in steps that any node can take and that can all be repeated.
+"""Serves the requests with which `themis-admin` drives a restore, and starts the job that takes over without them.
 
-Each collection is loaded into a staging collection, its entities are counted, and its indexes are built. Only when all
-are ready do they get their names (see `publication`). The progress is in the metadata store:
-
-    /restores/{restore id}/{position in the plan}       the id of the staging collection, and how many chunks it has
-    /restores/{restore id}/new                          exists if the cluster was new when the restore began
+The command takes the steps itself while it can: it has the files, and the last step may lock it out of the cluster.
 """
 
 from __future__ import annotations
 
-import asyncio
+import math
+import secrets
 from collections.abc import Sequence
 from typing import Final, Literal, NamedTuple
 
-import msgspec
 from msgspec.structs import replace
 
-from themis_server._generated.urn import UrnPrefix
-from themis_server.backup import drops, namespaces, publication
-from themis_server.backup.access import AccessRestore
-from themis_server.backup.chunks import decode_chunk
-from themis_server.backup.definitions import CollectionDefinition
-from themis_server.backup.errors import BackupError
-from themis_server.backup.plan import Plan, check_definitions, check_release
+from themis_server.backup.errors import listed
+from themis_server.backup.plan import Plan
 from themis_server.backup.publication import conflict
+from themis_server.backup.restore_job import KIND, RestoreJobs
+from themis_server.backup.restore_state import RestoreState, RestoreStates, Run, changed_meanwhile
+from themis_server.backup.staging import Staging
 from themis_server.clock import Clock
+from themis_server.config import Backup
 from themis_server.errors import not_ready
-from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import Collection, TransactionExtras
-from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord
-from themis_server.metadata.limits import batches
-from themis_server.metadata.store import Delete, MetadataStore, Put, Value
-from themis_server.security.rights import SYSTEM
+from themis_server.gateway.features import Feature, is_enabled
+from themis_server.jobs.record import Job, job_conflict, job_id
+from themis_server.metadata.store import MetadataStore
 
-_ROOT: Final = "/restores/"
-_NEW: Final = "new"
-_NAME_MAX: Final = 63
-
-
-class _Progress(msgspec.Struct, frozen=True):
-    """The progress of one collection. Stored."""
-
-    collection: int
-    chunks: int
+_HEARTBEAT_S: Final = 3.0
+_DONE_BEFORE_MAX: Final = 20
+_OLD_COMMAND_MS: Final = 60_000
+"""A command of release 0.4 does not mark its first request. This long after a cancellation, it counts as a new one."""
 
 
 class RestoreStatus(NamedTuple):
@@ -56,194 +39,136 @@ class RestoreStatus(NamedTuple):
     state: Literal["loading", "indexing", "done"]
     chunks: list[int]
     """How many each collection has."""
+    job_id: str | None
     indexed: float = 0.0
     notes: Sequence[str] = ()
 
 
-_decode: Final = msgspec.json.Decoder(_Progress).decode
-
-
 class Restorer:
-    """Takes the steps of restores. Event loop only."""
+    """Event loop only. A restore has no run and no job while nodes of release 0.5 could take its steps unfenced.
 
-    def __init__(self, gateway: Gateway, changes: CatalogChanges, store: MetadataStore, clock: Clock) -> None:
+    Methods raise `ThemisServerError` (restore_conflict, job_conflict while the job is paused, or the cluster is
+    unavailable), or `BackupError` for an invalid plan or chunk.
+    """
+
+    def __init__(
+        self,
+        gateway: Gateway,
+        changes: CatalogChanges,
+        store: MetadataStore,
+        clock: Clock,
+        config: Backup | None = None,
+    ) -> None:
         self._gateway = gateway
-        self._catalog = gateway.catalog_sync.catalog
-        self._changes = changes
-        self._store = store
         self._clock = clock
-        self._loader = BulkLoader(gateway)
+        self._staging = Staging(gateway, changes, store, clock)
+        self._states = RestoreStates(store)
+        self._jobs = RestoreJobs(gateway.catalog_sync, self._staging, self._states, config or Backup(), clock)
+        self._pacer = gateway.routing.pacer(KIND)
+        self._last_beat = "", -math.inf
+        gateway.jobs.register(self._jobs)
 
     async def advance(self, plan: Plan, *, overwrite: bool, is_first: bool = False) -> RestoreStatus:
         """Begin or resume a restore, and take it as far as it goes without waiting.
 
         `is_first`: whether a command begins with this step, perhaps long after another was interrupted.
-
-        Raises:
-            ThemisServerError: restore_conflict, or the cluster is unavailable.
-            BackupError: the plan is invalid.
         """
-        self._gateway.require(Feature.SNAPSHOTS)
-        if self._gateway.unique.is_recovering:
-            raise not_ready("the recovery from quorum loss has not yet discarded what earlier restores had loaded")
-        if any([one.record.options.change_images for one in plan.definitions.collections]):
-            self._gateway.require(Feature.CHANGE_IMAGES)
-        if any([one.options.defaults_to_snapshot for one in plan.definitions.namespaces.values()]):
-            self._gateway.require(Feature.SNAPSHOT_DEFAULT)
-        check_release(plan.release, self._gateway.routing.topology.current.release)
-        check_definitions(plan)
-        prefix, definitions = f"{_ROOT}{plan.id}/", plan.definitions
-        stored = (await self._store.list(prefix)).values
-        await self._gateway.catalog_sync.confirm_all()
-        known = [stored.get(f"{prefix}{position}") for position in range(len(definitions.collections))]
-        own = {_decode(value.data).collection for value in known if value is not None}
-        own &= self._catalog.by_id.keys()
-        was_begun = bool(own)
-        if is_first and overwrite:  # what is published may have been written to since, so it is replaced again
-            own = {number for number in own if self._collection(number).record.staged_for}
-        namespaces.check_tenant(self._catalog, plan)
-        publication.check_free(self._catalog, definitions, own, overwrite=overwrite)
-        if not was_begun:
-            mark = Put(prefix + _NEW, b"{}") if self._is_new_cluster(plan) else Delete(prefix + _NEW)
-            await self._store.transaction({}, [mark])
-        await namespaces.create_missing(self._gateway, plan, self._clock.unix_ms())
-        progress = [await self._stage(plan, prefix, position, value, own) for position, value in enumerate(known)]
-        chunks, ids = [one.chunks for one in progress], [one.collection for one in progress]
-        if chunks != [expectation.chunks for expectation in plan.expectations]:
-            return RestoreStatus("loading", chunks)
-
-        fractions: list[float] = []
+        self._staging.check(plan)
+        restore_id, expected = plan.id, [expectation.chunks for expectation in plan.expectations]
+        run = await self._states.get(restore_id)
+        if run is not None and not is_first and self._continues(plan, run.state):
+            if run.state.phase == "done":
+                return RestoreStatus("done", expected, run.state.job_id, 1.0, run.state.notes)
+            _require_wanted(run.state)
+        survey = await self._staging.survey(plan, overwrite=overwrite, is_first=is_first)
+        if is_enabled(Feature.JOBS, self._gateway.routing.topology.current):
+            if run is None or run.state.ended_ms or is_first:
+                state = RestoreState("", _describe(plan), sum(expected), overwrite, survey.replaced)
+                run = await self._begin(restore_id, run, state)
+            await self._ensure_job(run)
+            if plan.files_digest and not run.state.plan_parts:
+                run = await self._states.save_plan(run, plan)
+        progress = await self._staging.stage(plan, survey, {} if run is None else run.fence)
+        chunks, job = [one.chunks for one in progress], None if run is None else run.state.job_id
         notes: list[str] = []
-        for number, definition, expectation in zip(ids, definitions.collections, plan.expectations, strict=True):
-            if self._collection(number).record.staged_for:
-                await self._check_count(number, definition, expectation.entities)
-                fractions += await self._build_indexes(number, definition, notes)
-        if any([fraction < 1 for fraction in fractions]):
-            return RestoreStatus("indexing", chunks, sum(fractions) / len(fractions))
-
-        staged = [self._collection(number) for number in ids]
-        notes += await publication.publish(
-            self._gateway, self._changes, plan, staged, self._clock.unix_ms(), overwrite=overwrite
-        )
-        notes += await namespaces.quota_notes(self._gateway, definitions.namespaces)
-        notes += await self._drop_notes(plan)
-        notes += await self._restore_access(plan, prefix)  # last: the mode may lock the caller out
-        keys = [f"{prefix}{position}" for position in (_NEW, *range(len(ids)))]
-        for batch in batches(map(Delete, keys)):
-            await self._store.transaction({}, batch)
-        return RestoreStatus("done", chunks, 1.0, notes)
+        indexed = await self._staging.index(plan, progress, notes) if chunks == expected else 0.0
+        await self._beat(run, indexed)
+        if indexed < 1:
+            return RestoreStatus("indexing" if chunks == expected else "loading", chunks, job, indexed)
+        if run is None:
+            notes += await self._staging.publish(restore_id, plan, progress, overwrite=overwrite)
+            await self._staging.forget(restore_id, {})
+        else:
+            notes = await self._jobs.publish(run, plan, progress, notes, overwrite=overwrite)
+        return RestoreStatus("done", chunks, job, 1.0, notes)
 
     async def load(self, restore_id: str, position: int, number: int, data: bytes) -> None:
-        """Load the chunk with a number, counted from 0, unless it was loaded before; raises as `advance`."""
-        chunk = await asyncio.to_thread(decode_chunk, data)
-        key = f"{_ROOT}{restore_id}/{position}"
-        value = await self._store.get(key)
-        if value is None:
-            raise conflict(f"restore {restore_id} is not loading a collection {position}; begin the restore again")
-        progress = _decode(value.data)
-        if number < progress.chunks:
-            return
-        if number > progress.chunks:
-            raise conflict(f"the next chunk of the collection is {progress.chunks}, not {number}")
-        if progress.collection not in self._catalog.by_id:
-            await self._gateway.catalog_sync.confirm_all()
-        handle = await self._handle(progress.collection)
-        if not handle.collection.record.staged_for:
-            raise conflict(f"{handle.collection.name!r} is restored already, and takes no more chunks")
-        try:
-            await self._loader.load(handle, f"restore {number}", chunk.deleted, chunk.entities, chunk.points)
-        except ValueError as error:
-            raise BackupError(f"not a chunk of a backup: {error}") from None
-        # A conflict means that another request has loaded the same chunk.
-        loaded = Put(key, msgspec.json.encode(replace(progress, chunks=number + 1)))
-        await self._store.transaction({key: value.revision}, [loaded])
+        """Load the chunk with a number, counted from 0, unless it was loaded before."""
+        if (run := await self._states.get(restore_id)) is not None:
+            if run.state.phase == "done":
+                return
+            _require_wanted(run.state)
+            if run.state.phase == "failed":  # the command was only held up
+                run = await self._begin(restore_id, run, replace(run.state, phase="loading", notes=(), ended_ms=0))
+            await self._ensure_job(run)
+        await self._beat(run, 0.0)
+        self._pacer.resume()
+        await self._staging.load(restore_id, position, number, data)
+        await self._pacer.pause()
 
-    def _is_new_cluster(self, plan: Plan) -> bool:
-        """Whether the cluster has no collection and none of the backup's users, so that no client depends on it."""
-        users = {} if plan.definitions.access is None else plan.definitions.access.users
-        shared = {user.id for user in users.values()} & {user.id for user in self._catalog.access.users.values()}
-        return not shared and all([one.record.staged_for for one in self._catalog.by_id.values()])
+    def _continues(self, plan: Plan, state: RestoreState) -> bool:
+        """Whether a request that is not marked as the first belongs to a run."""
+        if plan.files_digest or not state.ended_ms:
+            return True
+        return state.phase == "canceled" and self._clock.unix_ms() < state.ended_ms + _OLD_COMMAND_MS
 
-    async def _restore_access(self, plan: Plan, prefix: str) -> list[str]:
-        definitions, catalog = plan.definitions, self._catalog
-        if definitions.access is None:
-            return []
-        is_new = await self._store.get(prefix + _NEW) is not None
-        await self._gateway.catalog_sync.confirm_all()
-        owned = {
-            name for name in definitions.namespaces if is_new or not namespaces.other_tenant(catalog, definitions, name)
-        }
-        access = AccessRestore(
-            catalog, definitions.access, owned, keeps_global_grants=is_new or plan.with_access is True
-        )
-        notes = await access.restore_users()
-        # The users of one namespace include no admin of the cluster.
-        return notes + await access.restore_mode(may_change=is_new and not plan.is_of_namespace)
+    async def _begin(self, restore_id: str, last: Run | None, state: RestoreState) -> Run:
+        """Store the state for a new command, which takes on the job of an unfinished run."""
+        if last is not None and last.state.phase == "paused":
+            await self._ensure_job(last)
+            await self._gateway.jobs.steer(last.state.job_id, "resume")
+            if (last := await self._states.get(restore_id)) is None or last.state.phase != "loading":
+                raise changed_meanwhile()
+        if last is not None and last.state.phase == "canceling":
+            raise not_ready(f"the job {last.state.job_id} is still dropping what an earlier restore had loaded")
+        if last is not None:
+            done = (last.state.job_id,) if last.state.phase == "done" else ()
+            state = replace(state, done_before=(*done, *last.state.done_before)[:_DONE_BEFORE_MAX])
+        identity = job_id(KIND, secrets.token_bytes()) if last is None or last.state.ended_ms else last.state.job_id
+        run = await self._states.put(last or Run(restore_id, state, 0), replace(state, job_id=identity))
+        await self._states.expire()
+        return run
 
-    async def _drop_notes(self, plan: Plan) -> list[str]:
-        restored = {(one.record.id, one.record.created_ms) for one in plan.definitions.collections}
-        return [
-            f"{drop.label} was dropped, and no scheduled backup has its last writes yet; "
-            "once the next one is taken, --dropped restores them"
-            for drop, _ in await drops.retained(self._store)
-            if any([(one.record.id, one.record.created_ms) in restored for one in drop.definitions.collections])
-        ]
-
-    async def _stage(self, plan: Plan, prefix: str, position: int, known: Value | None, own: set[int]) -> _Progress:
-        """Return the progress of a collection; create its staging collection unless one of `own` is that."""
-        if known is not None and (progress := _decode(known.data)).collection in own:
-            return progress
-        definition, key = plan.definitions.collections[position], f"{prefix}{position}"
-
-        def record_progress(record: CollectionRecord) -> TransactionExtras:
-            put = Put(key, msgspec.json.encode(_Progress(record.id, 0)))
-            return TransactionExtras({key: 0 if known is None else known.revision}, (put,))
-
-        name = f"restoring_{prefix[len(_ROOT) :][:8]}_{position}_{definition.name}"[:_NAME_MAX]
-        options = CollectionOptions(f"An unfinished restore of {definition.name} from backup {plan.backup[:64]}.")
-        urn_prefix = UrnPrefix(definition.record.model, definition.namespace, name)
-        created = await self._catalog.create_collection(
-            urn_prefix, options, self._clock.unix_ms(), record_progress, staged_for=definition.name
-        )
-        return _Progress(created.id, 0)
-
-    async def _check_count(self, number: int, definition: CollectionDefinition, expected: int) -> None:
-        handle = await self._handle(number)
-        counts, _ = await self._gateway.scanner.count(handle)
-        if (found := sum(counts.values())) != expected:
-            raise conflict(
-                f"{definition.label} had {expected} entities, but its restore has {found}; nothing was replaced; "
-                f"drop {handle.collection.name} and restore again, or choose another backup with --backup ID"
-            )
-
-    async def _build_indexes(self, number: int, definition: CollectionDefinition, notes: list[str]) -> list[float]:
-        """Start the builds unless they run; return the built fraction of each index."""
-        if definition.indexes.indexes and number not in self._catalog.indexes:
-            await indexes.recreate(self._catalog, self._collection(number), definition.indexes)
-        handle = await self._handle(number)
-        built = await self._gateway.scanner.index_progress(handle)
-        current = {index.number: index for index in indexes.indexes_of(self._catalog, handle.collection)}
-        fractions = []
-        for original in definition.indexes.indexes:
-            if (index := current.get(original.number)) is None:
-                raise conflict(
-                    f"{handle.collection.name} has lost the index {original.name}; drop it and restore again"
+    async def _ensure_job(self, run: Run) -> None:
+        state, registry = run.state, self._gateway.jobs
+        if registry.cached(state.job_id) is None:
+            registry.start(
+                Job(
+                    state.job_id,
+                    KIND,
+                    state.description,
+                    unit="chunks",
+                    payload={"restore": run.restore_id},
+                    total=state.chunks,
                 )
-            if index.is_search:  # each node builds it in the background
-                continue
-            if (failure := index.failure or index.violation) is not None:
-                effect = "still rejects new duplicates" if index.failure is None else "enforces nothing"
-                notes.append(f"{definition.label} is restored whole, but {failure.detail}; until then it {effect}")
-            if index.failure is None:
-                fractions.append(built.get(index.number, 0.0) / (1 if index.is_built else 2))
-        return fractions
+            )
+            await registry.flush_briefly()
 
-    def _collection(self, number: int) -> Collection:
-        if (collection := self._catalog.by_id.get(number)) is None:
-            raise conflict("a staging collection was dropped; run the restore again")
-        return collection
+    async def _beat(self, run: Run | None, indexed: float) -> None:
+        (restore_id, beat_s), now_s = self._last_beat, self._clock.monotonic_s()
+        if run is not None and (run.restore_id != restore_id or now_s >= beat_s + _HEARTBEAT_S):
+            self._last_beat = run.restore_id, now_s
+            await self._states.beat(run, indexed)
 
-    async def _handle(self, number: int) -> CollectionHandle:
-        collection = self._collection(number)
-        name = QualifiedName(collection.namespace, collection.name)
-        return await self._gateway.resolve(name, Action.WRITE, principal=SYSTEM)  # only the cluster's admin restores
+
+def _require_wanted(state: RestoreState) -> None:
+    if state.phase == "paused":
+        raise job_conflict(f"the restore is paused; `themis-admin jobs resume {state.job_id}` resumes it")
+    if state.phase in ("canceling", "canceled"):
+        raise conflict(f"the job {state.job_id} was canceled, which drops what the restore had loaded")
+
+
+def _describe(plan: Plan) -> str:
+    definitions = plan.definitions
+    names = [one.label for one in definitions.collections[:1]] if plan.is_partial else list(definitions.namespaces)
+    return f"{listed(names)} from backup {plan.backup[:64]}".strip()

@@ -18,7 +18,7 @@ from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action
 from themis_server.metadata import change_logs, exclusions, indexes
-from themis_server.metadata.catalog import NO_EXTRAS, Collection, stored_ids
+from themis_server.metadata.catalog import NO_EXTRAS, Collection
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.metadata.collection import SEQUENCES
 from themis_server.metadata.local_cache import LocalCache
@@ -88,7 +88,6 @@ class ConstraintRecovery:
         await self._catalog.confirm_all()
         if not marker.is_scheduled:
             await self._gateway.jobs.recover()
-            await self._discard_restores()
             await self._suspend_sequences(marker)
             for collection, index in list(self._indexes()):
                 exclusions.require_allowed(self._catalog, "recover", [collection])
@@ -98,13 +97,6 @@ class ConstraintRecovery:
             await self._replace_change_logs(marker.plan_id)
             self._local.save(_MARKER, msgspec.json.encode(_Marker(marker.plan_id, is_scheduled=True)))
         self._gateway.unique.is_recovering = False
-
-    async def _discard_restores(self) -> None:
-        """A staging collection may have lost updates or points, which no count shows. Its restore loads it again."""
-        for collection in list(self._catalog.by_prefix.values()):
-            if collection.record.staged_for:
-                await self._catalog.commit(*self._catalog.drop_operations([collection]), NO_EXTRAS)
-                await self._remove_dropped(stored_ids([collection]))
 
     async def _suspend_sequences(self, marker: _Marker) -> None:
         gateway, topology, version = self._gateway, self._gateway.routing.topology, 0

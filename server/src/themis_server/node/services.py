@@ -363,7 +363,7 @@ def build_services(components: Components) -> Services:
         BackupHandlers(
             gateway,
             BackupJobs(gateway.jobs) if schedule is None else schedule.jobs,
-            Restorer(gateway, changes, components.store, clock),
+            Restorer(gateway, changes, components.store, clock, config.backup),
             components.store,
             config,
             clock,

@@ -173,7 +173,12 @@ class BackupHandlers:
             status = await self._restorer.advance(plan, overwrite=overwrite, is_first=is_first)
         call.details = {"backup": plan.backup, "namespaces": ", ".join(call.namespaces), "state": status.state}
         body = models.RestoreStatus(
-            restore_id=plan.id, state=status.state, chunks=status.chunks, indexed=status.indexed, notes=[*status.notes]
+            restore_id=plan.id,
+            job_id=status.job_id,
+            state=status.state,
+            chunks=status.chunks,
+            indexed=status.indexed,
+            notes=[*status.notes],
         )
         return Response(200, msgspec.json.encode(body))
 

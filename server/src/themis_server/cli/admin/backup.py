@@ -1,4 +1,4 @@
-"""`themis-admin backup`: the commands for backups. The files are read and written here, never by a node."""
+"""`themis-admin backup`: the commands for backups. The files are read and written here; no request names them."""
 
 from __future__ import annotations
 
@@ -12,6 +12,9 @@ from contextlib import closing, suppress
 from datetime import UTC, datetime
 from functools import partial
 from typing import Any, Final
+
+from msgspec import UNSET
+from msgspec.structs import replace
 
 from themis_server.backup.chunks import encode_json
 from themis_server.backup.encryption import MASTER_KEY_WARNING
@@ -228,13 +231,18 @@ def restore(client: Client, options: argparse.Namespace) -> int:
         _check_files(repository, [source for files in chunks for source in files])
     except DamagedBackupError as error:
         raise AdminError(f"{error}; nothing was changed; {_CHOOSE_ANOTHER}") from None
-    status = _send(client, f"{path}&first=true", body)
+    # Without the digest the job cannot go on alone, so Ctrl-C stops a restore whose job is not known yet.
+    status = _send(client, f"{path}&first=true", encode_json(replace(plan, files_digest=UNSET)))
     _say(f"{'resuming the restore of' if any(status['chunks']) else 'restoring'} backup {backup}")
     for note in notes:
         _say(f"note: {note}")
+    if job := status.get("job_id"):
+        _say(f"its job is {job}")
     progress, poll_s = _Progress(), _POLL_S
     total = sum([file.size_bytes for files in chunks for _, file in files])
     try:
+        if job and status["state"] != "done":
+            status = _send(client, path, body)
         while status["state"] != "done":
             missing = [
                 (position, number, files[number])
@@ -257,8 +265,10 @@ def restore(client: Client, options: argparse.Namespace) -> int:
             status = _send(client, path, body)
     except DamagedBackupError as error:
         raise AdminError(f"{error}; drop the restoring_* collections; {_CHOOSE_ANOTHER}") from None
-    except (AdminError, BackupError, KeyboardInterrupt):
+    except (AdminError, BackupError, KeyboardInterrupt) as error:
         _say(f"the restore is unfinished: resume it with --backup {backup}, or drop the restoring_* collections")
+        if job := status.get("job_id"):
+            _leave_job(client, job, is_interrupted=isinstance(error, KeyboardInterrupt))
         raise
     for note in status["notes"]:
         _say(f"note: {note}")
@@ -270,6 +280,19 @@ def restore(client: Client, options: argparse.Namespace) -> int:
     columns = (Column("RESTORED", lambda row: row["collection"]), Column("ENTITIES", lambda row: row["entities"]))
     sys.stdout.write(render(document, options.output, lambda wide: table(restored, columns, wide=wide)))
     return 0
+
+
+def _leave_job(client: Client, job: str, *, is_interrupted: bool) -> None:
+    """Say what becomes of a restore without this command. Who presses Ctrl-C does not want it to replace anything."""
+    if is_interrupted:
+        try:
+            client.request("POST", f"/jobs/{job}/pause")
+        except AdminError as error:
+            _say(f"its job was not paused: {error}")
+        else:
+            _say(f"its job is paused; `themis-admin jobs cancel {job}` drops what it has loaded")
+            return
+    _say(f"its job goes on if it can; see `themis-admin jobs show {job}`")
 
 
 def parse_time(text: str) -> datetime:
@@ -326,15 +349,19 @@ def _check_files(repository: Repository, files: Sequence[tuple[str, File]]) -> N
 
 def _send(client: Client, path: str, body: bytes) -> Any:
     """Send a step of a restore, which is safe to repeat, until the cluster takes it."""
-    deadline_s = time.monotonic() + _RETRY_FOR_S
+    deadline_s, progress = time.monotonic() + _RETRY_FOR_S, _Progress()
     while True:
         try:
             return client.request("POST", path, body)
         except ResponseError as error:
             is_transient = error.status in _RETRYABLE or error.code == "metadata_conflict"
-            if not is_transient or time.monotonic() > deadline_s:
+            if error.code == "job_conflict":  # it is paused
+                deadline_s = time.monotonic() + _RETRY_FOR_S
+                progress.show(str(error))
+            elif is_transient and time.monotonic() <= deadline_s:
+                _say(f"retrying: {error}")
+            else:
                 raise
-            _say(f"retrying: {error}")
         except UnreachableError as error:
             if time.monotonic() > deadline_s:
                 raise

@@ -1,0 +1,197 @@
+"""The job of a restore. It follows the command, and takes the remaining steps itself when that falls silent.
+
+It can if all chunks are loaded, or if the backup is at this node's `backup.destination`. Otherwise it fails, and the
+staging collections stay for the next command. It never creates one, so it cannot begin a finished restore again.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from typing import Final
+
+from msgspec.structs import replace
+
+from themis_server.backup.encryption import configured_keys
+from themis_server.backup.errors import BackupError, StorageUnavailableError
+from themis_server.backup.plan import Plan, find_chunks
+from themis_server.backup.repository import open_repository
+from themis_server.backup.restore_state import Phase, RestoreStates, Run
+from themis_server.backup.staging import Progress, Staging, Survey
+from themis_server.clock import Clock
+from themis_server.config import Backup
+from themis_server.errors import ErrorCode, ThemisServerError, not_ready
+from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.jobs.execution import Execution
+from themis_server.jobs.ownership import Affinity
+from themis_server.jobs.record import Job, JobAction, job_conflict
+from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
+from themis_server.metadata.collection import SEQUENCES
+
+KIND: Final = "restore"
+SILENCE_S: Final = 30.0
+"""Twice the time after which the command repeats a request."""
+_POLL_S: Final = 0.5
+_INDEX_POLL_S: Final = 1.5
+_PERMANENT: Final = (ErrorCode.RESTORE_CONFLICT, ErrorCode.BODY_TOO_LARGE)
+_REQUESTED: Final[dict[JobAction, Phase]] = {"pause": "paused", "resume": "loading", "cancel": "canceling"}
+
+
+class RestoreJobs(Resumer):
+    """The kind `restore`. Event loop only."""
+
+    kind = paced_as = KIND
+    affinity = Affinity.CLUSTER
+
+    def __init__(
+        self, sync: CatalogSync, staging: Staging, states: RestoreStates, config: Backup, clock: Clock
+    ) -> None:
+        self._sync = sync
+        self._staging = staging
+        self._states = states
+        self._config = config
+        self._clock = clock
+
+    async def resume(self, execution: Execution) -> None:
+        """Follow the run to its end."""
+        heard, heard_s = (0, 0), 0.0
+        while (run := await self._run_of(execution.job)) is not None and not run.state.ended_ms:
+            if run.state.phase == "canceling":
+                raise JobCanceledError
+            beat, indexed = await self._states.last_beat(run)
+            if heard != (run.revision, beat):
+                heard, heard_s = (run.revision, beat), self._clock.monotonic_s()
+            if run.state.phase != "paused" and self._clock.monotonic_s() >= heard_s + SILENCE_S:
+                await self._take_over(run, beat, execution)
+            else:
+                _report(execution, run, await self._staging.progress(run.restore_id), indexed)
+            await execution.sleep(_POLL_S)
+        if run is None:
+            await self._conclude_superseded(execution.job)
+        elif run.state.phase == "done":
+            await self._staging.forget(run.restore_id, run.fence)
+            execution.job = replace(execution.job, notes="\n".join(run.state.notes))
+        else:
+            raise (JobFailedError if run.state.phase == "failed" else JobCanceledError)(*run.state.notes)
+
+    async def clean_up(self, execution: Execution) -> None:
+        """Drop what a canceled restore has loaded."""
+        if (run := await self._run_of(execution.job)) is not None and run.state.phase == "canceling":
+            progress = await self._staging.progress(run.restore_id)
+            await self._sync.confirm_all()
+            await self._staging.discard([one.collection for one in progress])
+            await self._staging.forget(run.restore_id, run.fence)
+            await self._states.end(run, "canceled", [], self._clock.unix_ms())
+
+    async def steer(self, job: Job, action: JobAction) -> None:
+        """Change the state that the command's requests check."""
+        run = await self._run_of(job)
+        if run is not None and run.state.phase in ("loading", "paused", _REQUESTED[action]):
+            await self._states.enter(run, _REQUESTED[action])
+        elif action != "resume":
+            raise job_conflict(f"it is too late to {action} the job {job.id}: it is taking its last step")
+
+    async def recover(self) -> None:
+        """A staging collection may have lost updates or points, which no count shows. A command loads it again."""
+        await self._staging.discard([one.id for one in self._sync.catalog.by_prefix.values()])
+
+    async def publish(
+        self, run: Run, plan: Plan, progress: Sequence[Progress], notes: list[str], *, overwrite: bool
+    ) -> list[str]:
+        """Take the last step, which cannot be paused or canceled; return all notes."""
+        run = await self._states.enter(run, "publishing")
+        notes = notes + await self._staging.publish(run.restore_id, plan, progress, overwrite=overwrite)
+        run = await self._states.end(run, "done", notes, self._clock.unix_ms())
+        await self._staging.forget(run.restore_id, run.fence)
+        return notes
+
+    async def _run_of(self, job: Job) -> Run | None:
+        run = await self._states.get(str(job.payload["restore"]))
+        return run if run is not None and run.state.job_id == job.id else None
+
+    async def _conclude_superseded(self, job: Job) -> None:
+        """End a job whose restore was begun again before the job saw its own run end."""
+        run = await self._states.get(str(job.payload["restore"]))
+        if run is None or job.id not in run.state.done_before:
+            raise JobFailedError("it did not finish, and a later command has taken its place")
+
+    async def _take_over(self, run: Run, beat: int, execution: Execution) -> None:
+        try:
+            await self._advance(run, beat, execution)
+            return
+        except StorageUnavailableError as error:
+            raise not_ready(str(error)) from None
+        except BackupError as error:
+            why = str(error)
+        except ThemisServerError as error:
+            if error.code not in _PERMANENT:
+                raise
+            why = error.detail
+        if await self._is_unattended(run, beat):
+            effect = "some collections may have been" if run.state.phase == "publishing" else "nothing was"
+            note = (
+                f"its command has stopped, and {why}; {execution.job.done:,} of {run.state.chunks:,} chunks were "
+                f"loaded, and {effect} replaced; run the command again to resume, or drop the restoring_* collections"
+            )
+            await self._states.end(run, "failed", [note], self._clock.unix_ms())
+
+    async def _is_unattended(self, run: Run, beat: int) -> bool:
+        return (await self._states.last_beat(run))[0] == beat and await self._states.get(run.restore_id) == run
+
+    async def _advance(self, run: Run, beat: int, execution: Execution) -> None:
+        if not run.state.plan_parts:
+            raise BackupError("has left no plan to go on with")
+        plan = await self._states.plan(run)
+        self._staging.check(plan)
+        survey = await self._staging.survey(plan, overwrite=run.state.overwrite, is_first=False)
+        if not set(survey.replaced) <= set(run.state.replaced):
+            raise BackupError("a collection that it would replace is newer than that command")
+        plan, progress = _remaining(plan, survey, run)
+        if [one.chunks for one in progress] != [one.chunks for one in plan.expectations]:
+            _report(execution, run, progress, 0.0)
+            await self._load(run, beat, plan, progress, execution)
+            return
+        notes: list[str] = []
+        indexed = await self._staging.index(plan, progress, notes)
+        _report(execution, run, progress, indexed)
+        if indexed >= 1:
+            await self.publish(run, plan, progress, notes, overwrite=run.state.overwrite)
+        else:
+            await execution.sleep(_INDEX_POLL_S)
+
+    async def _load(self, run: Run, beat: int, plan: Plan, progress: Sequence[Progress], execution: Execution) -> None:
+        """Load the missing chunks, until a command does so again."""
+        if not self._config.destination:
+            raise BackupError("this node has no backup.destination to read the rest from")
+        keys = await asyncio.to_thread(configured_keys, self._config)
+        repository = await asyncio.to_thread(open_repository, self._config.destination, keys)
+        chunks = await asyncio.to_thread(find_chunks, repository, plan)
+        for position, files in enumerate(chunks):
+            for number in range(progress[position].chunks, len(files)):
+                data = await asyncio.to_thread(repository.read, *files[number])
+                if not await self._is_unattended(run, beat):
+                    return
+                await self._staging.load(run.restore_id, position, number, data)
+                await execution.checkpoint(execution.job.done + 1)
+
+
+def _remaining(plan: Plan, survey: Survey, run: Run) -> tuple[Plan, list[Progress]]:
+    """Return a plan and its progress, without the sequences that an interrupted publication has merged and dropped."""
+    collections, expectations, progress = [], [], []
+    for position, definition in enumerate(plan.definitions.collections):
+        if (found := survey.progress(position)) is not None:
+            collections.append(definition)
+            expectations.append(plan.expectations[position])
+            progress.append(found)
+        elif run.state.phase != "publishing" or definition.name != SEQUENCES:
+            raise BackupError(f"the staging collection of {definition.label} is missing")
+    definitions = replace(plan.definitions, collections=collections)
+    return replace(plan, definitions=definitions, expectations=expectations), progress
+
+
+def _report(execution: Execution, run: Run, progress: Sequence[Progress], indexed: float) -> None:
+    loaded, total = sum([one.chunks for one in progress]), run.state.chunks
+    if run.state.phase == "publishing":
+        execution.report(total, phase="publishing")
+    else:
+        execution.report(loaded, phase="loading" if loaded < total else f"building indexes: {indexed:.0%}")

@@ -1,0 +1,138 @@
+"""What fences a restore: its command, its job and an operator all change it by compare-and-swap. Stored formats.
+
+/restore-states/{restore id}            RestoreState
+/restore-inputs/{restore id}/plan/{n}   the plan in parts. It has password hashes, so it is not in the job's record
+/restore-inputs/{restore id}/heartbeat  rewritten while the command is at work: the percentage of its indexes
+
+paused <--> loading --> publishing --> done
+paused or loading --> canceling --> canceled
+loading or publishing --> failed, which keeps the staging collections
+"""
+
+from __future__ import annotations
+
+import asyncio
+from typing import Final, Literal, NamedTuple, TypeAlias
+
+import msgspec
+from msgspec.structs import replace
+
+from themis_server.backup.chunks import decode_json, encode_json
+from themis_server.backup.plan import Plan
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.metadata.store import FREES_SPACE, Delete, MetadataStore, Put
+
+Phase: TypeAlias = Literal["loading", "paused", "publishing", "canceling", "done", "failed", "canceled"]
+
+_STATES: Final = "/restore-states/"
+_INPUTS: Final = "/restore-inputs/"
+_PART_BYTES: Final = 128 << 10
+_ENDED_MAX: Final = 100
+_NOTES_MAX: Final = 50
+
+
+class RestoreState(msgspec.Struct, frozen=True):
+    """The last run of a restore."""
+
+    job_id: str
+    description: str
+    chunks: int
+    overwrite: bool
+    replaced: list[int]
+    """The live collections that the command meant to replace. Without the command, no others are."""
+    phase: Phase = "loading"
+    plan_parts: int = 0
+    """0 unless the whole plan is stored."""
+    notes: tuple[str, ...] = ()
+    """Of its result, or why it failed."""
+    ended_ms: int = 0
+    done_before: tuple[str, ...] = ()
+    """The jobs of the last few runs that succeeded, which may not have seen that yet."""
+
+
+class Run(NamedTuple):
+    """A state as it was read."""
+
+    restore_id: str
+    state: RestoreState
+    revision: int
+
+    @property
+    def fence(self) -> dict[str, int]:
+        """The comparison that holds while the state is unchanged."""
+        return {_STATES + self.restore_id: self.revision}
+
+
+_decode: Final = msgspec.json.Decoder(RestoreState).decode
+
+
+def changed_meanwhile() -> ThemisServerError:
+    """Return the error for a step whose fence does not hold."""
+    return ThemisServerError(ErrorCode.METADATA_CONFLICT, "the state of the restore has just changed; try again")
+
+
+class RestoreStates:
+    """Reads and changes the states. A change raises metadata_conflict if its `Run` is outdated."""
+
+    def __init__(self, store: MetadataStore) -> None:
+        self._store = store
+
+    async def get(self, restore_id: str) -> Run | None:
+        """Return the last run of a restore."""
+        value = await self._store.get(_STATES + restore_id)
+        return None if value is None else Run(restore_id, _decode(value.data), value.revision)
+
+    async def put(self, run: Run, state: RestoreState, *ops: Delete) -> Run:
+        """Replace a state."""
+        revision = await self._commit(run, Put(_STATES + run.restore_id, msgspec.json.encode(state)), *ops)
+        return Run(run.restore_id, state, revision)
+
+    async def enter(self, run: Run, phase: Phase) -> Run:
+        """Change the phase; also on a full disk, which a cancellation relieves."""
+        return run if run.state.phase == phase else await self.put(run, replace(run.state, phase=phase), FREES_SPACE)
+
+    async def end(self, run: Run, phase: Phase, notes: list[str], now_ms: int) -> Run:
+        """End a run, and remove its inputs."""
+        if len(notes) > _NOTES_MAX:
+            notes = [*notes[:_NOTES_MAX], f"and {len(notes) - _NOTES_MAX:,} more"]
+        inputs = (await self._store.list(f"{_INPUTS}{run.restore_id}/")).values
+        state = replace(run.state, phase=phase, plan_parts=0, notes=tuple(notes), ended_ms=now_ms)
+        return await self.put(run, state, *map(Delete, inputs), FREES_SPACE)
+
+    async def expire(self) -> None:
+        """Remove the oldest states of ended runs."""
+        stored = (await self._store.list(_STATES)).values
+        ended = sorted([(value.revision, key) for key, value in stored.items() if _decode(value.data).ended_ms])
+        for revision, key in ended[:-_ENDED_MAX]:
+            await self._store.transaction({key: revision}, [Delete(key)])
+
+    async def save_plan(self, run: Run, plan: Plan) -> Run:
+        """Store the plan, so that the job can go on alone."""
+        data = await asyncio.to_thread(encode_json, plan)
+        starts = range(0, len(data), _PART_BYTES)
+        for number, start in enumerate(starts):
+            await self._commit(run, Put(f"{_INPUTS}{run.restore_id}/plan/{number}", data[start : start + _PART_BYTES]))
+        return await self.put(run, replace(run.state, plan_parts=len(starts)))
+
+    async def plan(self, run: Run) -> Plan:
+        """Return the stored plan."""
+        prefix = f"{_INPUTS}{run.restore_id}/plan/"
+        stored = (await self._store.list(prefix)).values
+        if await self.get(run.restore_id) != run:
+            raise changed_meanwhile()
+        data = b"".join([stored[f"{prefix}{number}"].data for number in range(run.state.plan_parts)])
+        return await asyncio.to_thread(decode_json, data, Plan)
+
+    async def beat(self, run: Run, indexed: float) -> None:
+        """Note that the command is at work, unless the run has changed."""
+        await self._store.transaction(run.fence, [Put(f"{_INPUTS}{run.restore_id}/heartbeat", b"%d" % (100 * indexed))])
+
+    async def last_beat(self, run: Run) -> tuple[int, float]:
+        """Return the revision of the last heartbeat, and the fraction of the indexes that it reported."""
+        value = await self._store.get(f"{_INPUTS}{run.restore_id}/heartbeat")
+        return (0, 0.0) if value is None else (value.revision, int(value.data) / 100)
+
+    async def _commit(self, run: Run, *ops: Put | Delete) -> int:
+        if (revision := await self._store.transaction(run.fence, ops)) is None:
+            raise changed_meanwhile()
+        return revision
