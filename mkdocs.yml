@@ -134,6 +134,7 @@ nav:
       - operate/tls.md
       - operate/migration.md
       - operate/resharding.md
+      - operate/jobs.md
       - operate/background-work.md
       - operate/tenants.md
       - operate/access.md
