@@ -565,6 +565,70 @@
   cases:
   - integration/access/test_revocation.py::test_a_detached_query_shows_data_only_to_its_user_while_that_may_read_it
 
+- name: jobs-shown
+  about: "Everybody sees all jobs."
+  file: themis_server/admin/job_access.py
+  find: "if self._access.allows(self._principal, \"admin\" if needs_admin else \"reader\", self._scope(job)):"
+  replace: "if True:"
+  cases:
+  - integration/access/test_table.py::test_row[listJobs]
+
+- name: jobs-shown-redacted
+  about: "Everybody sees jobs as an operator does."
+  file: themis_server/admin/job_access.py
+  find: "if not self._access.allows(self._principal, \"operator\", ALL):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_table.py::test_row[getJob]
+
+- name: jobs-all-own
+  about: "A user sees and controls the imports and queries of others."
+  file: themis_server/admin/job_access.py
+  find: " and job.user_id == self._principal.user_id"
+  replace: ""
+  cases:
+  - integration/access/test_jobs.py::test_an_import_belongs_to_its_user_and_operators_do_not_see_its_name
+
+- name: job-details-shown
+  about: "An operator sees the details of a tenant's job."
+  file: themis_server/admin/job_access.py
+  find: "return replace(job, description=\"\", "
+  replace: "return replace(job, "
+  cases:
+  - integration/access/test_jobs.py::test_an_import_belongs_to_its_user_and_operators_do_not_see_its_name
+
+- name: jobs-controlled-by-viewers
+  about: "Whoever sees a job controls it."
+  file: themis_server/api/handlers/jobs.py
+  find: "caller.check(job, action)"
+  replace: "pass"
+  cases:
+  - integration/access/test_jobs.py::test_an_operator_pauses_a_restore_and_only_the_admin_of_the_cluster_cancels_it
+
+- name: jobs-canceled-by-operators
+  about: "An operator cancels restores and index builds."
+  file: themis_server/admin/job_access.py
+  find: " and (action != \"cancel\" or job.kind in _PERSONAL)"
+  replace: ""
+  cases:
+  - integration/access/test_jobs.py::test_an_operator_pauses_a_restore_and_only_the_admin_of_the_cluster_cancels_it
+
+- name: jobs-controlled-read-only
+  about: "An operator's read-only token controls jobs."
+  file: themis_server/admin/job_access.py
+  find: "rights.operates(changes=True)"
+  replace: "rights.operates(changes=False)"
+  cases:
+  - integration/access/test_jobs.py::test_only_operators_control_a_backup
+
+- name: jobs-inherited
+  about: "A namespace inherits the jobs of an earlier one of its name."
+  file: themis_server/admin/job_access.py
+  find: "job.namespace and is_current"
+  replace: "job.namespace"
+  cases:
+  - integration/access/test_jobs.py::test_the_next_tenant_of_a_name_does_not_see_the_jobs_of_the_last
+
 - name: all-queries-own
   about: "Another user's query counts as one's own."
   file: themis_server/coordinator/query_access.py
