@@ -157,7 +157,8 @@ def test_a_paused_key_rotation_stays_paused_after_a_kill(fleet: Fleet, tmp_path:
     node = fleet.start(settings={"encryption.key_file": key, "encryption.rotation_bytes_per_s": 1024})
     assert main(["encryption", "rotate", "data-key", "--endpoint", node.endpoint]) == 0
     with ThemisClient([node.endpoint]) as db:
-        assert db.pause_job(job := _newest(db, "key_rotation")).actions == ["resume"]
+        job = _newest(db, "key_rotation")
+        assert db.pause_job(job).actions == ["resume"]
     node.kill()
     del node.settings["encryption.rotation_bytes_per_s"]
     retired = ["encryption", "status", "--wait", "--timeout", "1", "--endpoint", node.start().endpoint]
@@ -171,7 +172,7 @@ def test_a_paused_key_rotation_stays_paused_after_a_kill(fleet: Fleet, tmp_path:
 
 @pytest.mark.slow
 def test_a_blocked_repair_says_why_survives_a_kill_and_ends_after_a_drop(fleet: Fleet) -> None:
-    node = fleet.node(settings={"storage.scrub_interval_s": 1})
+    node = fleet.node(settings={"storage.scrub_interval_s": 1, "shards.count": 1})
     node.expected_errors = {"storage.damaged", "task.failed"}
     with ThemisClient([node.start().endpoint]) as db:
         db.query("FOR n IN 1..900 INSERT {text: CONCAT(SHA512(n), SHA512(-n))} INTO things")

@@ -15,12 +15,12 @@ from msgspec.structs import replace
 from themis_server.backup.errors import listed
 from themis_server.backup.plan import Plan
 from themis_server.backup.publication import conflict
-from themis_server.backup.restore_job import KIND, RestoreJobs
+from themis_server.backup.restore_job import KIND, RestoreJobs, remaining
 from themis_server.backup.restore_state import RestoreState, RestoreStates, Run, changed_meanwhile
 from themis_server.backup.staging import Staging
 from themis_server.clock import Clock
 from themis_server.config import Backup
-from themis_server.errors import not_ready
+from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature, is_enabled
@@ -73,6 +73,15 @@ class Restorer:
 
         `is_first`: whether a command begins with this step, perhaps long after another was interrupted.
         """
+        generation = self._gateway.catalog_sync.catalog.generation
+        try:
+            return await self._advance(plan, overwrite=overwrite, is_first=is_first)
+        except ThemisServerError as error:
+            if plan.files_digest and not is_first and await self._was_overtaken(plan.id, error, generation):
+                raise changed_meanwhile() from None
+            raise
+
+    async def _advance(self, plan: Plan, *, overwrite: bool, is_first: bool) -> RestoreStatus:
         self._staging.check(plan)
         restore_id, expected = plan.id, [expectation.chunks for expectation in plan.expectations]
         run = await self._states.get(restore_id)
@@ -88,8 +97,12 @@ class Restorer:
             await self._ensure_job(run)
             if plan.files_digest and not run.state.plan_parts:
                 run = await self._states.save_plan(run, plan)
-        progress = await self._staging.stage(plan, survey, {} if run is None else run.fence)
-        chunks, job = [one.chunks for one in progress], None if run is None else run.state.job_id
+        if run is not None and run.state.phase == "publishing":
+            (plan, progress), chunks = remaining(plan, survey, run), expected
+        else:
+            progress = await self._staging.stage(plan, survey, {} if run is None else run.fence)
+            chunks = [one.chunks for one in progress]
+        job = None if run is None else run.state.job_id
         notes: list[str] = []
         indexed = await self._staging.index(plan, progress, notes) if chunks == expected else 0.0
         await self._beat(run, indexed)
@@ -105,7 +118,7 @@ class Restorer:
     async def load(self, restore_id: str, position: int, number: int, data: bytes) -> None:
         """Load the chunk with a number, counted from 0, unless it was loaded before."""
         if (run := await self._states.get(restore_id)) is not None:
-            if run.state.phase == "done":
+            if run.state.phase in ("publishing", "done"):
                 return
             _require_wanted(run.state)
             if run.state.phase == "failed":  # the command was only held up
@@ -115,6 +128,14 @@ class Restorer:
         self._pacer.resume()
         await self._staging.load(restore_id, position, number, data)
         await self._pacer.pause()
+
+    async def _was_overtaken(self, restore_id: str, error: ThemisServerError, generation: int) -> bool:
+        """Whether a step may have failed only because the job published the restore meanwhile."""
+        if error.code not in (ErrorCode.RESTORE_CONFLICT, ErrorCode.COLLECTION_NOT_FOUND):
+            return False
+        run = await self._states.get(restore_id)
+        has_changed = self._gateway.catalog_sync.catalog.generation != generation
+        return run is not None and (run.state.phase == "done" or (run.state.phase == "publishing" and has_changed))
 
     def _continues(self, plan: Plan, state: RestoreState) -> bool:
         """Whether a request that is not marked as the first belongs to a run."""

@@ -9,12 +9,14 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Sequence
 from typing import Final
+from weakref import WeakKeyDictionary
 
 from msgspec.structs import replace
 
 from themis_server.backup.encryption import configured_keys
 from themis_server.backup.errors import BackupError, StorageUnavailableError
 from themis_server.backup.plan import Plan, find_chunks
+from themis_server.backup.publication import conflict
 from themis_server.backup.repository import open_repository
 from themis_server.backup.restore_state import Phase, RestoreStates, Run
 from themis_server.backup.staging import Progress, Staging, Survey
@@ -42,6 +44,7 @@ class RestoreJobs(Resumer):
 
     kind = paced_as = KIND
     affinity = Affinity.CLUSTER
+    retry_s = (0.25, 10.0)
 
     def __init__(
         self, sync: CatalogSync, staging: Staging, states: RestoreStates, config: Backup, clock: Clock
@@ -51,17 +54,15 @@ class RestoreJobs(Resumer):
         self._states = states
         self._config = config
         self._clock = clock
+        self._last_heard: WeakKeyDictionary[Execution, tuple[int, float]] = WeakKeyDictionary()
 
     async def resume(self, execution: Execution) -> None:
         """Follow the run to its end."""
-        heard, heard_s = (0, 0), 0.0
         while (run := await self._run_of(execution.job)) is not None and not run.state.ended_ms:
             if run.state.phase == "canceling":
                 raise JobCanceledError
             beat, indexed = await self._states.last_beat(run)
-            if heard != (run.revision, beat):
-                heard, heard_s = (run.revision, beat), self._clock.monotonic_s()
-            if run.state.phase != "paused" and self._clock.monotonic_s() >= heard_s + SILENCE_S:
+            if self._silence_s(execution, max(run.revision, beat)) >= SILENCE_S and run.state.phase != "paused":
                 await self._take_over(run, beat, execution)
             else:
                 _report(execution, run, await self._staging.progress(run.restore_id), indexed)
@@ -105,6 +106,13 @@ class RestoreJobs(Resumer):
         await self._staging.forget(run.restore_id, run.fence)
         return notes
 
+    def _silence_s(self, execution: Execution, revision: int) -> float:
+        """Return for how long a job has seen the same revision, over all its attempts."""
+        heard, now_s = self._last_heard.get(execution), self._clock.monotonic_s()
+        if heard is None or heard[0] != revision:
+            heard = self._last_heard[execution] = revision, now_s
+        return now_s - heard[1]
+
     async def _run_of(self, job: Job) -> Run | None:
         run = await self._states.get(str(job.payload["restore"]))
         return run if run is not None and run.state.job_id == job.id else None
@@ -146,7 +154,7 @@ class RestoreJobs(Resumer):
         survey = await self._staging.survey(plan, overwrite=run.state.overwrite, is_first=False)
         if not set(survey.replaced) <= set(run.state.replaced):
             raise BackupError("a collection that it would replace is newer than that command")
-        plan, progress = _remaining(plan, survey, run)
+        plan, progress = remaining(plan, survey, run)
         if [one.chunks for one in progress] != [one.chunks for one in plan.expectations]:
             _report(execution, run, progress, 0.0)
             await self._load(run, beat, plan, progress, execution)
@@ -175,7 +183,7 @@ class RestoreJobs(Resumer):
                 await execution.checkpoint(execution.job.done + 1)
 
 
-def _remaining(plan: Plan, survey: Survey, run: Run) -> tuple[Plan, list[Progress]]:
+def remaining(plan: Plan, survey: Survey, run: Run) -> tuple[Plan, list[Progress]]:
     """Return a plan and its progress, without the sequences that an interrupted publication has merged and dropped."""
     collections, expectations, progress = [], [], []
     for position, definition in enumerate(plan.definitions.collections):
@@ -184,7 +192,7 @@ def _remaining(plan: Plan, survey: Survey, run: Run) -> tuple[Plan, list[Progres
             expectations.append(plan.expectations[position])
             progress.append(found)
         elif run.state.phase != "publishing" or definition.name != SEQUENCES:
-            raise BackupError(f"the staging collection of {definition.label} is missing")
+            raise conflict(f"the staging collection of {definition.label} is missing")
     definitions = replace(plan.definitions, collections=collections)
     return replace(plan, definitions=definitions, expectations=expectations), progress
 

@@ -1,15 +1,23 @@
 """For each kind of job: some work on `app/users`, and what must hold when it is done or canceled."""
 
 import asyncio
+import shutil
+import weakref
+from tempfile import mkdtemp
 from types import SimpleNamespace
 from typing import ClassVar
 
+from server.tests.unit.backup.transfer import EVERYTHING, back_up
 from server.tests.unit.gateway import test_global_indexes, test_unique
 from server.tests.unit.gateway.references import CASCADE, foreign_key
 from themis_server.admin.rebalance.operations import RebalanceOperations
 from themis_server.admin.rebalance.records import RebalanceRecords
 from themis_server.admin.rebalance.resumer import RebalanceResumer
 from themis_server.admin.rebalance.status import ProgressReader
+from themis_server.backup.plan import plan_restore
+from themis_server.backup.repository import open_repository
+from themis_server.backup.restore import Restorer
+from themis_server.config import Backup
 from themis_server.conversion.resumer import ConversionResumer
 from themis_server.errors import ErrorCode
 from themis_server.maintenance.moves.service import MoveService
@@ -36,6 +44,10 @@ class Scenario:
     def wire(self, world):
         """Register the kind, unless the world has it; return further background loops."""
         return []
+
+    def collection(self, world):
+        """Return the name of the collection that the job works on."""
+        return "users"
 
     async def begin(self, world):
         assert not await world.db.batch({f"users/{key}": row for key, row in USERS.items()})
@@ -190,6 +202,44 @@ class Rebalance(Scenario):
         assert not any(move.is_active for move in world.topology.current.moves)
 
 
+class Restore(Scenario):
+    """Its command has died after the first request. It overwrites `users`, and merges a sequence."""
+
+    kind, after_drop, after_rename = "restore", "failed", ErrorCode.RESTORE_CONFLICT
+    thresholds: ClassVar = {"backup.restore_job.SILENCE_S": 1}
+
+    def __init__(self):
+        self.folder = self.destination = mkdtemp()
+        weakref.finalize(self, shutil.rmtree, self.folder)
+
+    def wire(self, world):
+        config = Backup(destination=self.destination)
+        self.restorer = Restorer(world.gateway, world.changes, world.store, world.clock, config)
+        return []
+
+    def collection(self, world):
+        return next(one.name for one in world.catalog.by_id.values() if one.record.staged_for == "users")
+
+    async def begin(self, world):
+        await super().begin(world)
+        await test_global_indexes.declare(world, "v", is_global=False)
+        await world.db.put("_sequences/n", value=7)
+        self.repository = open_repository(self.folder)
+        manifest = await back_up(world, self.repository)
+        assert not await world.db.batch({"users/later": {}, "_sequences/n": {"value": 1}})
+        self.plan, self.chunks, _ = plan_restore(self.repository, manifest.backup_id, EVERYTHING)
+        await self.restorer.advance(self.plan, overwrite=True, is_first=True)
+
+    async def check(self, world, *, is_done):
+        assert await world.db.rows("_sequences") == {"n": {"value": 7 if is_done else 1}}
+        assert world.catalog.collections["app"].keys() == {"users", "_sequences"}
+        assert not [key for root in ("/restores/", "/restore-inputs/") for key in (await world.store.list(root)).values]
+        if not is_done:
+            assert "later" in await world.db.rows("users")
+            await world.db.delete("users/later")
+        await super().check(world, is_done=is_done)
+
+
 SCENARIOS = [
     LocalIndex,
     UniqueIndex,
@@ -199,4 +249,5 @@ SCENARIOS = [
     Cascade,
     Conversion,
     Rebalance,
+    Restore,
 ]

@@ -115,7 +115,7 @@ def test_a_rename_is_refused_or_the_job_follows_it(kind):
     async def run(world):
         await world.until(lambda: world.job)
         if isinstance(kind.after_rename, ErrorCode):
-            await refused(rename(world, "users", "people"), kind.after_rename)
+            await refused(rename(world, world.scenario.collection(world), "people"), kind.after_rename)
         else:
             await rename(world, "users", "people")
             await world.settle()
