@@ -77,11 +77,15 @@ class ConversionResumer(Resumer):
         """Whether it is neither being published nor being discarded."""
         return (conversion := self._find(job)) is not None and conversion.state in ("copying", "indexing")
 
+    def can_cancel(self, job: Job) -> bool:
+        """Whether its publication has not begun."""
+        return (conversion := self._find(job)) is not None and conversion.state not in ("publishing", "done")
+
     async def steer(self, job: Job, action: JobAction) -> None:
         """Cancel it in the catalog, where that is ordered with the publication."""
         if action != "cancel":
             return
-        if (conversion := self._find(job)) is None or conversion.state in ("publishing", "done"):
+        if not self.can_cancel(job):
             raise job_conflict(f"it is too late to cancel the job {job.id}; convert the namespace back afterwards")
         await self._records.cancel(job.namespace)
 

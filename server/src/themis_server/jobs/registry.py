@@ -131,9 +131,10 @@ class JobRegistry:
             raise job_conflict(f"cannot {action} the job {job_id}: it is {job.state}")
         if (resumer := self.resumers.get(job.kind)) is None or not self.membership.all_have_registry():
             raise job_conflict(f"cannot {action} the job {job_id} during an upgrade; finish the upgrade first")
-        if action == "cancel" and not resumer.can_cancel(job):
+        can_cancel = resumer.can_cancel(job)
+        await _steer_kind(resumer, job, action)  # first, because its refusals name the remedy
+        if action == "cancel" and not can_cancel:
             raise job_conflict(f"cannot cancel the job {job_id}: it cannot be left half done; wait for it to end")
-        await _steer_kind(resumer, job, action)
         if action == "pause" and not resumer.can_pause(job):
             raise job_conflict(f"cannot pause the job {job_id} at this point; wait for it to end")
         while (job := self.cached(job_id) or job).state in ("running", "paused") and job.state != state:
@@ -259,9 +260,12 @@ class JobRegistry:
                 changed = list(filter(None, [self._unstored(one, with_progress) for one in due[:BATCH_JOBS]]))
                 if not changed or await self._table.swap(changed):
                     del due[:BATCH_JOBS]
+                    for job in changed:  # an end is stored once: another node may find more to do
+                        if not job.is_active and job.id in self.executions and self.executions[job.id].job == job:
+                            self._release(job.id)
 
     def _unstored(self, job_id: str, with_progress: bool) -> Job | None:
-        """Return the record to store, if any. Forget an execution whose end is stored."""
+        """Return the record to store, if any. Forget an execution that has nothing to add to the stored one."""
         execution, stored = self.executions.get(job_id), self._table.jobs.get(job_id)
         if execution is None:
             now_s = self._clock.monotonic_s()

@@ -71,7 +71,7 @@ class Resumer(ABC):
         return True
 
     def can_cancel(self, job: Job) -> bool:
-        """Whether a cancellation is accepted, unless `steer` refuses it."""
+        """Whether a cancellation is offered. If not, `steer` must change nothing."""
         return True
 
     async def steer(self, job: Job, action: JobAction) -> None:

@@ -105,12 +105,16 @@ class IndexBuildResumer(Resumer):
         found = self._find(job)
         return found is not None and not (found[0].record.staged_for or found[1].recovery or found[1].failure)
 
+    def can_cancel(self, job: Job) -> bool:
+        """Whether it is a build of its own."""
+        return (found := self._find(job)) is None or not (found[0].record.staged_for or found[1].recovery)
+
     async def steer(self, job: Job, action: JobAction) -> None:
         """Cancel a build by dropping its index."""
         if action != "cancel" or (found := self._find(job)) is None:
             return
         collection, index = found
-        if collection.record.staged_for or index.recovery:
+        if not self.can_cancel(job):
             raise job_conflict(f"the job {job.id} is part of a restore, a conversion or a recovery; wait for it")
         if index.is_built and (await self._scanner.index_progress(_handle(collection))).get(index.number) == 1:
             raise job_conflict(f"it is too late to cancel the job {job.id}; drop the index {index.name} instead")

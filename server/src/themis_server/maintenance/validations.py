@@ -58,6 +58,10 @@ class ValidationResumer(Resumer):
         """Whether the collection still has those constraints."""
         return self._find(job) is not None
 
+    def can_cancel(self, job: Job) -> bool:
+        """Never."""
+        return False
+
     async def steer(self, job: Job, action: JobAction) -> None:
         """Refuse to cancel: every new leader of a shard would begin again."""
         if action == "cancel":

@@ -106,7 +106,8 @@ def test_a_canceled_cascade_refuses_its_requests_and_their_retries_but_not_a_new
 def test_a_cascade_cannot_be_canceled_after_its_decision():
     async def run(world):
         await world.until(lambda: world.job.phase == "deleting")
-        await refused(steer(world, "cancel"), CONFLICT)
+        assert world.jobs.actions(world.job) == ["pause"]
+        assert "too late" in (await refused(steer(world, "cancel"), CONFLICT)).detail
         await finish(world)
 
     simulate(Cascade(), run)

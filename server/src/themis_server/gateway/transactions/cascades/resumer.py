@@ -100,6 +100,10 @@ class CascadeResumer(Resumer):
         """Whether it has anything left to do."""
         return (record := self._find(job)) is not None and not record.is_canceled
 
+    def can_cancel(self, job: Job) -> bool:
+        """Whether it is undecided."""
+        return (record := self._find(job)) is not None and not record.is_decided
+
     async def steer(self, job: Job, action: JobAction) -> None:
         """Cancel it in the catalog, where that is ordered with its decision."""
         while action == "cancel":
