@@ -1,0 +1,48 @@
+"""Work that a real node of the release before has begun finishes as jobs after an upgrade."""
+
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from server.tests.cluster.harness import Cluster, until
+from themis import ForeignKeyDefinition, ThemisClient
+from tools import previous
+
+_ROWS = 10_100
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("plaintext_nodes")
+def test_unfinished_work_becomes_jobs(tmp_path: Path) -> None:
+    with Cluster.formed(tmp_path / "cluster", nodes=1, program=str(previous.prepare().program)) as cluster:
+        (node,) = cluster.nodes
+        db, other = [ThemisClient([node.endpoint], namespace=name, timeout=200) for name in ("shop", "other")]
+        with db, other, ThreadPoolExecutor() as pool:
+            rows = {f"r{n}": {"n": n, "up": "a"} for n in range(_ROWS)}
+            for collection in (db.collection("legs"), db.collection("users"), other.collection("users")):
+                collection.put_many(rows)
+            db.put("document", "trips", "a", {})
+            db.set_schema(
+                "legs", {}, foreign_keys=[ForeignKeyDefinition(fields=["up"], references="trips", on_delete="cascade")]
+            )
+            until(lambda: db.list_indexes("legs")[0].state == "ready", "the index", 60)
+            for command in ("add-shard --count=1", "rebalance --max-transfer-rate=20kB/s", "rebalance pause"):
+                assert cluster.admin(*command.split()).returncode == 0
+            pool.submit(db.delete, "document", "trips", "a")  # its client may give up
+            until(lambda: db.get_collection("trips").pending_deletes, "the cascade", 60)
+            db.create_index("users", ["n"], unique=True, wait=False)
+            db.set_placement("other", "colocated")
+
+            cluster.kill(node)
+            node.program = ""
+            cluster.start(node)
+
+            until(lambda: "running" not in {job.state for job in db.list_jobs()}, "the jobs", 200)
+            states = {job.kind: job.state for job in db.list_jobs() if job.kind != "validation"}
+            assert states == {"cascade": "done", "index_build": "done", "conversion": "done", "rebalance": "paused"}
+            assert cluster.admin("rebalance", "resume", "--mode=fast", "--max-transfer-rate=100MB/s").returncode == 0
+            until(lambda: {job.state for job in db.list_jobs()} == {"done"}, "the rebalance", 200)
+            assert db.query("RETURN [LENGTH(trips), LENGTH(legs)]") == [[0, 0]]
+            assert other.query("RETURN LENGTH(users)") == [_ROWS]
+            assert db.verify_index("users", "n").claims.values == _ROWS
