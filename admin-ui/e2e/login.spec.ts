@@ -155,11 +155,16 @@ const ACTIONS = [...WRITER, ...ADMIN, ...OPERATOR, "New namespace", "New token"]
 
 // Who, with what scope; the pages; the sections of Access; the actions.
 const ROLES: [{ user: string; read_only?: boolean }, string, string, string[]][] = [
-  [{ user: "rita" }, "Query Data Access", "Tokens Quotas", ["New token"]],
-  [{ user: "wendy" }, "Query Data Access", "Tokens Quotas", [...WRITER, "New token"]],
-  [{ user: "boss" }, "Query Data Metrics Access", "Grants Tokens Quotas Audit", [...WRITER, ...ADMIN, "New token"]],
-  [{ user: "ops" }, "Topology Metrics Access", "Tokens Quotas", [...OPERATOR, "New token"]],
-  [{ user: "ops", read_only: true }, "Topology Metrics Access", "Quotas", []],
+  [{ user: "rita" }, "Query Data Jobs Access", "Tokens Quotas", ["New token"]],
+  [{ user: "wendy" }, "Query Data Jobs Access", "Tokens Quotas", [...WRITER, "New token"]],
+  [
+    { user: "boss" },
+    "Query Data Metrics Jobs Access",
+    "Grants Tokens Quotas Audit",
+    [...WRITER, ...ADMIN, "New token"],
+  ],
+  [{ user: "ops" }, "Topology Metrics Jobs Access", "Tokens Quotas", [...OPERATOR, "New token"]],
+  [{ user: "ops", read_only: true }, "Topology Metrics Jobs Access", "Quotas", []],
 ];
 
 for (const [holder, pages, sections, actions] of ROLES) {
@@ -195,6 +200,7 @@ for (const [holder, pages, sections, actions] of ROLES) {
     } else await look("data/shop/items", "It needs the role reader.");
     await look("topology", pages.includes("Topology") ? "shard_001" : "It needs the role operator.");
     await look("metrics", pages.includes("Metrics") ? "No running queries." : "It needs the role operator or admin.");
+    await look("jobs", "No job is running.");
     for (const section of sections.split(" ")) {
       await user.visit(`access/${section.toLowerCase()}`);
       await expect(user.the("tab", section)).toHaveAttribute("aria-selected", "true");

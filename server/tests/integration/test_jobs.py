@@ -135,7 +135,7 @@ def test_imports_and_queries_fail_with_their_node_and_say_what_they_wrote(
     node: Node, db: ThemisClient, jobs: Jobs, end: Callable[[Node], object]
 ) -> None:
     _, load = _paused_import(db, end.__name__)
-    query = db.start_query("RETURN SLEEP(600)").query_id
+    query = db.start_query("RETURN SLEEP(60)").query_id
     end(node)
     node.start()
 
