@@ -18,8 +18,8 @@ from themis_server.jobs.registry import JobRegistry
 from themis_server.jobs.resumer import JobDoneError, JobFailedError
 
 KIND: Final = "backup"
-SCHEDULED: Final = "a scheduled backup"
-STREAMED: Final = "a backup that themis-admin stores"
+SCHEDULED: Final = "by the schedule"
+STREAMED: Final = "for themis-admin backup create"
 _WHOLE: Final = "finishing"
 
 

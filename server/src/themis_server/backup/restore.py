@@ -64,7 +64,6 @@ class Restorer:
         self._staging = Staging(gateway, changes, store, clock)
         self._states = RestoreStates(store)
         self._jobs = RestoreJobs(gateway.catalog_sync, self._staging, self._states, config or Backup(), clock)
-        self._pacer = gateway.routing.pacer(KIND)
         self._last_beat = "", -math.inf
         gateway.jobs.register(self._jobs)
 
@@ -125,9 +124,7 @@ class Restorer:
                 run = await self._begin(restore_id, run, replace(run.state, phase="loading", notes=(), ended_ms=0))
             await self._ensure_job(run)
         await self._beat(run, 0.0)
-        self._pacer.resume()
         await self._staging.load(restore_id, position, number, data)
-        await self._pacer.pause()
 
     async def _was_overtaken(self, restore_id: str, error: ThemisServerError, generation: int) -> bool:
         """Whether a step may have failed only because the job published the restore meanwhile."""

@@ -180,7 +180,8 @@ class RestoreJobs(Resumer):
                 if not await self._is_unattended(run, beat):
                     return
                 await self._staging.load(run.restore_id, position, number, data)
-                await execution.checkpoint(execution.job.done + 1)
+                # Not paced: admission control counts these writes as those of clients, so it would give way to itself.
+                execution.report(execution.job.done + 1)
 
 
 def remaining(plan: Plan, survey: Survey, run: Run) -> tuple[Plan, list[Progress]]:
