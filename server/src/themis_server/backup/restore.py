@@ -143,6 +143,8 @@ class Restorer:
     async def _begin(self, restore_id: str, last: Run | None, state: RestoreState) -> Run:
         """Store the state for a new command, which takes on the job of an unfinished run."""
         if last is not None and last.state.phase == "paused":
+            # Without a plan, the job cannot take this for an operator's consent if the request fails halfway.
+            last = await self._states.put(last, replace(last.state, plan_parts=0))
             await self._ensure_job(last)
             await self._gateway.jobs.steer(last.state.job_id, "resume")
             if (last := await self._states.get(restore_id)) is None or last.state.phase != "loading":

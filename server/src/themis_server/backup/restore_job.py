@@ -2,6 +2,7 @@
 
 It can if all chunks are loaded, or if the backup is at this node's `backup.destination`. Otherwise it fails, and the
 staging collections stay for the next command. It never creates one, so it cannot begin a finished restore again.
+It also fails rather than begin to overwrite unasked. A pause would block a command that was only held up.
 """
 
 from __future__ import annotations
@@ -87,7 +88,9 @@ class RestoreJobs(Resumer):
     async def steer(self, job: Job, action: JobAction) -> None:
         """Change the state that the command's requests check."""
         run = await self._run_of(job)
-        if run is not None and run.state.phase in ("loading", "paused", _REQUESTED[action]):
+        if run is not None and run.state.phase == "paused" and action == "resume":
+            await self._states.resume(run)
+        elif run is not None and run.state.phase in ("loading", "paused", _REQUESTED[action]):
             await self._states.enter(run, _REQUESTED[action])
         elif action != "resume":
             raise job_conflict(f"it is too late to {action} the job {job.id}: it is taking its last step")
@@ -163,6 +166,8 @@ class RestoreJobs(Resumer):
         indexed = await self._staging.index(plan, progress, notes)
         _report(execution, run, progress, indexed)
         if indexed >= 1:
+            if not _may_publish_alone(run, beat):
+                raise BackupError("a restore with --overwrite does not replace live data on its own")
             await self.publish(run, plan, progress, notes, overwrite=run.state.overwrite)
         else:
             await execution.sleep(_INDEX_POLL_S)
@@ -196,6 +201,12 @@ def remaining(plan: Plan, survey: Survey, run: Run) -> tuple[Plan, list[Progress
             raise conflict(f"the staging collection of {definition.label} is missing")
     definitions = replace(plan.definitions, collections=collections)
     return replace(plan, definitions=definitions, expectations=expectations), progress
+
+
+def _may_publish_alone(run: Run, beat: int) -> bool:
+    """An operator's resumption is consent to overwrite, unless the command was still at work after it."""
+    has_consent = run.state.is_resumed and beat < run.revision
+    return not run.state.overwrite or run.state.phase == "publishing" or has_consent
 
 
 def _report(execution: Execution, run: Run, progress: Sequence[Progress], indexed: float) -> None:

@@ -48,6 +48,8 @@ class RestoreState(msgspec.Struct, frozen=True):
     ended_ms: int = 0
     done_before: tuple[str, ...] = ()
     """The jobs of the last few runs that succeeded, which may not have seen that yet."""
+    is_resumed: bool = False
+    """Whether an operator has ended a pause since the plan was stored."""
 
 
 class Run(NamedTuple):
@@ -91,6 +93,10 @@ class RestoreStates:
         """Change the phase; also on a full disk, which a cancellation relieves."""
         return run if run.state.phase == phase else await self.put(run, replace(run.state, phase=phase), FREES_SPACE)
 
+    async def resume(self, run: Run) -> Run:
+        """End a pause."""
+        return await self.put(run, replace(run.state, phase="loading", is_resumed=True), FREES_SPACE)
+
     async def end(self, run: Run, phase: Phase, notes: list[str], now_ms: int) -> Run:
         """End a run, and remove its inputs."""
         if len(notes) > _NOTES_MAX:
@@ -112,7 +118,7 @@ class RestoreStates:
         starts = range(0, len(data), _PART_BYTES)
         for number, start in enumerate(starts):
             await self._commit(run, Put(f"{_INPUTS}{run.restore_id}/plan/{number}", data[start : start + _PART_BYTES]))
-        return await self.put(run, replace(run.state, plan_parts=len(starts)))
+        return await self.put(run, replace(run.state, plan_parts=len(starts), is_resumed=False))
 
     async def plan(self, run: Run) -> Plan:
         """Return the stored plan."""

@@ -203,7 +203,7 @@ class Rebalance(Scenario):
 
 
 class Restore(Scenario):
-    """Its command has died after the first request. It overwrites `users`, and merges a sequence."""
+    """Its command died after the first request, and it was resumed. It overwrites `users`, and merges a sequence."""
 
     kind, after_drop, after_rename = "restore", "failed", ErrorCode.RESTORE_CONFLICT
     thresholds: ClassVar = {"backup.restore_job.SILENCE_S": 1}
@@ -228,7 +228,12 @@ class Restore(Scenario):
         manifest = await back_up(world, self.repository)
         assert not await world.db.batch({"users/later": {}, "_sequences/n": {"value": 1}})
         self.plan, self.chunks, _ = plan_restore(self.repository, manifest.backup_id, EVERYTHING)
-        await self.restorer.advance(self.plan, overwrite=True, is_first=True)
+        await self.begin_and_consent(world)
+
+    async def begin_and_consent(self, world):
+        status = await self.restorer.advance(self.plan, overwrite=True, is_first=True)
+        for action in ("pause", "resume"):
+            await world.jobs.steer(status.job_id, action)
 
     async def check(self, world, *, is_done):
         assert await world.db.rows("_sequences") == {"n": {"value": 7 if is_done else 1}}

@@ -48,6 +48,8 @@ def test_without_the_files_a_restore_fails_and_with_all_chunks_it_needs_none():
         assert f"0 of {world.job.total} chunks were loaded, and nothing was replaced" in world.job.error
         await advance(world, is_first=True)
         await send_chunks(world)
+        await steer(world, "pause")
+        await steer(world, "resume")
         await finish(world)
 
     scenario = Restore()
@@ -75,6 +77,36 @@ def test_a_restore_without_its_command_does_not_replace_a_newer_collection():
         await world.settle()
         assert "newer than that command" in world.job.error
         assert await world.db.rows("users") == {"new": {}}
+
+    simulate(Restore(), run)
+
+
+@pytest.mark.parametrize("command", ["began", "ended a pause", "outlived a pause"])
+def test_a_restore_whose_command_died_overwrites_nothing_until_the_next_command(command):
+    async def run(world):
+        if command != "began":
+            await steer(world, "pause")
+            await asyncio.sleep(5)
+        if command == "outlived a pause":
+            await steer(world, "resume")
+        await advance(world, is_first=command != "outlived a pause")
+        await world.settle()
+        assert world.job.state == "failed"
+        assert "does not replace live data" in world.job.error
+        assert "later" in await world.db.rows("users")
+        assert await world.db.rows("_sequences") == {"n": {"value": 1}}
+        assert (await advance(world, is_first=True)).state == "done"
+        await finish(world)
+
+    simulate(Restore(), run)
+
+
+def test_a_restore_without_overwrite_finishes_alone():
+    async def run(world):
+        await rename_users(world)
+        await world.scenario.restorer.advance(world.scenario.plan, overwrite=False, is_first=True)
+        await world.settle()
+        assert (world.job.state, len(await world.db.rows("users"))) == ("done", 16)
 
     simulate(Restore(), run)
 
@@ -107,7 +139,7 @@ def test_a_command_obeys_a_pause_and_a_cancellation():
             for step in (send_chunks, advance, partial(advance, files_digest=UNSET)):
                 await refused(step(world), code)
         await world.scenario.check(world, is_done=False)
-        await advance(world, is_first=True)
+        await world.scenario.begin_and_consent(world)
         await finish(world)
 
     simulate(Restore(), run)

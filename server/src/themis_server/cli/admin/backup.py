@@ -268,7 +268,7 @@ def restore(client: Client, options: argparse.Namespace) -> int:
     except (AdminError, BackupError, KeyboardInterrupt) as error:
         _say(f"the restore is unfinished: resume it with --backup {backup}, or drop the restoring_* collections")
         if job := status.get("job_id"):
-            _leave_job(client, job, is_interrupted=isinstance(error, KeyboardInterrupt))
+            _leave_job(client, job, is_interrupted=isinstance(error, KeyboardInterrupt), overwrite=options.overwrite)
         raise
     for note in status["notes"]:
         _say(f"note: {note}")
@@ -282,7 +282,7 @@ def restore(client: Client, options: argparse.Namespace) -> int:
     return 0
 
 
-def _leave_job(client: Client, job: str, *, is_interrupted: bool) -> None:
+def _leave_job(client: Client, job: str, *, is_interrupted: bool, overwrite: bool) -> None:
     """Say what becomes of a restore without this command. Who presses Ctrl-C does not want it to replace anything."""
     if is_interrupted:
         try:
@@ -292,7 +292,8 @@ def _leave_job(client: Client, job: str, *, is_interrupted: bool) -> None:
         else:
             _say(f"its job is paused; `themis-admin jobs cancel {job}` drops what it has loaded")
             return
-    _say(f"its job goes on if it can; see `themis-admin jobs show {job}`")
+    outlook = "replaces nothing, unless it has already begun to" if overwrite else "goes on if it can"
+    _say(f"its job {outlook}; see `themis-admin jobs show {job}`")
 
 
 def parse_time(text: str) -> datetime:
