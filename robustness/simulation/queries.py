@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from robustness.simulation.world import World
 
 _GAP_US: Final = 60_000
+_FOLLOW_UPS: Final = 6
 
 
 class QueryWorkload:
@@ -29,12 +30,26 @@ class QueryWorkload:
         """Begin one, and schedule the next."""
         world = self._world
         if processes := [node.process for node in world.nodes.values() if node.process is not None]:
-            floors = {group: chronicle.floor for group, chronicle in world.checks.chronicles.items()}
+            floors = self._floors()
             self._read_leaders(processes, floors)
             process = self._random.choice(processes)
             process.loop.call_soon(self._read_replicas, process, floors)
         if world.now_us < world.plan.fault_us:
             world.after(int(self._random.expovariate(1 / _GAP_US)), self.begin)
+
+    def _floors(self) -> dict[int, int]:
+        return {group: chronicle.floor for group, chronicle in self._world.checks.chronicles.items()}
+
+    def _follow_up(
+        self, process: Process, barrier: asyncio.Future[Failures], floors: dict[int, int], turn: int
+    ) -> None:
+        """Begin another query if a write is acknowledged while a barrier is in flight, which must not cover it."""
+        world = self._world
+        if barrier.done() or turn == _FOLLOW_UPS or world.nodes[process.id].process is not process:
+            return
+        if (later := self._floors()) != floors:
+            process.loop.call_soon(self._read_replicas, process, later, _FOLLOW_UPS)
+        world.after(world.plan.weather.latency_us << turn, self._follow_up, process, barrier, later, turn + 1)
 
     def _read_leaders(self, processes: list[Process], floors: dict[int, int]) -> None:
         """Calls have connections of their own, so they may reach nodes that Raft's messages do not."""
@@ -45,7 +60,7 @@ class QueryWorkload:
                 if claim is not None and is_confirmed(group, claim, terms):
                     _check(f"the claim of n{process.id} in g{group}", view.applied, floors[group])
 
-    def _read_replicas(self, process: Process, floors: dict[int, int]) -> None:
+    def _read_replicas(self, process: Process, floors: dict[int, int], turn: int = 0) -> None:
         views = process.driver.views
 
         def read(barrier: asyncio.Future[Failures]) -> None:
@@ -53,7 +68,9 @@ class QueryWorkload:
                 if group not in barrier.result() and is_state_intact(view, view.installs):
                     self._world.after(0, self._answer, process.id, group, view.applied, floors[group])
 
-        process.pending.barrier.join(list(views)).add_done_callback(read)
+        barrier = process.pending.barrier.join(list(views))
+        barrier.add_done_callback(read)
+        self._follow_up(process, barrier, floors, turn)
 
     def _answer(self, node: int, group: int, index: int, floor: int) -> None:
         _check(f"a query at n{node} in g{group}", index, floor)

@@ -231,7 +231,7 @@
       old: 'self._loop.create_future(), self._next'
       new: 'self._loop.create_future(), next((b for b in self._in_flight if b.unconfirmed >= {*groups}), self._next)'
   caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
-  seeds: 300
+  seeds: 60
   needs: [queries]
 
 - name: lease without a promise
