@@ -51,8 +51,8 @@ def test_documents_are_looked_up_while_they_are_few() -> None:
     assert store.asked == ["fetch 32 of many", "fetch 64 of many", "fetch 4 of many"]
 
     store.asked.clear()
-    assert rows(text, store, count=1000) == list(range(1, 1001))
-    assert store.asked == ["fetch 32 of many", "fetch 64 of many", "scan many"]
+    assert rows(text, store, count=2000) == list(range(1, 2001))
+    assert store.asked == [*[f"fetch {size} of many" for size in (32, 64, 128, 256, 512)], "scan many"]
 
 
 def test_documents_are_those_that_the_query_has_written() -> None:
