@@ -91,7 +91,9 @@ class Restorer:
         survey = await self._staging.survey(plan, overwrite=overwrite, is_first=is_first)
         if is_enabled(Feature.JOBS, self._gateway.routing.topology.current):
             if run is None or run.state.ended_ms or is_first:
-                state = RestoreState("", _describe(plan), sum(expected), overwrite, survey.replaced)
+                state = RestoreState(
+                    "", _describe(plan, overwrite=overwrite), sum(expected), overwrite, survey.replaced
+                )
                 run = await self._begin(restore_id, run, state)
             await self._ensure_job(run)
             if plan.files_digest and not run.state.plan_parts:
@@ -188,7 +190,8 @@ def _require_wanted(state: RestoreState) -> None:
         raise conflict(f"the job {state.job_id} was canceled, which drops what the restore had loaded")
 
 
-def _describe(plan: Plan) -> str:
+def _describe(plan: Plan, *, overwrite: bool) -> str:
     definitions = plan.definitions
     names = [one.label for one in definitions.collections[:1]] if plan.is_partial else list(definitions.namespaces)
-    return f"{listed(names)} from backup {plan.backup[:64]}".strip()
+    what = f"{listed(names)} from backup {plan.backup[:64]}".strip()
+    return f"overwrites live data with {what}" if overwrite else what

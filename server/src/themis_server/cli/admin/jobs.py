@@ -52,7 +52,8 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     command.add_argument(
         "action",
         nargs="?",
-        choices=("show", "pause", "resume", "cancel", "wait"),
+        default="list",
+        choices=("list", "show", "pause", "resume", "cancel", "wait"),
         help="what to do with one job; wait exits with 1 unless it succeeds (default: list the jobs)",
     )
     command.add_argument("job", metavar="ID", nargs="?", help="job id")
@@ -67,7 +68,11 @@ def run(client: Client, options: argparse.Namespace) -> int:
     """List the jobs, or act on one."""
     if options.action != "wait" and options.timeout != math.inf:
         options.usage_error("--timeout is only for wait")
-    if options.action is None:
+    if not options.timeout >= 0:
+        options.usage_error(f"--timeout must be 0 or more seconds, got {options.timeout:g}")
+    if options.action == "list":
+        if options.job:
+            options.usage_error("list takes no ID; use show for one job")
         listing = client.get("/jobs")
         return print_text(render(listing, options.output, partial(_overview, listing["items"], options.all)))
     if not options.job or options.all:
