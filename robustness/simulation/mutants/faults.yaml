@@ -540,7 +540,7 @@
     - function: themis_server.statemachine.moves:MoveParticipant.seal_if_drained
       old: self._locks_moving_keys, intents
       new: self._locks_moving_keys, ()
-  caught_by: [a transaction is all or nothing, the history is strictly serializable, a session sees its transaction, a move leaves nothing behind, counts match the data, no update is lost, a scan returns the shard's own rows]
+  caught_by: [a copy equals its source, a transaction is all or nothing, the history is strictly serializable, a session sees its transaction, a move leaves nothing behind, counts match the data, no update is lost, a scan returns the shard's own rows]
   needs: [locked_cutovers]
 
 - name: sealed range written
