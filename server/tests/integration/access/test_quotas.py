@@ -107,7 +107,7 @@ def test_the_exempt_pass_when_the_rate_is_used_up(tenants: Tenants, root: Caller
         cleanup.callback(root.ok, "DELETE", SHOP)
         _one_request_left(root)
         _refusal(lambda: root("GET", DOCS))
-        assert error_of(send(tenants.port, root, operation_id, request)) == ""
+        assert error_of(send(tenants.port, root, operation_id, request)) == request.error
 
 
 def test_strangers_do_not_use_up_the_rate(tenants: Tenants, root: Caller) -> None:

@@ -129,7 +129,7 @@ async def test_the_last_delivered_change_ends_its_transaction(shop, limit, monke
 
 
 async def test_a_transaction_that_appends_in_several_steps_stays_whole(monkeypatch):
-    monkeypatch.setattr(transaction, "_chunks", lambda writes, _: [[write] for write in writes])
+    monkeypatch.setattr(transaction, "chunks_within", lambda writes, _: [[write] for write in writes])
     async with shop_on_one_node() as shop:
         await set_images(shop, "orders")
         feed = await Feed(shop.node).open()
