@@ -16,7 +16,7 @@ from themis_server.backup.errors import listed
 from themis_server.backup.plan import Plan
 from themis_server.backup.publication import conflict
 from themis_server.backup.restore_job import KIND, RestoreJobs, remaining
-from themis_server.backup.restore_state import RestoreState, RestoreStates, Run, changed_meanwhile
+from themis_server.backup.restore_state import RestoreState, RestoreStates, StoredRestore, changed_meanwhile
 from themis_server.backup.staging import Staging
 from themis_server.clock import Clock
 from themis_server.config import Backup
@@ -45,7 +45,7 @@ class RestoreStatus(NamedTuple):
 
 
 class Restorer:
-    """Event loop only. A restore has no run and no job while nodes of release 0.5 could take its steps unfenced.
+    """Event loop only. A restore has no state and no job while nodes of release 0.5 could take its steps unfenced.
 
     Methods raise `ThemisServerError` (restore_conflict, job_conflict while the job is paused, or the cluster is
     unavailable), or `BackupError` for an invalid plan or chunk.
@@ -83,67 +83,71 @@ class Restorer:
     async def _advance(self, plan: Plan, *, overwrite: bool, is_first: bool) -> RestoreStatus:
         self._staging.check(plan)
         restore_id, expected = plan.id, [expectation.chunks for expectation in plan.expectations]
-        run = await self._states.get(restore_id)
-        if run is not None and not is_first and self._continues(plan, run.state):
-            if run.state.phase == "done":
-                return RestoreStatus("done", expected, run.state.job_id, 1.0, run.state.notes)
-            _require_wanted(run.state)
-        survey = await self._staging.survey(plan, overwrite=overwrite, is_first=is_first)
+        restore = await self._states.get(restore_id)
+        if restore is not None and not is_first and self._continues(plan, restore.state):
+            if restore.state.phase == "done":
+                return RestoreStatus("done", expected, restore.state.job_id, 1.0, restore.state.notes)
+            _require_wanted(restore.state)
+        inventory = await self._staging.inventory(plan, overwrite=overwrite, is_first=is_first)
         if is_enabled(Feature.JOBS, self._gateway.routing.topology.current):
-            if run is None or run.state.ended_ms or is_first:
+            if restore is None or restore.state.ended_ms or is_first:
                 state = RestoreState(
-                    "", _describe(plan, overwrite=overwrite), sum(expected), overwrite, survey.replaced
+                    "", _describe(plan, overwrite=overwrite), sum(expected), overwrite, inventory.replaced
                 )
-                run = await self._begin(restore_id, run, state)
-            await self._ensure_job(run)
-            if plan.files_digest and not run.state.plan_parts:
-                run = await self._states.save_plan(run, plan)
-        if run is not None and run.state.phase == "publishing":
-            (plan, progress), chunks = remaining(plan, survey, run), expected
+                restore = await self._begin(restore_id, restore, state)
+            await self._ensure_job(restore)
+            if plan.files_digest and not restore.state.plan_parts:
+                restore = await self._states.save_plan(restore, plan)
+        if restore is not None and restore.state.phase == "publishing":
+            (plan, progress), chunks = remaining(plan, inventory, restore), expected
         else:
-            progress = await self._staging.stage(plan, survey, {} if run is None else run.fence)
+            progress = await self._staging.stage(plan, inventory, {} if restore is None else restore.fence)
             chunks = [one.chunks for one in progress]
-        job = None if run is None else run.state.job_id
+        job = None if restore is None else restore.state.job_id
         notes: list[str] = []
         indexed = await self._staging.index(plan, progress, notes) if chunks == expected else 0.0
-        await self._beat(run, indexed)
+        await self._beat(restore, indexed)
         if indexed < 1:
             return RestoreStatus("indexing" if chunks == expected else "loading", chunks, job, indexed)
-        if run is None:
+        if restore is None:
             notes += await self._staging.publish(restore_id, plan, progress, overwrite=overwrite)
             await self._staging.forget(restore_id, {})
         else:
-            notes = await self._jobs.publish(run, plan, progress, notes, overwrite=overwrite)
+            notes = await self._jobs.publish(restore, plan, progress, notes, overwrite=overwrite)
         return RestoreStatus("done", chunks, job, 1.0, notes)
 
     async def load(self, restore_id: str, position: int, number: int, data: bytes) -> None:
         """Load the chunk with a number, counted from 0, unless it was loaded before."""
-        if (run := await self._states.get(restore_id)) is not None:
-            if run.state.phase in ("publishing", "done"):
+        if (restore := await self._states.get(restore_id)) is not None:
+            if restore.state.phase in ("publishing", "done"):
                 return
-            _require_wanted(run.state)
-            if run.state.phase == "failed":  # the command was only held up
-                run = await self._begin(restore_id, run, replace(run.state, phase="loading", notes=(), ended_ms=0))
-            await self._ensure_job(run)
-        await self._beat(run, 0.0)
+            _require_wanted(restore.state)
+            if restore.state.phase == "failed":  # the command was only held up
+                restore = await self._begin(
+                    restore_id, restore, replace(restore.state, phase="loading", notes=(), ended_ms=0)
+                )
+            await self._ensure_job(restore)
+        await self._beat(restore, 0.0)
         await self._staging.load(restore_id, position, number, data)
 
     async def _was_overtaken(self, restore_id: str, error: ThemisServerError, generation: int) -> bool:
         """Whether a step may have failed only because the job published the restore meanwhile."""
         if error.code not in (ErrorCode.RESTORE_CONFLICT, ErrorCode.COLLECTION_NOT_FOUND):
             return False
-        run = await self._states.get(restore_id)
+        restore = await self._states.get(restore_id)
         has_changed = self._gateway.catalog_sync.catalog.generation != generation
-        return run is not None and (run.state.phase == "done" or (run.state.phase == "publishing" and has_changed))
+        return restore is not None and (
+            restore.state.phase == "done" or (restore.state.phase == "publishing" and has_changed)
+        )
 
     def _continues(self, plan: Plan, state: RestoreState) -> bool:
-        """Whether a request that is not marked as the first belongs to a run."""
+        """Whether a request that is not marked as the first belongs to the stored restore."""
         if plan.files_digest or not state.ended_ms:
             return True
         return state.phase == "canceled" and self._clock.unix_ms() < state.ended_ms + _OLD_COMMAND_MS
 
-    async def _begin(self, restore_id: str, last: Run | None, state: RestoreState) -> Run:
-        """Store the state for a new command, which takes on the job of an unfinished run."""
+    async def _begin(self, restore_id: str, last: StoredRestore | None, state: RestoreState) -> StoredRestore:
+        """Store the state for a new command, which takes on the job of an unfinished one."""
         if last is not None and last.state.phase == "paused":
             # Without a plan, the job cannot take this for an operator's consent if the request fails halfway.
             last = await self._states.put(last, replace(last.state, plan_parts=0))
@@ -157,12 +161,12 @@ class Restorer:
             done = (last.state.job_id,) if last.state.phase == "done" else ()
             state = replace(state, done_before=(*done, *last.state.done_before)[:_DONE_BEFORE_MAX])
         identity = job_id(KIND, secrets.token_bytes()) if last is None or last.state.ended_ms else last.state.job_id
-        run = await self._states.put(last or Run(restore_id, state, 0), replace(state, job_id=identity))
+        restore = await self._states.put(last or StoredRestore(restore_id, state, 0), replace(state, job_id=identity))
         await self._states.expire()
-        return run
+        return restore
 
-    async def _ensure_job(self, run: Run) -> None:
-        state, registry = run.state, self._gateway.jobs
+    async def _ensure_job(self, restore: StoredRestore) -> None:
+        state, registry = restore.state, self._gateway.jobs
         if registry.cached(state.job_id) is None:
             registry.start(
                 Job(
@@ -170,17 +174,17 @@ class Restorer:
                     KIND,
                     state.description,
                     unit="chunks",
-                    payload={"restore": run.restore_id},
+                    payload={"restore": restore.restore_id},
                     total=state.chunks,
                 )
             )
             await registry.flush_briefly()
 
-    async def _beat(self, run: Run | None, indexed: float) -> None:
+    async def _beat(self, restore: StoredRestore | None, indexed: float) -> None:
         (restore_id, beat_s), now_s = self._last_beat, self._clock.monotonic_s()
-        if run is not None and (run.restore_id != restore_id or now_s >= beat_s + _HEARTBEAT_S):
-            self._last_beat = run.restore_id, now_s
-            await self._states.beat(run, indexed)
+        if restore is not None and (restore.restore_id != restore_id or now_s >= beat_s + _HEARTBEAT_S):
+            self._last_beat = restore.restore_id, now_s
+            await self._states.beat(restore, indexed)
 
 
 def _require_wanted(state: RestoreState) -> None:

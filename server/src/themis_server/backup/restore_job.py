@@ -19,8 +19,8 @@ from themis_server.backup.errors import BackupError, StorageUnavailableError
 from themis_server.backup.plan import Plan, find_chunks
 from themis_server.backup.publication import conflict
 from themis_server.backup.repository import open_repository
-from themis_server.backup.restore_state import Phase, RestoreStates, Run
-from themis_server.backup.staging import Progress, Staging, Survey
+from themis_server.backup.restore_state import Phase, RestoreStates, StoredRestore
+from themis_server.backup.staging import Progress, Staging, StagingInventory
 from themis_server.clock import Clock
 from themis_server.config import Backup
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
@@ -58,40 +58,40 @@ class RestoreJobs(Resumer):
         self._last_heard: WeakKeyDictionary[Execution, tuple[int, float]] = WeakKeyDictionary()
 
     async def resume(self, execution: Execution) -> None:
-        """Follow the run to its end."""
-        while (run := await self._run_of(execution.job)) is not None and not run.state.ended_ms:
-            if run.state.phase == "canceling":
+        """Follow the restore to its end."""
+        while (restore := await self._restore_of(execution.job)) is not None and not restore.state.ended_ms:
+            if restore.state.phase == "canceling":
                 raise JobCanceledError
-            beat, indexed = await self._states.last_beat(run)
-            if self._silence_s(execution, max(run.revision, beat)) >= SILENCE_S and run.state.phase != "paused":
-                await self._take_over(run, beat, execution)
+            beat, indexed = await self._states.last_beat(restore)
+            if self._silence_s(execution, max(restore.revision, beat)) >= SILENCE_S and restore.state.phase != "paused":
+                await self._take_over(restore, beat, execution)
             else:
-                _report(execution, run, await self._staging.progress(run.restore_id), indexed)
+                _report(execution, restore, await self._staging.progress(restore.restore_id), indexed)
             await execution.sleep(_POLL_S)
-        if run is None:
+        if restore is None:
             await self._conclude_superseded(execution.job)
-        elif run.state.phase == "done":
-            await self._staging.forget(run.restore_id, run.fence)
-            execution.job = replace(execution.job, notes="\n".join(run.state.notes))
+        elif restore.state.phase == "done":
+            await self._staging.forget(restore.restore_id, restore.fence)
+            execution.job = replace(execution.job, notes="\n".join(restore.state.notes))
         else:
-            raise (JobFailedError if run.state.phase == "failed" else JobCanceledError)(*run.state.notes)
+            raise (JobFailedError if restore.state.phase == "failed" else JobCanceledError)(*restore.state.notes)
 
     async def clean_up(self, execution: Execution) -> None:
         """Drop what a canceled restore has loaded."""
-        if (run := await self._run_of(execution.job)) is not None and run.state.phase == "canceling":
-            progress = await self._staging.progress(run.restore_id)
+        if (restore := await self._restore_of(execution.job)) is not None and restore.state.phase == "canceling":
+            progress = await self._staging.progress(restore.restore_id)
             await self._sync.confirm_all()
             await self._staging.discard([one.collection for one in progress])
-            await self._staging.forget(run.restore_id, run.fence)
-            await self._states.end(run, "canceled", [], self._clock.unix_ms())
+            await self._staging.forget(restore.restore_id, restore.fence)
+            await self._states.end(restore, "canceled", [], self._clock.unix_ms())
 
     async def steer(self, job: Job, action: JobAction) -> None:
         """Change the state that the command's requests check."""
-        run = await self._run_of(job)
-        if run is not None and run.state.phase == "paused" and action == "resume":
-            await self._states.resume(run)
-        elif run is not None and run.state.phase in ("loading", "paused", _REQUESTED[action]):
-            await self._states.enter(run, _REQUESTED[action])
+        restore = await self._restore_of(job)
+        if restore is not None and restore.state.phase == "paused" and action == "resume":
+            await self._states.resume(restore)
+        elif restore is not None and restore.state.phase in ("loading", "paused", _REQUESTED[action]):
+            await self._states.enter(restore, _REQUESTED[action])
         elif action != "resume":
             raise job_conflict(f"it is too late to {action} the job {job.id}: it is taking its last step")
 
@@ -100,13 +100,13 @@ class RestoreJobs(Resumer):
         await self._staging.discard([one.id for one in self._sync.catalog.by_prefix.values()])
 
     async def publish(
-        self, run: Run, plan: Plan, progress: Sequence[Progress], notes: list[str], *, overwrite: bool
+        self, restore: StoredRestore, plan: Plan, progress: Sequence[Progress], notes: list[str], *, overwrite: bool
     ) -> list[str]:
         """Take the last step, which cannot be paused or canceled; return all notes."""
-        run = await self._states.enter(run, "publishing")
-        notes = notes + await self._staging.publish(run.restore_id, plan, progress, overwrite=overwrite)
-        run = await self._states.end(run, "done", notes, self._clock.unix_ms())
-        await self._staging.forget(run.restore_id, run.fence)
+        restore = await self._states.enter(restore, "publishing")
+        notes = notes + await self._staging.publish(restore.restore_id, plan, progress, overwrite=overwrite)
+        restore = await self._states.end(restore, "done", notes, self._clock.unix_ms())
+        await self._staging.forget(restore.restore_id, restore.fence)
         return notes
 
     def _silence_s(self, execution: Execution, revision: int) -> float:
@@ -116,19 +116,19 @@ class RestoreJobs(Resumer):
             heard = self._last_heard[execution] = revision, now_s
         return now_s - heard[1]
 
-    async def _run_of(self, job: Job) -> Run | None:
-        run = await self._states.get(str(job.payload["restore"]))
-        return run if run is not None and run.state.job_id == job.id else None
+    async def _restore_of(self, job: Job) -> StoredRestore | None:
+        restore = await self._states.get(str(job.payload["restore"]))
+        return restore if restore is not None and restore.state.job_id == job.id else None
 
     async def _conclude_superseded(self, job: Job) -> None:
-        """End a job whose restore was begun again before the job saw its own run end."""
-        run = await self._states.get(str(job.payload["restore"]))
-        if run is None or job.id not in run.state.done_before:
+        """End a job whose restore was begun again before the job saw its own end."""
+        restore = await self._states.get(str(job.payload["restore"]))
+        if restore is None or job.id not in restore.state.done_before:
             raise JobFailedError("it did not finish, and a later command has taken its place")
 
-    async def _take_over(self, run: Run, beat: int, execution: Execution) -> None:
+    async def _take_over(self, restore: StoredRestore, beat: int, execution: Execution) -> None:
         try:
-            await self._advance(run, beat, execution)
+            await self._advance(restore, beat, execution)
             return
         except StorageUnavailableError as error:
             raise not_ready(str(error)) from None
@@ -138,41 +138,45 @@ class RestoreJobs(Resumer):
             if error.code not in _PERMANENT:
                 raise
             why = error.detail
-        if await self._is_unattended(run, beat):
-            effect = "some collections may have been" if run.state.phase == "publishing" else "nothing was"
+        if await self._is_unattended(restore, beat):
+            effect = "some collections may have been" if restore.state.phase == "publishing" else "nothing was"
             note = (
-                f"its command has stopped, and {why}; {execution.job.done:,} of {run.state.chunks:,} chunks were "
+                f"its command has stopped, and {why}; {execution.job.done:,} of {restore.state.chunks:,} chunks were "
                 f"loaded, and {effect} replaced; run the command again to resume, or drop the restoring_* collections"
             )
-            await self._states.end(run, "failed", [note], self._clock.unix_ms())
+            await self._states.end(restore, "failed", [note], self._clock.unix_ms())
 
-    async def _is_unattended(self, run: Run, beat: int) -> bool:
-        return (await self._states.last_beat(run))[0] == beat and await self._states.get(run.restore_id) == run
+    async def _is_unattended(self, restore: StoredRestore, beat: int) -> bool:
+        return (await self._states.last_beat(restore))[0] == beat and await self._states.get(
+            restore.restore_id
+        ) == restore
 
-    async def _advance(self, run: Run, beat: int, execution: Execution) -> None:
-        if not run.state.plan_parts:
+    async def _advance(self, restore: StoredRestore, beat: int, execution: Execution) -> None:
+        if not restore.state.plan_parts:
             raise BackupError("has left no plan to go on with")
-        plan = await self._states.plan(run)
+        plan = await self._states.plan(restore)
         self._staging.check(plan)
-        survey = await self._staging.survey(plan, overwrite=run.state.overwrite, is_first=False)
-        if not set(survey.replaced) <= set(run.state.replaced):
+        inventory = await self._staging.inventory(plan, overwrite=restore.state.overwrite, is_first=False)
+        if not set(inventory.replaced) <= set(restore.state.replaced):
             raise BackupError("a collection that it would replace is newer than that command")
-        plan, progress = remaining(plan, survey, run)
+        plan, progress = remaining(plan, inventory, restore)
         if [one.chunks for one in progress] != [one.chunks for one in plan.expectations]:
-            _report(execution, run, progress, 0.0)
-            await self._load(run, beat, plan, progress, execution)
+            _report(execution, restore, progress, 0.0)
+            await self._load(restore, beat, plan, progress, execution)
             return
         notes: list[str] = []
         indexed = await self._staging.index(plan, progress, notes)
-        _report(execution, run, progress, indexed)
+        _report(execution, restore, progress, indexed)
         if indexed >= 1:
-            if not _may_publish_alone(run, beat):
+            if not _may_publish_alone(restore, beat):
                 raise BackupError("a restore with --overwrite does not replace live data on its own")
-            await self.publish(run, plan, progress, notes, overwrite=run.state.overwrite)
+            await self.publish(restore, plan, progress, notes, overwrite=restore.state.overwrite)
         else:
             await execution.sleep(_INDEX_POLL_S)
 
-    async def _load(self, run: Run, beat: int, plan: Plan, progress: Sequence[Progress], execution: Execution) -> None:
+    async def _load(
+        self, restore: StoredRestore, beat: int, plan: Plan, progress: Sequence[Progress], execution: Execution
+    ) -> None:
         """Load the missing chunks, until a command does so again."""
         if not self._config.destination:
             raise BackupError("this node has no backup.destination to read the rest from")
@@ -182,36 +186,36 @@ class RestoreJobs(Resumer):
         for position, files in enumerate(chunks):
             for number in range(progress[position].chunks, len(files)):
                 data = await asyncio.to_thread(repository.read, *files[number])
-                if not await self._is_unattended(run, beat):
+                if not await self._is_unattended(restore, beat):
                     return
-                await self._staging.load(run.restore_id, position, number, data)
+                await self._staging.load(restore.restore_id, position, number, data)
                 # Not paced: admission control counts these writes as those of clients, so it would give way to itself.
                 execution.report(execution.job.done + 1)
 
 
-def remaining(plan: Plan, survey: Survey, run: Run) -> tuple[Plan, list[Progress]]:
+def remaining(plan: Plan, inventory: StagingInventory, restore: StoredRestore) -> tuple[Plan, list[Progress]]:
     """Return a plan and its progress, without the sequences that an interrupted publication has merged and dropped."""
     collections, expectations, progress = [], [], []
     for position, definition in enumerate(plan.definitions.collections):
-        if (found := survey.progress(position)) is not None:
+        if (found := inventory.progress(position)) is not None:
             collections.append(definition)
             expectations.append(plan.expectations[position])
             progress.append(found)
-        elif run.state.phase != "publishing" or definition.name != SEQUENCES:
+        elif restore.state.phase != "publishing" or definition.name != SEQUENCES:
             raise conflict(f"the staging collection of {definition.label} is missing")
     definitions = replace(plan.definitions, collections=collections)
     return replace(plan, definitions=definitions, expectations=expectations), progress
 
 
-def _may_publish_alone(run: Run, beat: int) -> bool:
+def _may_publish_alone(restore: StoredRestore, beat: int) -> bool:
     """An operator's resumption is consent to overwrite, unless the command was still at work after it."""
-    has_consent = run.state.is_resumed and beat < run.revision
-    return not run.state.overwrite or run.state.phase == "publishing" or has_consent
+    has_consent = restore.state.is_resumed and beat < restore.revision
+    return not restore.state.overwrite or restore.state.phase == "publishing" or has_consent
 
 
-def _report(execution: Execution, run: Run, progress: Sequence[Progress], indexed: float) -> None:
-    loaded, total = sum([one.chunks for one in progress]), run.state.chunks
-    if run.state.phase == "publishing":
+def _report(execution: Execution, restore: StoredRestore, progress: Sequence[Progress], indexed: float) -> None:
+    loaded, total = sum([one.chunks for one in progress]), restore.state.chunks
+    if restore.state.phase == "publishing":
         execution.report(total, phase="publishing")
     else:
         execution.report(loaded, phase="loading" if loaded < total else f"building indexes: {indexed:.0%}")

@@ -32,7 +32,7 @@ _NOTES_MAX: Final = 50
 
 
 class RestoreState(msgspec.Struct, frozen=True):
-    """The last run of a restore."""
+    """The last attempt at a restore."""
 
     job_id: str
     description: str
@@ -47,12 +47,12 @@ class RestoreState(msgspec.Struct, frozen=True):
     """Of its result, or why it failed."""
     ended_ms: int = 0
     done_before: tuple[str, ...] = ()
-    """The jobs of the last few runs that succeeded, which may not have seen that yet."""
+    """The jobs of the last few attempts that succeeded, which may not have seen that yet."""
     is_resumed: bool = False
     """Whether an operator has ended a pause since the plan was stored."""
 
 
-class Run(NamedTuple):
+class StoredRestore(NamedTuple):
     """A state as it was read."""
 
     restore_id: str
@@ -74,71 +74,79 @@ def changed_meanwhile() -> ThemisServerError:
 
 
 class RestoreStates:
-    """Reads and changes the states. A change raises metadata_conflict if its `Run` is outdated."""
+    """Reads and changes the states. A change raises metadata_conflict if its `StoredRestore` is outdated."""
 
     def __init__(self, store: MetadataStore) -> None:
         self._store = store
 
-    async def get(self, restore_id: str) -> Run | None:
-        """Return the last run of a restore."""
+    async def get(self, restore_id: str) -> StoredRestore | None:
+        """Return the state of a restore."""
         value = await self._store.get(_STATES + restore_id)
-        return None if value is None else Run(restore_id, _decode(value.data), value.revision)
+        return None if value is None else StoredRestore(restore_id, _decode(value.data), value.revision)
 
-    async def put(self, run: Run, state: RestoreState, *ops: Delete) -> Run:
+    async def put(self, restore: StoredRestore, state: RestoreState, *ops: Delete) -> StoredRestore:
         """Replace a state."""
-        revision = await self._commit(run, Put(_STATES + run.restore_id, msgspec.json.encode(state)), *ops)
-        return Run(run.restore_id, state, revision)
+        revision = await self._commit(restore, Put(_STATES + restore.restore_id, msgspec.json.encode(state)), *ops)
+        return StoredRestore(restore.restore_id, state, revision)
 
-    async def enter(self, run: Run, phase: Phase) -> Run:
+    async def enter(self, restore: StoredRestore, phase: Phase) -> StoredRestore:
         """Change the phase; also on a full disk, which a cancellation relieves."""
-        return run if run.state.phase == phase else await self.put(run, replace(run.state, phase=phase), FREES_SPACE)
+        return (
+            restore
+            if restore.state.phase == phase
+            else await self.put(restore, replace(restore.state, phase=phase), FREES_SPACE)
+        )
 
-    async def resume(self, run: Run) -> Run:
+    async def resume(self, restore: StoredRestore) -> StoredRestore:
         """End a pause."""
-        return await self.put(run, replace(run.state, phase="loading", is_resumed=True), FREES_SPACE)
+        return await self.put(restore, replace(restore.state, phase="loading", is_resumed=True), FREES_SPACE)
 
-    async def end(self, run: Run, phase: Phase, notes: list[str], now_ms: int) -> Run:
-        """End a run, and remove its inputs."""
+    async def end(self, restore: StoredRestore, phase: Phase, notes: list[str], now_ms: int) -> StoredRestore:
+        """End a restore, and remove its inputs."""
         if len(notes) > _NOTES_MAX:
             notes = [*notes[:_NOTES_MAX], f"and {len(notes) - _NOTES_MAX:,} more"]
-        inputs = (await self._store.list(f"{_INPUTS}{run.restore_id}/")).values
-        state = replace(run.state, phase=phase, plan_parts=0, notes=tuple(notes), ended_ms=now_ms)
-        return await self.put(run, state, *map(Delete, inputs), FREES_SPACE)
+        inputs = (await self._store.list(f"{_INPUTS}{restore.restore_id}/")).values
+        state = replace(restore.state, phase=phase, plan_parts=0, notes=tuple(notes), ended_ms=now_ms)
+        return await self.put(restore, state, *map(Delete, inputs), FREES_SPACE)
 
     async def expire(self) -> None:
-        """Remove the oldest states of ended runs."""
+        """Remove the oldest states of ended restores."""
         stored = (await self._store.list(_STATES)).values
         ended = sorted([(value.revision, key) for key, value in stored.items() if _decode(value.data).ended_ms])
         for revision, key in ended[:-_ENDED_MAX]:
             await self._store.transaction({key: revision}, [Delete(key)])
 
-    async def save_plan(self, run: Run, plan: Plan) -> Run:
+    async def save_plan(self, restore: StoredRestore, plan: Plan) -> StoredRestore:
         """Store the plan, so that the job can go on alone."""
         data = await asyncio.to_thread(encode_json, plan)
         starts = range(0, len(data), _PART_BYTES)
         for number, start in enumerate(starts):
-            await self._commit(run, Put(f"{_INPUTS}{run.restore_id}/plan/{number}", data[start : start + _PART_BYTES]))
-        return await self.put(run, replace(run.state, plan_parts=len(starts), is_resumed=False))
+            await self._commit(
+                restore, Put(f"{_INPUTS}{restore.restore_id}/plan/{number}", data[start : start + _PART_BYTES])
+            )
+        return await self.put(restore, replace(restore.state, plan_parts=len(starts), is_resumed=False))
 
-    async def plan(self, run: Run) -> Plan:
+    async def plan(self, restore: StoredRestore) -> Plan:
         """Return the stored plan."""
-        prefix = f"{_INPUTS}{run.restore_id}/plan/"
+        prefix = f"{_INPUTS}{restore.restore_id}/plan/"
         stored = (await self._store.list(prefix)).values
-        if await self.get(run.restore_id) != run:
+        if await self.get(restore.restore_id) != restore:
             raise changed_meanwhile()
-        data = b"".join([stored[f"{prefix}{number}"].data for number in range(run.state.plan_parts)])
+        data = b"".join([stored[f"{prefix}{number}"].data for number in range(restore.state.plan_parts)])
         return await asyncio.to_thread(decode_json, data, Plan)
 
-    async def beat(self, run: Run, indexed: float) -> None:
-        """Note that the command is at work, unless the run has changed."""
-        await self._store.transaction(run.fence, [Put(f"{_INPUTS}{run.restore_id}/heartbeat", b"%d" % (100 * indexed))])
+    async def beat(self, restore: StoredRestore, indexed: float) -> None:
+        """Note that the command is at work, unless the state has changed."""
+        await self._store.transaction(
+            restore.fence, [Put(f"{_INPUTS}{restore.restore_id}/heartbeat", b"%d" % (100 * indexed))]
+        )
 
-    async def last_beat(self, run: Run) -> tuple[int, float]:
+    async def last_beat(self, restore: StoredRestore) -> tuple[int, float]:
         """Return the revision of the last heartbeat, and the fraction of the indexes that it reported."""
-        value = await self._store.get(f"{_INPUTS}{run.restore_id}/heartbeat")
+        value = await self._store.get(f"{_INPUTS}{restore.restore_id}/heartbeat")
         return (0, 0.0) if value is None else (value.revision, int(value.data) / 100)
 
-    async def _commit(self, run: Run, *ops: Put | Delete) -> int:
-        if (revision := await self._store.transaction(run.fence, ops)) is None:
+    async def _commit(self, restore: StoredRestore, *ops: Put | Delete) -> int:
+        if (revision := await self._store.transaction(restore.fence, ops)) is None:
             raise changed_meanwhile()
         return revision

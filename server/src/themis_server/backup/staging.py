@@ -54,7 +54,7 @@ class Progress(msgspec.Struct, frozen=True):
 _decode: Final = msgspec.json.Decoder(Progress).decode
 
 
-class Survey(NamedTuple):
+class StagingInventory(NamedTuple):
     """What the cluster has of a restore."""
 
     known: list[Value | None]
@@ -94,7 +94,7 @@ class Staging:
         check_release(plan.release, self._gateway.routing.topology.current.release)
         check_definitions(plan)
 
-    async def survey(self, plan: Plan, *, overwrite: bool, is_first: bool) -> Survey:
+    async def inventory(self, plan: Plan, *, overwrite: bool, is_first: bool) -> StagingInventory:
         """Find what a restore has loaded, and change nothing; raises restore_conflict if it cannot be published."""
         prefix = f"{_ROOT}{plan.id}/"
         stored = (await self._store.list(prefix)).values
@@ -108,19 +108,19 @@ class Staging:
         namespaces.check_tenant(self._catalog, plan)
         publication.check_free(self._catalog, plan.definitions, own, overwrite=overwrite)
         replaced = [one.id for one in publication.replaced_by(self._catalog, plan.definitions, own)]
-        return Survey(known, own, was_begun, replaced)
+        return StagingInventory(known, own, was_begun, replaced)
 
-    async def stage(self, plan: Plan, survey: Survey, fence: dict[str, int]) -> list[Progress]:
+    async def stage(self, plan: Plan, inventory: StagingInventory, fence: dict[str, int]) -> list[Progress]:
         """Create the missing namespaces and staging collections; the latter only while the comparisons hold."""
         prefix = f"{_ROOT}{plan.id}/"
-        if not survey.was_begun:
+        if not inventory.was_begun:
             mark = Put(prefix + _NEW, b"{}") if self._is_new_cluster(plan) else Delete(prefix + _NEW)
             if await self._store.transaction(fence, [mark]) is None:
                 raise changed_meanwhile()
         await namespaces.create_missing(self._gateway, plan, self._clock.unix_ms())
         return [
-            survey.progress(position) or await self._create(plan, prefix, position, known, fence)
-            for position, known in enumerate(survey.known)
+            inventory.progress(position) or await self._create(plan, prefix, position, known, fence)
+            for position, known in enumerate(inventory.known)
         ]
 
     async def index(self, plan: Plan, progress: Sequence[Progress], notes: list[str]) -> float:
