@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from typing import Final
 
 from msgspec.structs import replace
@@ -109,14 +109,23 @@ class JobRegistry:
     # For operators. These raise the errors of the metadata store.
 
     async def all(self) -> list[Job]:
-        """Return all jobs, the newest first."""
+        """Return all jobs, the newest first. New ones are stored first, so that any node finds them afterwards."""
         await self._table.load()
         self._discover()
-        return self.all_cached()
+        jobs = self.all_cached()
+        if unrecorded := [job for job in jobs if job.id not in self._table.jobs]:
+            await _briefly(self._record(unrecorded))
+        return jobs
+
+    async def _record(self, jobs: list[Job]) -> None:
+        while jobs and self.membership.all_have_registry():
+            await self._table.swap(jobs[:BATCH_JOBS])
+            jobs = [job for job in jobs if job.id not in self._table.jobs]
 
     async def get(self, job_id: str) -> Job:
         """Return a job, or raise job_not_found."""
         await self._table.confirm(job_id)
+        self._discover()
         if (job := self.cached(job_id)) is None:
             raise job_not_found(job_id)
         return job
@@ -238,11 +247,7 @@ class JobRegistry:
 
     async def flush_briefly(self) -> None:
         """Flush if the store responds at once, as a node that is stopping should."""
-        try:
-            async with asyncio.timeout(_BRIEF_S):
-                await self.flush()
-        except (ThemisServerError, TimeoutError) as error:
-            _log.warning("jobs.flush.failed", why=repr(error))
+        await _briefly(self.flush())
 
     async def flush(self) -> None:
         """Store new jobs and changes of state, and progress if it is due; raises the errors of the store."""
@@ -304,6 +309,15 @@ class JobRegistry:
     def _renamed(self, job: Job) -> Job:
         collection = self._catalog.by_id.get(job.collection_id)
         return job if collection is None else replace(job, collection=collection.record.staged_for or collection.name)
+
+
+async def _briefly(storing: Awaitable[None]) -> None:
+    """Give up on a store that is slow or full; the next flush stores the records."""
+    try:
+        async with asyncio.timeout(_BRIEF_S):
+            await storing
+    except (ThemisServerError, TimeoutError) as error:
+        _log.warning("jobs.flush.failed", why=repr(error))
 
 
 async def _steer_kind(resumer: Resumer, job: Job, action: JobAction) -> None:

@@ -103,6 +103,17 @@ async def test_progress_does_not_overwrite_a_pause_that_the_owner_has_not_seen(c
     assert (await cluster.settle()).state == "done"
 
 
+async def test_a_job_that_one_node_has_listed_is_found_by_all(cluster):
+    cluster.a.start(JOB)
+    (listed,) = await cluster.a.all()
+    assert (await cluster.b.steer(listed.id, "pause")).state == "paused"
+
+
+async def test_a_job_is_found_as_soon_as_the_catalog_has_it(cluster):
+    cluster.kind.discover = lambda: [JOB]
+    assert (await cluster.b.get(JOB.id)).state == "running"
+
+
 async def test_a_cancellation_interrupts_a_step_that_hangs(cluster):
     cluster.a.start(JOB)
     await cluster.settle()
