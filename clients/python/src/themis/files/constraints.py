@@ -7,10 +7,10 @@ from copy import deepcopy
 from typing import Any, NamedTuple
 
 from themis import ThemisClient
-from themis.files.definition import fetch_schema
 from themis.files.reader import is_list, is_object
 from themis.names import InvalidName, key_of
 from themis.primary_keys import join_key
+from themis.schema.definitions import fetch_schema
 
 __all__ = ["Constraints", "uuid_of"]
 

@@ -10,8 +10,9 @@ import msgspec
 from themis import ThemisClient
 from themis._generated.models import Collection
 from themis.files.checkpoint import state_path, write_state
-from themis.files.definition import SavedForeignKey, fetch_schema, set_foreign_keys
+from themis.files.definition import set_foreign_keys
 from themis.files.errors import FileError
+from themis.schema.definitions import SavedForeignKey, fetch_schema
 
 __all__ = ["without_foreign_keys"]
 

@@ -10,7 +10,7 @@ import msgspec
 from themis import AlreadyExists, NotFound, ThemisClient
 from themis._generated.models import Collection, Model
 from themis.files.constraints import Constraints
-from themis.files.definition import CollectionDefinition, infer_model
+from themis.files.definition import Sidecar, infer_model
 from themis.files.errors import FileError
 from themis.files.import_options import find_column
 from themis.files.keys import EdgeBuilder, KeyExtractor
@@ -62,7 +62,7 @@ class Destination(NamedTuple):
     collection: Collection
     is_new: bool
     primary_key: list[str]
-    definition: CollectionDefinition | None
+    definition: Sidecar | None
     notes: list[str]
     constraints: Constraints
 
@@ -90,7 +90,7 @@ def prepare_destination(
     *,
     model: Model | None = None,
     table: bool = False,
-    definition: CollectionDefinition | None = None,
+    definition: Sidecar | None = None,
 ) -> Destination:
     """Return the destination, creating the collection if needed. Raises FileError.
 
@@ -105,7 +105,7 @@ def prepare_destination(
     first = [] if rows is None else next(rows.chunks(), RowChunk([], [], [])).documents
     suggested = infer_model(first)
     default_model: Model = "graph" if key_columns.edge else "relational" if table else suggested
-    collection, is_new = _ensure_collection(client, name, definition or CollectionDefinition(model or default_model))
+    collection, is_new = _ensure_collection(client, name, definition or Sidecar(model or default_model))
     if table and rows is not None:
         _ensure_table(client, collection.name, rows, key_columns.key, is_new=is_new)
     if suggested != "document" and collection.model not in (suggested, model, definition and definition.model):
@@ -124,7 +124,7 @@ def _resolve_endpoint(name: str, columns: Sequence[str]) -> str:
     return f"{collection}{slash}{find_column(column, columns)}"
 
 
-def _ensure_collection(client: ThemisClient, name: str, definition: CollectionDefinition) -> tuple[Collection, bool]:
+def _ensure_collection(client: ThemisClient, name: str, definition: Sidecar) -> tuple[Collection, bool]:
     """Get or create the collection, and return whether it was created."""
     try:
         return client.get_collection(name), False

@@ -17,7 +17,7 @@ import msgspec
 from themis import ThemisClient, ThemisError
 from themis.files import exact_json
 from themis.files.collection_rows import read_collection_rows
-from themis.files.definition import SAMPLE_ROWS, CollectionDefinition, sidecar_path
+from themis.files.definition import SAMPLE_ROWS, Sidecar, sidecar_path
 from themis.files.errors import FileError, import_optional
 from themis.files.report import Progress
 from themis.files.writers import WRITERS, WriteOptions
@@ -96,7 +96,7 @@ def _export(client: ThemisClient, options: argparse.Namespace, file_format: str)
         os.fsencode(options.separator).decode(), options.decimal, encoding, restored_nulls=null_columns
     )
     collection = None if options.collection is None else os.fsencode(options.collection).decode()
-    definition = None if collection is None else CollectionDefinition.fetch(client, collection)
+    definition = None if collection is None else Sidecar.fetch(client, collection)
     rows = _query_rows(client, options.query) if collection is None else _collection_rows(client, collection, losses)
     if definition is not None and definition.schema is not None and options.file != "-":
         rows = _find_null_columns(rows, null_columns)
@@ -121,7 +121,7 @@ def _export(client: ThemisClient, options: argparse.Namespace, file_format: str)
 
 
 def _find_null_columns(rows: Iterator[dict[str, Any]], found: list[str]) -> Iterator[dict[str, Any]]:
-    """Yield the rows, and then add `CollectionDefinition.null_columns` to `found`."""
+    """Yield the rows, and then add `Sidecar.null_columns` to `found`."""
     common: set[str] | None = None
     with_nulls: set[str] = set()
     for row in rows:

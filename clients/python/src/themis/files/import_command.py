@@ -20,7 +20,7 @@ from themis.files.batch_writer import DUPLICATE_POLICIES, BatchWriter
 from themis.files.checkpoint import Checkpoint
 from themis.files.dates import ORDERS
 from themis.files.deferred_keys import without_foreign_keys
-from themis.files.definition import SUFFIX, CollectionDefinition, read_sidecar
+from themis.files.definition import SUFFIX, Sidecar, read_sidecar
 from themis.files.destination import KeyColumns, prepare_destination
 from themis.files.errors import AmbiguityResolver, AmbiguousInputError, Choice, FileError
 from themis.files.formats import FORMATS, open_reader
@@ -175,7 +175,7 @@ class _Job(NamedTuple):
     rows: RowReader
     collection: str
     model: Model | None
-    definition: CollectionDefinition | None = None
+    definition: Sidecar | None = None
     is_empty_export: bool = False
 
 

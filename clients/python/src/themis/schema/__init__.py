@@ -1,0 +1,8 @@
+"""The definitions of collections and graphs, and the one mechanism that makes a namespace match them.
+
+- `definitions` describes a namespace without its rows, and fetches that description.
+- `planner` compares two descriptions and orders the `steps` between them. It does no I/O.
+- `changes` runs the steps, and `validation` waits for the index builds and checks that they start.
+
+Invariant: a plan depends only on the present and the wanted state, so planning again completes an interrupted one.
+"""
