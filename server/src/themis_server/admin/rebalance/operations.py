@@ -102,14 +102,15 @@ class RebalanceOperations:
         return await self._start(lambda topology, _: (topology, _balancing(topology, by, usage, sizes)), options)
 
     async def grow(self) -> Job:
-        """Add shards until there is one for each data node, and even them out."""
+        """Add shards until there is one for each data node, and fill them by halving the largest."""
         await self._measurable()
         sizes = await self._usage.sizes()
 
         def plan(topology: Topology, _: Job | None) -> tuple[Topology, Job]:
             missing = max(data_nodes(topology) - len(topology.shards_in_service), 0)
             topology = shard_changes.add_many(topology, missing, self._running(topology))
-            return topology, replace(_balancing(topology, "size", sizes, sizes), kind="automatic")
+            owned = _shared(topology)
+            return topology, _job("automatic", Layout(owned, sizes).split_heaviest(), owned, sizes)
 
         return await self._start(plan, Options())
 

@@ -2,12 +2,13 @@
 
 A move scans its whole source, and makes both shards rebuild their derived files. So a plan has few moves: each one
 exhausts a donor or fills a receiver, and no shard is both. Keys are hashed, so a shard's weight is taken to be spread
-evenly over its hash ranges.
+evenly over its hash ranges. Per byte, a large part of a shard is cheaper to move than a small one, so plans prefer to
+halve shards. Cheaper still are whole replicas, which the placer moves without any plan.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple
 
 from themis_server.storage.hash_ranges import HashRanges
@@ -16,6 +17,8 @@ TOLERANCE: Final = 0.10
 """Shards are balanced while each is within this fraction of the mean weight."""
 GOAL: Final = 0.03
 """What a plan aims for; less than `TOLERANCE`, so that its estimation errors do not call for another."""
+_HALVING_GOAL: Final = 0.08
+"""What is good enough for a plan that only divides shards: each correction would scan a whole shard again."""
 _PRIOR_ITEMS: Final = 1000
 
 
@@ -53,6 +56,8 @@ def balance(
     excess = {group: weight - (mean if goals is None else goals[group]) for group, weight in weights.items()}
     if max(map(abs, excess.values())) <= TOLERANCE * mean:
         return []
+    if halves := _halving(owned, weights, excess, _HALVING_GOAL * mean):
+        return halves
     remaining = dict(owned)
     transfers = []
     while max(map(abs, excess.values())) > GOAL * mean:
@@ -67,10 +72,36 @@ def balance(
     return transfers
 
 
-def split(source: int, target: int, ranges: HashRanges) -> list[Transfer]:
-    """Return the move of half of a shard's hashes; none if it has fewer than two."""
-    half = _take(ranges, _width(ranges) // 2)
-    return [Transfer(source, target, half)] if half else []
+def _halving(
+    owned: Mapping[int, HashRanges], weights: Mapping[int, float], excess: Mapping[int, float], excess_max: float
+) -> list[Transfer]:
+    """Return the moves that divide shards among the empty ones, if that leaves every shard close to its goal."""
+    empty = [group for group, ranges in owned.items() if not ranges]
+    assigned = assign({group: weight for group, weight in weights.items() if owned[group]}, empty)
+    transfers = [one for source, targets in assigned.items() for one in divide(source, targets, owned[source])]
+    left = dict(excess)
+    for source, target, ranges in transfers:
+        amount = weights[source] * _width(ranges) / _width(owned[source])
+        left[source] -= amount
+        left[target] += amount
+    return transfers if max(map(abs, left.values())) <= excess_max else []
+
+
+def assign(weights: Mapping[int, float], targets: Sequence[int]) -> dict[int, list[int]]:
+    """Give each empty shard to the source whose parts are then the heaviest; return the targets of each source."""
+    assigned: dict[int, list[int]] = {source: [] for source in weights}
+    for target in targets:
+        assigned[max(weights, key=lambda source: weights[source] / (len(assigned[source]) + 1))].append(target)
+    return assigned
+
+
+def divide(source: int, targets: Sequence[int], ranges: HashRanges) -> list[Transfer]:
+    """Return the moves that leave a shard and its targets equal parts of its hashes; none if it has too few."""
+    width, transfers = _width(ranges) // (len(targets) + 1), []
+    for target in targets if width else ():
+        transfers.append(Transfer(source, target, part := _take(ranges, width)))
+        ranges -= part
+    return transfers
 
 
 def evacuate(source: int, owned: Mapping[int, HashRanges], weights: Mapping[int, float]) -> list[Transfer]:
