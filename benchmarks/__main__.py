@@ -22,7 +22,7 @@ from benchmarks.peers.peer import PeerMissingError
 from benchmarks.records import CapacitySize, MeasuredCommit, ScenarioRecord
 from benchmarks.registry import GROUPS, SCENARIOS
 from benchmarks.servers import ServerError
-from tools import node_keys, tree
+from tools import node_keys, previous, tree
 from tools.cluster.state import ClusterError
 
 _STORED = 100_000
@@ -32,6 +32,7 @@ _DOCUMENTS = 1_000_000
 _DOCUMENTS_QUICK = 50_000
 _MEGABYTES = 2000
 _MEGABYTES_QUICK = 20
+_OTHER_BUILDS = ("application", "capacity", "move-impact")
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -41,8 +42,12 @@ def main(arguments: Sequence[str]) -> int:
     names = list(dict.fromkeys(part for name in options.names for part in GROUPS.get(name, (name,))))
     if unknown := [name for name in names if name not in SCENARIOS]:
         parser.error(f"unknown scenario {', '.join(unknown)}; choose from {', '.join((*SCENARIOS, *GROUPS))}")
-    if (options.only or options.server) and set(names) - {"application"}:
-        parser.error("--only and --server apply only to application")
+    if options.only and set(names) - {"application"}:
+        parser.error("--only applies only to application")
+    if (options.server or options.release) and set(names) - set(_OTHER_BUILDS):
+        parser.error(f"--server and --release apply only to {', '.join(_OTHER_BUILDS)}")
+    if options.release:
+        options.server = previous.prepare(options.release).program
     if (options.megabytes or options.nodes or options.no_baseline) and "capacity" not in names:
         parser.error("--megabytes, --nodes and --no-baseline apply only to capacity")
     try:
@@ -96,11 +101,13 @@ def _parser() -> argparse.ArgumentParser:
         default="",
         help="run only matching `application` requests; results stay in .cache/bench",
     )
-    parser.add_argument(
+    build = parser.add_mutually_exclusive_group()
+    build.add_argument("--release", choices=previous.RELEASES, help="like --server, with an earlier release")
+    build.add_argument(
         "--server",
         type=Path,
         metavar="FILE",
-        help="run `application` on another themis-server; results stay in .cache/bench",
+        help=f"run {', '.join(_OTHER_BUILDS)} on another themis-server; results stay in .cache/bench",
     )
     return parser
 

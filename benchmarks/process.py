@@ -120,6 +120,15 @@ def idle_cores(roots: Sequence[int], sample_s: float) -> float:
     return min(samples)  # late compactions and worker starts are not idle cost
 
 
+def threads(root: int) -> list[tuple[int, int, str]]:
+    """Return the process id, thread id and name of every thread of a process and its descendants."""
+    return [
+        (stat.pid, int(task.name), _read(task / "comm").strip())
+        for stat in process_tree(_stats(_PROC), root)
+        for task in _PROC.glob(f"{stat.pid}/task/*")
+    ]
+
+
 def _stats(proc: Path) -> list[Stat]:
     texts = (_read(entry / "stat") for entry in proc.iterdir() if entry.name.isdecimal())
     return [parse_stat(text) for text in texts if text]

@@ -16,6 +16,7 @@ from benchmarks.scenarios import (
     encryption,
     get,
     large,
+    move_impact,
     peers,
     points,
     put,
@@ -65,6 +66,7 @@ SCENARIOS: Final[dict[str, Scenario]] = {
     **_TARGETS,
     "capacity": capacity.run,
     "cluster-rebalance": cluster_rebalance.run,
+    "move-impact": move_impact.run,
 }
 GROUPS: Final = {
     "published": tuple(_PUBLISHED),

@@ -50,6 +50,14 @@ class CapacityOperations:
         """Return the disk usage of all nodes."""
         return sum(usage.disk_bytes(Path(node.data)) for node in self._state.nodes)
 
+    def terms(self) -> int:
+        """Return the sum of the Raft terms of all groups. An election or a transfer of leadership adds one."""
+        terms: dict[str, int] = {}
+        for node in self._state.nodes:
+            for group in self._get(f"/api/admin/nodes/{node.id}", node)["details"]["groups"]:
+                terms[group["shard_id"]] = max(group["term"], terms.get(group["shard_id"], 0))
+        return sum(terms.values())
+
     def verify(self) -> None:
         """Check that the data is what the operations so far should have left; raises `ServerError`."""
         with self.client() as db:
@@ -162,9 +170,9 @@ class CapacityOperations:
         """Return a new client that outlasts elections."""
         return ThemisClient(self.endpoints, timeout=_TIMEOUT_S, retry=_RETRY, retry_budget=RetryBudget(reserve=1000))
 
-    def _get(self, path: str) -> Any:
+    def _get(self, path: str, node: NodeState | None = None) -> Any:
         deadline_s = time.monotonic() + _REQUEST_TIMEOUT_S
-        while (found := nodes.ask_json(self._state.nodes[0], path)) is None:
+        while (found := nodes.ask_json(node or self._state.nodes[0], path)) is None:
             if time.monotonic() > deadline_s:
                 raise ServerError(f"GET {path} failed")
             time.sleep(_POLL_S)

@@ -51,6 +51,8 @@ _HEAD: Final = (
     "failed",
     "p99 ms",
     "longest write ms",
+    "longest read ms",
+    "elections",
 )
 
 
@@ -63,6 +65,8 @@ class StepResult(NamedTuple):
     peak_bytes: int
     disk_bytes: int
     client: steady_client.ClientReport
+    elections: int = 0
+    """Including transfers of leadership."""
 
     @property
     def megabytes_per_s(self) -> float:
@@ -78,7 +82,8 @@ def run(bench: Bench) -> list[Figure]:
     postgres_s: dict[str, float] = {}
     try:
         budget_bytes = machine_memory_bytes() // 2 // bench.nodes
-        with clusters.running(folder, bench.nodes, memory__budget_bytes=str(budget_bytes)) as cluster:
+        program = str(bench.server or "")
+        with clusters.running(folder, bench.nodes, program=program, memory__budget_bytes=str(budget_bytes)) as cluster:
             results.extend(_steps(bench, cluster, count))
         shutil.rmtree(folder)
         if bench.has_baseline:
@@ -123,7 +128,7 @@ def _steps(bench: Bench, cluster: clusters.Cluster, count: int) -> Iterator[Step
 
     def step(name: str, work: Callable[[], int], *, has_mails: bool = True) -> StepResult:
         bench.say(name)
-        stop = threading.Event()
+        stop, terms = threading.Event(), operations.terms()
         with (
             steady_client.running(operations.endpoints, count if has_mails else 0) as client,
             ThreadPoolExecutor(1) as thread,
@@ -133,7 +138,8 @@ def _steps(bench: Bench, cluster: clusters.Cluster, count: int) -> Iterator[Step
                 processed_bytes, took_s = work(), time.monotonic() - began_s
             finally:
                 stop.set()
-        result = StepResult(name, took_s, processed_bytes, peak.result(), operations.disk_bytes(), client)
+        elections = operations.terms() - terms
+        result = StepResult(name, took_s, processed_bytes, peak.result(), operations.disk_bytes(), client, elections)
         cells = zip(_HEAD[1:], _row(result, "")[1:], strict=True)
         bench.say("  " + "; ".join([f"{title}: {cell}" for title, cell in cells if cell] + client.failures[:1]))
         if client.wrong_reads:
@@ -153,6 +159,10 @@ def _steps(bench: Bench, cluster: clusters.Cluster, count: int) -> Iterator[Step
         bench.say("waiting for background work")
         process.wait_until_quiet(*cluster.pids, timeout_s=_QUIET_TIMEOUT_S)
 
+    def add_shard() -> None:
+        operations.add_shard()
+        cluster.wait_balanced()  # or the next step would count the transfers as its elections
+
     def wait_for_compactions() -> None:
         bench.say("waiting for compactions")
         clusters.wait_for_compactions(cluster.state)
@@ -164,10 +174,10 @@ def _steps(bench: Bench, cluster: clusters.Cluster, count: int) -> Iterator[Step
     settle()
     yield from independent_step("group, after a pause", operations.group)
     yield step(_RESTART, operations.restart)
-    operations.add_shard()
+    add_shard()
     yield from independent_step(_FAST, partial(operations.rebalance, "--mode=fast"))
     wait_for_compactions()
-    operations.add_shard()
+    add_shard()
     yield from independent_step(
         _GRADUAL, partial(operations.rebalance, "--mode=gradual", "--max-transfer-rate=100MB/s")
     )
@@ -200,8 +210,12 @@ def _figures(bench: Bench, results: Sequence[StepResult], postgres_s: Mapping[st
     # Without replicas, a node that is down cannot be hidden from clients.
     failures = [text for one in results if bench.nodes >= 3 or one.name != _RESTART for text in one.client.failures]
     grid = Grid(_HEAD, tuple(_row(one, baselines.get(one.name, "")) for one in results))
+    planned = [one for one in results if one.name not in (_RESTART, _REPLACE)]
+    wait_ms, slowest = max((max(one.client.reads_ms + one.client.writes_ms), one.name) for one in planned)
     return [
         *figures,
+        Figure(f"{size}: elections", sum(one.elections for one in planned), "terms", Threshold(1, at_least=False)),
+        Figure(f"{size}: longest wait", wait_ms, "ms", Threshold(250, at_least=False), note=slowest),
         Figure(f"{size}: failed", len(failures), "requests", Threshold(1, at_least=False), note="".join(failures[:1])),
         Figure(f"{size}: peak memory of a node", max(one.peak_bytes for one in results) / 2**20, "MiB", grid=grid),
     ]
@@ -211,5 +225,6 @@ def _row(one: StepResult, baseline_text: str) -> tuple[str, ...]:
     client, latencies_ms = one.client, sorted(one.client.reads_ms + one.client.writes_ms)
     rate = number(one.megabytes_per_s) if one.processed_bytes else ""
     resources = (one.peak_bytes / 2**20, one.disk_bytes / 1e6)
-    requests = (len(latencies_ms), len(client.failures), quantile(latencies_ms, 0.99), max(client.writes_ms))
-    return (one.name, number(one.took_s), rate, baseline_text, *map(number, resources + requests))
+    requests = (len(latencies_ms), len(client.failures), quantile(latencies_ms, 0.99))
+    stalls = (max(client.writes_ms), max(client.reads_ms, default=0), one.elections)
+    return (one.name, number(one.took_s), rate, baseline_text, *map(number, resources + requests + stalls))

@@ -1,0 +1,68 @@
+"""What a gradual move of 15 MB/s costs the clients of a node at three loads, with a spare core and without."""
+
+from __future__ import annotations
+
+import os
+from contextlib import suppress
+from typing import Final
+
+from benchmarks import clusters, process, rounds
+from benchmarks.bench import Bench
+from benchmarks.figures import Figure, Grid, Threshold, number
+from benchmarks.moves import TransferRun, Trials
+from benchmarks.servers import ServerError
+
+_SHARDS: Final = 4
+_DOCUMENTS: Final = 400_000
+_DOCUMENTS_QUICK: Final = 10_000
+_BYTES_PER_S: Final = 15_000_000
+_HALF: Final = 0.5
+_LOADS: Final = (0.1, _HALF, 0.9)
+_HEAD: Final = ("load", "MB/s", "requests/s before", "requests/s during", "p99 before, ms", "p99 during, ms")
+
+
+def run(bench: Bench) -> list[Figure]:
+    """Halve every shard under each load, rolling that back in between."""
+    cores, is_quick = sorted(os.sched_getaffinity(0)), bench.effort is rounds.QUICK
+    if len(cores) < 2:
+        raise ServerError("it needs two cores, but may use only one")
+    serving, spare = cores[:2]
+    rows, figures = list[tuple[str, ...]](), list[Figure]()
+    with clusters.running(bench.scratch / "cluster", 1, shards=_SHARDS, program=str(bench.server or "")) as cluster:
+        trials = Trials(bench, cluster, _DOCUMENTS_QUICK if is_quick else _DOCUMENTS, _SHARDS)
+        try:
+            os.sched_setaffinity(0, cores[2:] or [serving])  # the client must not take the spare core
+            _pin(cluster.pids[0], serving, spare)
+            capacity = trials.capacity()
+            for setup, background in (("a spare core", spare), ("no spare core", serving)):
+                for load in [_HALF] if is_quick else _LOADS:
+                    _pin(cluster.pids[0], serving, background)
+                    name, one = f"{load:.0%}, {setup}", trials.rebalance("gradual", load * capacity, _BYTES_PER_S)
+                    rows.append(_row(name, one))
+                    figures += _goals(name, one) if load == _HALF else []
+        finally:
+            os.sched_setaffinity(0, cores)
+    return [Figure("capacity for 90/10", capacity, "requests/s", grid=Grid(_HEAD, tuple(rows))), *figures]
+
+
+def _pin(node: int, serving: int, background: int) -> None:
+    """Give one core to a node's Python threads, and one to RocksDB's threads and to its present and future workers."""
+    for pid, thread, name in process.threads(node):
+        with suppress(ProcessLookupError):  # it has ended meanwhile
+            os.sched_setaffinity(thread, [background if pid != node or name.startswith("rocksdb") else serving])
+
+
+def _goals(name: str, one: TransferRun) -> list[Figure]:
+    throughput = one.during.requests_per_s / one.before.requests_per_s
+    p99 = one.during.latency_ms(0.99) / one.before.latency_ms(0.99)
+    return [
+        Figure(f"{name}: the move", one.megabytes_per_s, "MB/s"),
+        Figure(f"{name}: throughput, of before", throughput, "ratio", Threshold(0.99)),
+        Figure(f"{name}: p99, of before", p99, "ratio", Threshold(1.2, at_least=False)),
+    ]
+
+
+def _row(name: str, one: TransferRun) -> tuple[str, ...]:
+    rates = [load.requests_per_s for load in (one.before, one.during)]
+    latencies = [load.latency_ms(0.99) for load in (one.before, one.during)]
+    return (name, *map(number, [one.megabytes_per_s, *rates, *latencies]))
