@@ -130,6 +130,7 @@ nav:
       - operate/install.md
       - operate/configure.md
       - operate/cluster.md
+      - operate/seeds.md
       - operate/sizing.md
       - operate/tls.md
       - operate/migration.md

@@ -41,13 +41,17 @@ class RequestIds:
         return f"{self._prefix}{next(self._counter):x}"
 
 
-def raft_id(node_name: str) -> int:
+def raft_id(node_name: str, instance: str = "") -> int:
     """Return the Raft id of a node: XXH64 (seed 0) of its UTF-8 name, truncated to 63 bits, never 0.
 
     Raft reserves 0 for "none", and 63 bits fit every signed integer type on the way (etcd, JSON in other languages,
     SQL). Ids must be unique within a cluster; that is checked when a node joins.
+
+    With the `instance` of a data directory, the id is that directory's alone. A successor of the same name then cannot
+    be taken for the voter whose log and votes were lost. Releases before 0.6 reject such ids.
     """
-    return (xxhash.xxh64_intdigest(node_name.encode()) & _RAFT_ID_MASK) or 1
+    text = f"{node_name}/{instance}" if instance else node_name
+    return (xxhash.xxh64_intdigest(text.encode()) & _RAFT_ID_MASK) or 1
 
 
 def new_uuid() -> str:

@@ -131,15 +131,15 @@ class Users:
         await self._change(plan)
         return hashed
 
-    async def reset_admin(self, password: str, *, enforce: bool) -> None:
-        """Make `admin` an admin of all namespaces with a one-time password, for the owner of a data directory."""
+    async def reset_admin(self, password: str, *, enforce: bool, is_one_time: bool = True) -> None:
+        """Make `admin` an admin of all namespaces with a new password, for the owner of a data directory."""
         hashed = await self._hasher.hash(password)
         new = UserRecord(secrets.token_hex(_ID_BYTES), self._clock.unix_ms())
 
         def plan() -> list[Put | Delete]:
             user = self._records.users.get(ADMIN, new)
             grants = tuple(sorted({*user.grants, CLUSTER_ADMIN}))
-            user = msgspec.structs.replace(user, password=hashed, grants=grants, must_change_password=True)
+            user = msgspec.structs.replace(user, password=hashed, grants=grants, must_change_password=is_one_time)
             return [Put(USERS + ADMIN, _encode(user))]
 
         await self._change(plan, "enforced" if enforce else None)

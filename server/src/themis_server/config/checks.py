@@ -65,6 +65,7 @@ def warnings(config: Config) -> list[str]:
     found += _verbatim_warnings(config)
     found += check_key_permissions("http.tls_key", config.http.tls_key)
     found += check_key_permissions("peer.tls_key", config.peer.tls_key)
+    found += check_key_permissions("cluster.secret_file", config.cluster.secret_file)
     found += check_key_permissions("metadata.etcd_key", config.metadata.etcd_key)
     found += check_key_permissions("encryption.key_file", config.encryption.key_file)
     found += check_key_permissions("backup.key_file", config.backup.key_file)

@@ -75,12 +75,18 @@ def _check_frames(config: Config) -> list[str]:
 
 def check_cluster(cluster: Cluster, peer: Peer) -> list[str]:
     """Validate `[cluster]`."""
-    if not cluster.join:
-        return []
-    problems = _check_addresses("cluster.join", cluster.join)
-    if not peer.enabled:
-        problems.append("cluster.join: needs a peer port: peer.tls_cert, peer.tls_key and peer.tls_ca")
-    if not cluster.join_token_file:
+    setting = "cluster.seeds" if cluster.seeds else "cluster.join"
+    problems = _check_addresses(setting, cluster.contacts)
+    problems += check_readable("cluster", {"secret_file": cluster.secret_file})
+    if cluster.contacts and not peer.enabled:
+        problems.append(f"{setting}: needs a peer port: peer.tls_cert, peer.tls_key and peer.tls_ca")
+    if cluster.seeds and not cluster.secret_file:
+        problems.append(
+            "cluster.secret_file: is empty although cluster.seeds is set; create it with `themis-server keys new FILE`"
+        )
+    if cluster.seeds and cluster.join:
+        problems.append("cluster.join: conflicts with cluster.seeds, through which the node joins; remove one of them")
+    elif cluster.join and not cluster.join_token_file:
         problems.append("cluster.join_token_file: is empty although cluster.join is set; joining needs a token")
     return problems
 

@@ -96,8 +96,37 @@ class Peer(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
 
 class Cluster(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """Joining a cluster, failure detection and replica repair."""
+    """Founding and joining a cluster, failure detection and replica repair."""
 
+    seeds: Annotated[
+        tuple[str, ...],
+        Meta(
+            description=(
+                "Peer addresses (HOST:PORT) of a few nodes, the same on all nodes. A new node joins through them, and "
+                "waits if there is no cluster yet: only `themis-admin init` founds one."
+            )
+        ),
+    ] = ()
+    secret_file: Annotated[
+        str,
+        Meta(
+            extra=PATH,
+            description=(
+                "File with the secret that all nodes share, from `themis-server keys new`. It authorizes "
+                "`themis-admin init` and joins through seeds, and is read for each."
+            ),
+        ),
+    ] = ""
+    admin_password_file: Annotated[
+        str,
+        Meta(
+            extra=PATH,
+            description=(
+                "File with the first password of the user admin. A cluster that is founded with it enforces access "
+                "control on any address. Later changes of the file have no effect."
+            ),
+        ),
+    ] = ""
     join: Annotated[
         tuple[str, ...],
         Meta(description="Peer addresses (HOST:PORT) of the cluster to join; read only at a node's first start."),
@@ -149,6 +178,11 @@ class Cluster(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             description="How long a request waits for a leaderless shard to elect a leader before it is rejected.",
         ),
     ] = 3.0
+
+    @property
+    def contacts(self) -> tuple[str, ...]:
+        """The peer addresses at which the node looks for its cluster; without any, a new node founds one."""
+        return self.seeds or self.join
 
 
 class Metadata(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):

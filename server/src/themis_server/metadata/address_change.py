@@ -5,7 +5,7 @@ does, it sends its address to every member it can reach, and they dial it there.
 its data directory have already authenticated it.
 
 If all nodes moved, no address in the topology works; the announcement therefore also goes to the seeds
-(`cluster.join`), if any are configured.
+(`cluster.seeds` or `cluster.join`), if any are configured.
 """
 
 from __future__ import annotations

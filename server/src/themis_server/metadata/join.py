@@ -4,7 +4,7 @@
            <-- the topology that includes it --
 
 Joining is idempotent, so the joiner retries when it gets no response. Its certificate has already authenticated its
-node and cluster names; the token shows that an operator authorized the join.
+node and cluster names; the token, or the cluster secret in its place, shows that an operator authorized the join.
 """
 
 from __future__ import annotations
@@ -126,7 +126,11 @@ class JoinService:
                 ErrorCode.BAD_REQUEST,
                 f"{caller.node_id!r} sent a join request for {node.node_id!r}; a node can only join as itself",
             )
-        if node.raft_id != raft_id(node.node_id) or not node.instance or not node.peer:
+        if (
+            node.raft_id not in (raft_id(node.node_id), raft_id(node.node_id, node.instance))
+            or not node.instance
+            or not node.peer
+        ):
             raise ThemisServerError(
                 ErrorCode.BAD_REQUEST, f"the entry of {node.node_id!r} lacks its raft id, its instance or its peer port"
             )

@@ -15,7 +15,7 @@ not depend on how they work.
     replica_manager      adds and removes local replicas to match the topology
     leaders              the known leader of each group
     peer_port            the peer port and its authorization
-    join                 the first start of a joining node
+    enrollment           how a new node gets its cluster: by `join`, or by `founding` it on request
     membership           detects removal from the cluster, and split brain
     metadata_service     topology, catalog, registration and the placement controller
     external_store       the metadata in etcd

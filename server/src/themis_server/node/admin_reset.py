@@ -39,6 +39,11 @@ class AdminReset:
         await self._users.reset_admin(password, enforce=enforce)
         _log.info("access.admin.reset", file=str(self._files.password), mode=self._catalog.access.mode)
 
+    async def set_first_password(self, password: str) -> None:
+        """Enforce access control with a password that the operator chose; raises `ThemisServerError`."""
+        await self._users.reset_admin(password, enforce=True, is_one_time=False)
+        _log.info("access.admin.created", mode=self._catalog.access.mode)
+
     async def serve_request(self) -> None:
         """Reset the password if that was requested; raises as `reset`, and the request then stays."""
         for request in (self._files.reset_and_enforce, self._files.reset):

@@ -17,7 +17,6 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.config import Encryption
-from themis_server.ids import raft_id
 from themis_server.replication import offline
 from themis_server.replication.log import Log
 from themis_server.replication.snapshot.recover import recover
@@ -89,7 +88,7 @@ def encrypt(path: Path, settings: Encryption, now_ms: int, output: Callable[[str
             with dry_run(path, PLAINTEXT) as databases:
                 recover(*databases)
                 for group in Log(databases.log).groups():
-                    offline.read(databases.log, databases.state, group, raft_id(directory.existing().node_id))
+                    offline.read(databases.log, databases.state, group, directory.existing().raft_id)
         keyring = _keyring(path, settings, now_ms, is_new=is_plaintext)
         update_recovery_key(keyring, settings)
         if is_plaintext:

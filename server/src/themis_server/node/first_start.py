@@ -24,6 +24,7 @@ from themis_server.security.admin_files import AdminFiles, password_command
 from themis_server.security.client_port import client_port_warnings
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.pem import TlsFilesError
+from themis_server.security.secret_files import SecretFileError, read_password
 
 _STAGE: Final = "first-start"
 _PENDING: Final = b"pending"
@@ -65,8 +66,9 @@ class FirstStart:
         """Call this before a new node creates or joins its cluster; raises `StartRefusedError`."""
         self._config = config
         self._local = local
-        if is_new and (config.http.requires_login or config.cluster.join):
+        if is_new and (config.http.requires_login or config.cluster.contacts or config.cluster.admin_password_file):
             local.save(_STAGE, _PENDING)
+        self._password = _first_password(config) if local.load(_STAGE) == _PENDING else None
         prepare_certificate(config, keys)
         if default_tls.authority_file(config) is not None:  # `check_tls_files` saw only configured files
             for warning in client_port_warnings(config.http, keys):
@@ -83,6 +85,8 @@ class FirstStart:
         try:
             if is_unprotected or stage == _PENDING:
                 await _catch_up(catalog)  # a copy that lags behind would say open
+            if self._password is not None and is_alone and catalog.access.mode != "enforced":
+                await admin.set_first_password(self._password)
             if is_unprotected and catalog.access.mode != "enforced":
                 if stage == _PENDING and is_alone:
                     await admin.reset(enforce=True)
@@ -95,6 +99,14 @@ class FirstStart:
             _log.warning("access.open", why="whoever reaches this node has full access: themis-admin access enforce")
         if stage == _PENDING or (http.requires_login and stage != _SECURED):
             self._local.save(_STAGE, _SECURED if http.requires_login else _SERVED)
+
+
+def _first_password(config: Config) -> str | None:
+    file = config.cluster.admin_password_file
+    try:
+        return read_password(file) if file else None
+    except SecretFileError as error:
+        raise StartRefusedError(f"cluster.admin_password_file: {error}") from error
 
 
 def check_exposure(config: Config, local: LocalCache, mode: str) -> None:
@@ -163,5 +175,5 @@ def instructions(config: Config, endpoint: str) -> str:
     connect = _CONNECT.format(endpoint=shlex.quote(endpoint))
     if (authority := default_tls.authority_file(config)) is not None:
         connect += _TRUST.format(fingerprint=default_tls.fingerprint(default_tls.read_authority(authority)))
-    read_password = password_command(config, is_encrypted=config.encryption.enabled)
-    return _INSTRUCTIONS.format(endpoint=endpoint, read_password=read_password, connect=connect)
+    command = password_command(config, is_encrypted=config.encryption.enabled)
+    return _INSTRUCTIONS.format(endpoint=endpoint, read_password=command, connect=connect)

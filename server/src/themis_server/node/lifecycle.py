@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import secrets
+import socket
 from collections.abc import Awaitable, Callable
 from functools import partial
 from typing import Final
@@ -30,12 +31,10 @@ from themis_server.gateway.routing.hedge import Hedge
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.shards import Shards
-from themis_server.ids import raft_id
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.embedded import EmbeddedStore
 from themis_server.metadata.fencing import Fence
-from themis_server.metadata.join import METHOD as JOIN
 from themis_server.metadata.placer.leaders import Transfer
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import Node as Entry
@@ -46,13 +45,14 @@ from themis_server.node.admin_reset import AdminReset
 from themis_server.node.catalog_cleanup import clean_catalog
 from themis_server.node.cluster_gauges import ClusterSources
 from themis_server.node.driver_observer import DriverObserver
+from themis_server.node.enrollment import Enrollment
 from themis_server.node.external_store import EtcdService, check_store_kind, initial_groups, open_external_store
 from themis_server.node.first_start import FirstStart, renew_certificate
 from themis_server.node.gauges import Gauges
 from themis_server.node.group_stats import GroupStatsCollector
 from themis_server.node.health import HealthMonitor
 from themis_server.node.history_file import HistoryFile
-from themis_server.node.join import build_join_service, join, receive_metadata
+from themis_server.node.join import build_join_service, receive_metadata
 from themis_server.node.leaders import LeaderTracker
 from themis_server.node.maintenance import ShardMaintenance
 from themis_server.node.membership import MembershipMonitor
@@ -97,7 +97,6 @@ class Node:
     def __init__(self, config: Config) -> None:
         self.config = config
         self._bound_host, self.port = "", 0
-        self._me = raft_id(config.node.id)
         self._clock = SystemClock()
         self._instruments = Instruments(__version__)
         self._monitors = Monitors(self._instruments, self._clock)
@@ -106,6 +105,7 @@ class Node:
         self._tasks: list[asyncio.Task[None]] = []
         self._edge: Edge | None = None
         self._port: PeerPort | None = None
+        self._enrollment: Enrollment | None = None
         self._etcd: EtcdService | None = None
         self._split_brain: str | None = None
         self.removed = asyncio.Event()
@@ -129,7 +129,7 @@ class Node:
             try:
                 await self._open()
                 self._stores.directory.confirm()
-                await self._enter_cluster()
+                await self._enter_cluster(listener)
             except (DataDirectoryError, EngineError, UnreadableEntry) as error:
                 raise StartRefusedError(str(error)) from error
             except ThemisServerError as error:
@@ -149,6 +149,9 @@ class Node:
             listener.close()
             await self._abort_start()
             raise
+        finally:
+            if self._enrollment is not None:
+                self._enrollment.release_port()
         self._housekeeper = PeriodicTask("housekeeping", _HOUSEKEEPING_S, self._housekeep)
         self._housekeeper.start()
         self._monitors.start(HistoryFile(self._stores.directory.path, self._stores.keys))
@@ -223,6 +226,7 @@ class Node:
             check=check_start,
             can_repair=True,
         )
+        self._me = self._stores.identity.raft_id
         self._stores.recover_snapshots()
         self._fence = Fence(self._stores.local)
         log = Log(self._stores.log)
@@ -239,7 +243,7 @@ class Node:
         local = self._stores.local
         self._external = open_external_store(config, local)
         self._first_start = FirstStart(config, local, self._stores.keys, is_new=self._is_new)
-        if self._is_new and not config.cluster.join:
+        if self._is_new and not config.cluster.contacts:
             first = self._groups.bootstrap(await initial_groups(self._external, self._stores.identity.shards))
         self._observer = DriverObserver(self._instruments)
         self._replicas = Replicas(on_lag=self._instruments.read_path.replica_lag_seconds.observe)
@@ -253,7 +257,7 @@ class Node:
         if self._port is not None:
             self._replication.thread.on_stop(self._port.close_streams)
 
-    async def _enter_cluster(self) -> None:
+    async def _enter_cluster(self, listener: socket.socket) -> None:
         """Create the cluster components, join the cluster if this node is new, and start following the metadata."""
         config, clock, thread = self.config, self._clock, self._replication.thread
         identity = self._stores.identity
@@ -355,14 +359,17 @@ class Node:
             seed = build_join_service(
                 config, self._metadata.topology_manager, self._view, self._store, self._node_calls, self._tokens
             )
-            self._port.handlers |= {**service.handlers(host), **self._metadata.handlers, JOIN: seed.handle}
+            self._enrollment = Enrollment(
+                config, self._port.calls, self._authorizer, seed, self._external, self._unready, is_new=self._is_new
+            )
+            self._port.handlers |= {**service.handlers(host), **self._metadata.handlers, **self._enrollment.handlers}
             if self._replication.snapshots is not None:
                 self._port.handlers |= self._replication.snapshots.handlers()
                 self._port.handlers |= self._repair.handlers
                 self._replication.address = lambda node: addresses_of(self._view.current).get(node)
             await self._port.open(thread)
-            if self._is_new and config.cluster.join:
-                await self._join()
+            if self._is_new and config.cluster.contacts:
+                await self._enroll(self._enrollment, listener)
             else:
                 self._port.apply_topology(self._view.current, thread)
                 if self._fence.seen is not None and meta.GROUP not in thread.driver.quarantined:
@@ -403,10 +410,12 @@ class Node:
         self._replication.set_metadata_listener(store)
         return store
 
-    async def _join(self) -> None:
-        """Join the cluster and wait for the metadata."""
-        assert self._port is not None
-        response = await join(self.config, self._port.calls, self._entry())
+    async def _enroll(self, enrollment: Enrollment, listener: socket.socket) -> None:
+        """Join the cluster and wait for the metadata, or found the cluster when told to."""
+        response = await enrollment.enroll(self._entry(), listener, client_tls(self.config.http, self._stores.keys))
+        if response is None:
+            await self._replica_manager.found(await initial_groups(self._external, self._stores.identity.shards))
+            return
         topology = self._fence.admit(response.topology)
         assert topology is not None, "a new fence admits anything"
         self._view.update(topology)
@@ -447,7 +456,7 @@ class Node:
                 tokens=self._tokens,
                 coordinator=lambda: self._metadata.controller_id,
                 metadata=self._metadata.state,
-                why_not_ready=lambda: self._why_not_ready or self._split_brain or self._repair.why_not_ready(),
+                why_not_ready=lambda: self._unready() or self._repair.why_not_ready(),
                 instruments=self._instruments,
                 monitors=self._monitors,
                 state=self._stores.state,
@@ -518,6 +527,9 @@ class Node:
         peer, instance = self._port.address if self._port else "", self._stores.identity.instance
         return topology_entry(self.config, self._me, endpoint=self.endpoint, peer=peer, instance=instance)
 
+    def _unready(self) -> str | None:
+        return self._why_not_ready or self._split_brain
+
     def _report(self) -> NodeReport:
         """Return this node's current report."""
         return self._reporter.report(self._metadata_rejection())
@@ -571,9 +583,7 @@ class Node:
             self.removed.set()
         assert self._edge is not None
         self._split_brain = self._edge.refusal = self._membership.split_brain_reason()
-        self._instruments.ready.set(
-            0 if self._why_not_ready or self._split_brain or self._repair.why_not_ready() else 1
-        )
+        self._instruments.ready.set(0 if self._unready() or self._repair.why_not_ready() else 1)
 
     def _spawn(self, name: str, work: object) -> None:
         self._tasks.append(asyncio.create_task(work, name=name))  # type: ignore[arg-type]

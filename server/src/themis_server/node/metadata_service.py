@@ -120,7 +120,7 @@ class MetadataService:
             callbacks.dial,
         )
         self._announcer = AddressAnnouncer(
-            callbacks.me, view, callbacks.metadata_has_leader, config.cluster.join, callbacks.call, callbacks.redial
+            callbacks.me, view, callbacks.metadata_has_leader, config.cluster.contacts, callbacks.call, callbacks.redial
         )
         self.handlers: Mapping[str, Handler] = {**self._gossip.handlers, **self._announcer.handlers}
         """The peer methods."""

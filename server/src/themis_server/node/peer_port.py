@@ -7,7 +7,9 @@ event loop   outgoing calls, and the service for incoming calls and bulk transfe
 from __future__ import annotations
 
 import asyncio
+import math
 import socket
+import time
 from collections.abc import Callable, Iterable
 from typing import Final
 
@@ -15,9 +17,10 @@ from themis_server import __version__
 from themis_server.config import Config
 from themis_server.config.addresses import format_host_port
 from themis_server.errors import StartRefusedError
-from themis_server.ids import raft_id
 from themis_server.metadata import releases
+from themis_server.metadata.join import METHOD as JOIN
 from themis_server.metadata.topology import Topology
+from themis_server.node.founding import INIT, SEED
 from themis_server.observability.log import get_logger
 from themis_server.peer import (
     KIND_BULK,
@@ -43,7 +46,8 @@ from themis_server.storage.directory import Identity as DirectoryIdentity
 
 _log = get_logger(__name__)
 _hourly_log = _log.limited(burst=1, interval_s=3600.0)
-JOIN = "cluster.join"
+_REDIAL_S: Final = 5.0
+"""Members redial at least every two seconds."""
 _DAY_MS: Final = 86_400_000
 
 
@@ -60,7 +64,9 @@ class PeerAuthorizer:
         """
         self._node = config.node
         self._instance = directory.instance
+        self._raft_id = directory.raft_id
         self._claimed = 0
+        self._dialed_s = -math.inf
         self.topology = seen
         reason = releases.downgrade_error(seen.release, __version__) if seen else ""
         if reason:
@@ -72,7 +78,7 @@ class PeerAuthorizer:
         return Identity(
             self._node.cluster,
             self._node.id,
-            raft_id(self._node.id),
+            self._raft_id,
             self._instance,
             known.epoch if known else 0,
             __version__,
@@ -84,6 +90,11 @@ class PeerAuthorizer:
         """Whether a rejected peer claims a newer topology."""
         return self.topology is not None and self._claimed > self.topology.epoch
 
+    @property
+    def is_dialed_by_members(self) -> bool:
+        """Whether a cluster expects one of its nodes at the address of this one, which has not joined any."""
+        return time.monotonic() - self._dialed_s < _REDIAL_S
+
     def is_outdated(self, topology: Topology) -> bool:
         """Return whether a topology is older than the one in use, which may have come from a peer."""
         known = self.topology
@@ -93,6 +104,8 @@ class PeerAuthorizer:
         """Return why `other` is rejected; None if it is accepted."""
         known = self.topology
         if known is None:
+            if other.cluster_id:
+                self._dialed_s = time.monotonic()
             return None  # this node is about to join and knows no members; the certificate proves the cluster
         if other.instance in known.removed:
             return Rejection("removed_node", f"node {other.node_id!r} was removed from the cluster")
@@ -114,7 +127,8 @@ class PeerAuthorizer:
             return Rejection(
                 "duplicate_node",
                 f"node {other.node_id!r} has another data directory (instance {entry.instance[:8]}..., not "
-                f"{other.instance[:8]}...): give the new node a name of its own",
+                f"{other.instance[:8]}...): give the new node a name of its own, or, if that directory is lost, run "
+                f"`themis-admin replace-node {other.node_id}`",
             )
         return None
 
@@ -191,7 +205,7 @@ class PeerPort:
             self._peering,
             self.counters,
             self.handlers,
-            open_methods=frozenset({JOIN}),
+            open_methods=frozenset({JOIN, INIT, SEED}),
             is_starting=lambda: not self.has_all_handlers,
         )
         self._listener = PeerListener(
@@ -218,9 +232,8 @@ class PeerPort:
     def apply_topology(self, topology: Topology, thread: DriverThread) -> None:
         """Apply a newer topology: dial its nodes and disconnect peers that are no longer allowed."""
         self._authorizer.topology = topology
-        me = self._authorizer.identity().node_id
         addresses = addresses_of(topology)
-        addresses.pop(raft_id(me), None)
+        addresses.pop(self._authorizer.identity().raft_id, None)
         self._moved = {node: (was, now) for node, (was, now) in self._moved.items() if addresses.get(node) == was}
         addresses |= {node: now for node, (_, now) in self._moved.items()}
         streams, service = self._streams, self._service
@@ -234,7 +247,9 @@ class PeerPort:
 
         Raises ValueError if the address is invalid.
         """
-        now, topology = PeerAddress.of(node_id, peer), self._authorizer.topology
+        topology = self._authorizer.topology
+        member = topology.node(node_id) if topology is not None else None
+        now = PeerAddress.of(node_id, peer, member.raft_id if member else 0)
         was = addresses_of(topology).get(now.raft_id) if topology is not None else None
         if topology is not None and was is not None and self._moved.get(now.raft_id, (was, was))[1] != now:
             _log.info("peer.moved", peer=node_id, address=now.where, before=was.where)
@@ -300,7 +315,7 @@ def addresses_of(topology: Topology) -> dict[int, PeerAddress]:
     for node in topology.nodes:
         if node.peer:
             try:
-                addresses[node.raft_id] = PeerAddress.of(node.node_id, node.peer)
+                addresses[node.raft_id] = PeerAddress.of(node.node_id, node.peer, node.raft_id)
             except ValueError as error:
                 _hourly_log.warning("peer.address_unusable", node=node.node_id, reason=str(error))
     return addresses
@@ -326,4 +341,4 @@ def seeds(join: tuple[str, ...]) -> list[PeerAddress]:
     return [PeerAddress.of("", address) for address in join]
 
 
-__all__ = ["JOIN", "PeerAuthorizer", "PeerPort", "addresses_of", "bind", "seeds"]
+__all__ = ["PeerAuthorizer", "PeerPort", "addresses_of", "bind", "seeds"]

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
-from themis_server.ids import raft_id
 from themis_server.metadata import access, transitions
 from themis_server.metadata.fencing import Fence
 from themis_server.metadata.topology import Topology
@@ -27,7 +26,7 @@ from themis_server.storage.directory import DamagedDirectoryError, Identity
 def check_start(config: Config, identity: Identity, databases: Databases, keys: DataKeys | None) -> None:
     """Raise what the start of an existing node would, as far as that is known without the cluster."""
     recover(*databases, can_repair=True, is_state_lost=databases.state.is_lost)
-    log, local, me = Log(databases.log), DiskMetadataCache(databases.state, databases.log), raft_id(config.node.id)
+    log, local, me = Log(databases.log), DiskMetadataCache(databases.state, databases.log), identity.raft_id
     seen, groups = Fence(local).seen, log.groups()
     check_store_kind(config, seen, groups)
     configured_etcd(config)
@@ -59,4 +58,9 @@ def _check_membership(config: Config, identity: Identity, seen: Topology) -> Non
         raise DamagedDirectoryError(
             f"{config.node.data_path / 'node.json'} has the instance {identity.instance!r}, but the databases beside "
             f"it belong to {entry.instance!r}"
+        )
+    if entry is not None and entry.raft_id != identity.raft_id:
+        raise DamagedDirectoryError(
+            f"{config.node.data_path / 'node.json'} gives the Raft id {identity.raft_id}, but the databases beside it "
+            f"belong to {entry.raft_id}"
         )

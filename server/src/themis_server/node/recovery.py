@@ -20,7 +20,6 @@ from typing import Final, NamedTuple
 from themis_server.admin import join_tokens
 from themis_server.clock import SystemClock
 from themis_server.config import Encryption
-from themis_server.ids import raft_id
 from themis_server.maintenance.constraint_recovery import mark_recovered
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.collection_ids import skip_ids
@@ -66,7 +65,7 @@ class _OpenDirectory(NamedTuple):
 
     @property
     def raft_id(self) -> int:
-        return raft_id(self.identity.node_id)
+        return self.identity.raft_id
 
 
 def survey(path: Path, encryption: Encryption = _NO_KEY) -> Survey:

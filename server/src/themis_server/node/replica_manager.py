@@ -103,6 +103,14 @@ class GroupFactory:
         """Return new groups, of which this node is the only voter."""
         return [Group(number, self._me, (self._me,), self.machine(number), None, self.timing) for number in numbers]
 
+    def found(self, numbers: Iterable[int]) -> list[Group]:
+        """Like `bootstrap`, on the thread of a running driver. A crash leaves all of the groups or none."""
+        groups, write = self.bootstrap(numbers), self._log.new_write()
+        for group in groups:
+            group.log_genesis(write)
+        self._log.commit(write, sync=True)
+        return [self.reload(group.id) for group in groups]
+
     def create_empty(self, number: int) -> Group:
         """Return an empty replica that waits for a snapshot from its leader."""
         recovered = self._log.recover(number)
@@ -135,6 +143,17 @@ class ReplicaManager:
         self._changed = changed
         self._lock = asyncio.Lock()
         self._topology: Topology | None = None
+
+    async def found(self, numbers: Iterable[int]) -> None:
+        """Create the groups of a new cluster."""
+
+        def apply(driver: Driver) -> None:
+            for group in self._groups.found(numbers):
+                driver.add_group(group)
+
+        await asyncio.wrap_future(self._thread.call(apply))
+        _log.info("cluster.founded")
+        self._changed()
 
     async def reconcile(self, topology: Topology, reports: Mapping[str, NodeReport]) -> None:
         """Reconcile the driver with a topology, and wait until that is done."""

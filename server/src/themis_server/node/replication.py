@@ -15,7 +15,6 @@ from typing import Final, Protocol
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.gateway.routing.replica_selection import METADATA
-from themis_server.ids import raft_id
 from themis_server.metadata.topology import shard_id
 from themis_server.node.driver_observer import DriverObserver
 from themis_server.node.peer_port import PeerPort
@@ -86,7 +85,7 @@ class ReplicationService:
         self._stores = stores
         self._replicas = replicas
         self._clock = clock
-        self._me = raft_id(config.node.id)
+        self._me = stores.identity.raft_id
         self.groups = groups
         self._loop = asyncio.get_running_loop()
         self._metadata: MetadataListener | None = None
@@ -110,7 +109,7 @@ class ReplicationService:
                 lambda node: self.address(node),
                 clock,
                 TransferLimits(raft.snapshot_chunk_bytes, raft.snapshot_bytes_per_s, raft.snapshots_max),
-                name_prefix=f"{raft_id(config.node.id):x}-{secrets.token_hex(4)}",
+                name_prefix=f"{self._me:x}-{secrets.token_hex(4)}",
                 sent=lambda group, to, ok: _submit(self.thread, lambda driver: driver.snapshot_sent(group, to, ok)),
                 released=lambda group, manifest: _submit(
                     self.thread, lambda driver: driver.snapshot_released(group, manifest)

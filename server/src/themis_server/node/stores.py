@@ -126,9 +126,10 @@ def _remedy(config: Config) -> str:
     restore = "start a node on an empty directory, and restore a backup with `themis-admin backup restore`."
     if not config.peer.enabled:
         return f"{put_back} Otherwise {restore}"
+    successor = "" if config.cluster.seeds else " NEW_NAME"
     return (
-        f"{put_back} Otherwise rebuild the node from its peers: run `themis-admin replace-node {config.node.id} "
-        "NEW_NAME`, and start it on an empty directory as that command says. "
+        f"{put_back} Otherwise rebuild the node from its peers: run `themis-admin replace-node {config.node.id}"
+        f"{successor}`, and start it on an empty directory as that command says. "
         f"If it is the only node, {restore}"
     )
 
@@ -147,7 +148,12 @@ def _open(
         _log.warning("encryption.recovery_key.used", why="the configured key is the recovery key, not the master key")
     format_ = FORMAT if keyring is None else ENCRYPTED_FORMAT
     configured = Identity(
-        format_, config.node.id, config.node.cluster, config.shards.count, config.shards.virtual_nodes
+        format_,
+        config.node.id,
+        config.node.cluster,
+        config.shards.count,
+        config.shards.virtual_nodes,
+        has_own_raft_id=bool(config.cluster.seeds),
     )
     identity = directory.identify(configured)
     for name, setting in (("shards", "count"), ("virtual_nodes", "virtual_nodes")):

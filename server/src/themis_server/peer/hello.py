@@ -33,6 +33,7 @@ __all__ = [
     "Rejection",
     "RejectionCode",
     "Versions",
+    "connected_to_itself",
     "decode_handshake",
     "encode_hello",
     "encode_rejection",
@@ -98,6 +99,11 @@ Admit: TypeAlias = Callable[[Identity], Rejection | None]
 _hello_decoder: Final = msgspec.msgpack.Decoder(Hello)
 _rejection_decoder: Final = msgspec.msgpack.Decoder(Rejection)
 _encoder: Final = msgspec.msgpack.Encoder()
+
+
+def connected_to_itself(node_id: str) -> Rejection:
+    """Return the rejection by which a node learns that an address is its own."""
+    return Rejection("duplicate_node", f"{node_id} connected to itself")
 
 
 def encode_hello(identity: Identity, versions: Versions = SUPPORTED_VERSIONS) -> bytes:
@@ -242,7 +248,7 @@ class HandshakeValidator:
             )
         if other.node_id == own.node_id:
             if other.instance == own.instance:
-                return Rejection("duplicate_node", f"{own.node_id} connected to itself")
+                return connected_to_itself(own.node_id)
             return Rejection("duplicate_node", f"two nodes are named {own.node_id}")
         if self._expected is not None and other.node_id != self._expected:
             return Rejection("unknown_node", f"dialed {self._expected}, but {other.node_id} responded")

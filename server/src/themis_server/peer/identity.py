@@ -29,7 +29,7 @@ class Identity(Struct, frozen=True, array_like=True):
     node_id: str
     """Its name, unique in the cluster; its certificate names it."""
     raft_id: int
-    """`ids.raft_id(node_id)`."""
+    """`ids.raft_id` of its name, with or without its instance."""
     instance: str
     """32 random hex digits, generated once per data directory; distinguishes two nodes with the same name."""
     epoch: int
@@ -44,7 +44,7 @@ class Identity(Struct, frozen=True, array_like=True):
         return (
             _NAME.fullmatch(self.cluster) is not None
             and _NAME.fullmatch(self.node_id) is not None
-            and self.raft_id == ids.raft_id(self.node_id)
+            and self.raft_id in (ids.raft_id(self.node_id), ids.raft_id(self.node_id, self.instance))
             and _INSTANCE.fullmatch(self.instance) is not None
             and 0 <= self.epoch < _EPOCH_MAX
             and len(self.release) <= _TEXT_MAX
@@ -64,10 +64,10 @@ class PeerAddress(NamedTuple):
     port: int
 
     @classmethod
-    def of(cls, node_id: str, peer: str) -> PeerAddress:
-        """Parse a node's `HOST:PORT`; raises ValueError if it is invalid."""
+    def of(cls, node_id: str, peer: str, raft_id: int = 0) -> PeerAddress:
+        """Parse a node's `HOST:PORT`; raises ValueError if it is invalid. `raft_id` defaults to that of the name."""
         host, port = parse_host_port(peer)
-        return cls(node_id, ids.raft_id(node_id) if node_id else 0, host, port)
+        return cls(node_id, (raft_id or ids.raft_id(node_id)) if node_id else 0, host, port)
 
     @property
     def where(self) -> str:

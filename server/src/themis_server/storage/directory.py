@@ -22,6 +22,7 @@ from typing import Final
 
 import msgspec
 
+from themis_server import ids
 from themis_server.security.private_files import sync_directory, write_private
 from themis_server.storage import watermark
 
@@ -32,7 +33,7 @@ _IDENTITY = "node.json"
 _DATABASES = ("raft", "data")
 
 
-class Identity(msgspec.Struct, frozen=True):
+class Identity(msgspec.Struct, frozen=True, omit_defaults=True):
     """Properties fixed when the directory is created; configuration cannot change them."""
 
     format: int
@@ -42,6 +43,13 @@ class Identity(msgspec.Struct, frozen=True):
     virtual_nodes: int
     instance: str = ""
     """32 random hex digits that distinguish this directory from others of a node with the same name."""
+    has_own_raft_id: bool = False
+    """Whether the Raft id depends on `instance`; so it does if the directory was created with `cluster.seeds`."""
+
+    @property
+    def raft_id(self) -> int:
+        """The node's Raft id."""
+        return ids.raft_id(self.node_id, self.instance if self.has_own_raft_id else "")
 
 
 class DataDirectoryError(Exception):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import http.client
 import json
 import re
@@ -84,6 +85,12 @@ class Client:
                 self._context = _ssl_context(tls)
             except TlsFilesError as error:
                 raise AdminError(str(error)) from error
+
+    def with_token(self, token: str) -> Client:
+        """Return a client that presents another token."""
+        other = copy.copy(self)
+        other._headers, other.has_token = {"Authorization": f"Bearer {token}"}, True
+        return other
 
     def get(self, path: str) -> Any:
         """Send a GET and return its JSON response."""

@@ -205,6 +205,8 @@ def remove_node(client: Client, options: argparse.Namespace) -> int:
 
 def replace_node(client: Client, options: argparse.Namespace) -> int:
     """Abandon a stopped node's replicas, and prepare the join of its successor."""
+    if options.node is None:
+        return _readmit(client, options)
     members = {node["node_id"] for node in client.get("/api/admin/nodes")["items"]}
     if options.node in members:
         raise AdminError(f"{options.node} is taken: the successor of {options.lost} needs a new name")
@@ -213,6 +215,26 @@ def replace_node(client: Client, options: argparse.Namespace) -> int:
     confirm(options, f"Remove {options.lost} and its replicas permanently?", scripts_need_yes=False)
     client.request("DELETE", f"/api/admin/nodes/{quote(options.lost)}?force=true")
     return add_node(client, options)
+
+
+def _readmit(client: Client, options: argparse.Namespace) -> int:
+    """Remove a node's lost directory from the cluster, which frees its name for the empty one that waits."""
+    path = f"/api/admin/nodes/{quote(options.lost)}"
+    described = client.get(path)
+    # A repeated command must not remove the successor.
+    if described.get("details") is not None or described["node"]["state"] == "joining":
+        raise AdminError(
+            f"{options.lost} is running or joining, so its data is not lost; nothing was changed. "
+            f"To remove it anyway, run: themis-admin remove-node {options.lost} --force"
+        )
+    confirm(options, f"Abandon the data directory of {options.lost} permanently?", scripts_need_yes=False)
+    response = client.request("DELETE", f"{path}?force=true")
+    if not options.wait:
+        return _print_result(response, options, f"{options.lost} may now join through cluster.seeds, without its data")
+    waiting.until_up(client, options, options.lost)
+    waiting.until_replicated(client, options, client.get("/api/admin/status")["replicas"])
+    waiting.until_safe_to_restart(client, options)
+    return _print_result(response, options, f"{options.lost} has rejoined")
 
 
 def add_node(client: Client, options: argparse.Namespace) -> int:

@@ -19,6 +19,7 @@ from themis_server.cli.admin import (
     cluster,
     conversion,
     encryption,
+    founding,
     indexes,
     jobs,
     namespaces,
@@ -79,6 +80,7 @@ def _parser() -> argparse.ArgumentParser:
     )
     commands = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
 
+    founding.add_arguments(_add_api_command(commands, "init", "found the cluster of waiting nodes", founding.init))
     command = _add_api_command(commands, "status", "show a summary of cluster health", cluster.status)
     _add_wait_flags(command, "wait until it is safe to restart a node (for rolling restarts)")
     _add_api_command(commands, "nodes", "list the nodes", cluster.nodes)
@@ -104,10 +106,10 @@ def _parser() -> argparse.ArgumentParser:
         "--ttl", metavar="SECONDS", type=_ttl, default=_DAY_S, help="token lifetime in seconds (default: 86400)"
     )
 
-    summary = "abandon a lost node, and create a join token for its successor"
+    summary = "abandon a lost node, so that it can return on an empty directory, or a successor can join"
     command = add_yes_flag(_add_wait_flags(_add_api_command(commands, "replace-node", summary, cluster.replace_node)))
     command.add_argument("lost", metavar="NODE", help="id of the lost node")
-    command.add_argument("node", metavar="NEW", help="id of its successor")
+    command.add_argument("node", metavar="NEW", nargs="?", help="id of a successor that needs a join token")
     command.set_defaults(ttl=_DAY_S)
 
     _add_wait_flags(_add_node_command(commands, "drain", "move all replicas off a node", cluster.drain))

@@ -147,7 +147,9 @@ def until_up(client: Client, options: argparse.Namespace, node: str) -> None:
     poll(options, pending)
 
 
-def poll(options: argparse.Namespace, pending: Callable[[], str]) -> None:
+def poll(
+    options: argparse.Namespace, pending: Callable[[], str], *, on_timeout: str = "the operation continues"
+) -> None:
     """With --wait, poll until `pending` returns "", printing its status whenever it changes.
 
     Raises:
@@ -168,5 +170,5 @@ def poll(options: argparse.Namespace, pending: Callable[[], str]) -> None:
             print(status, file=sys.stderr, flush=True)
             shown = status
         if time.monotonic() >= deadline_s:
-            raise AdminError(f"timed out after {options.timeout:g} s (the operation continues): {status}")
+            raise AdminError(f"timed out after {options.timeout:g} s ({on_timeout}): {status}")
         time.sleep(_POLL_S)

@@ -81,7 +81,7 @@ class NodeCalls:
         if self._peers is None:
             raise _unreachable(node, "this node has no peer port")
         try:
-            address = PeerAddress.of(node.node_id, node.peer)
+            address = PeerAddress.of(node.node_id, node.peer, node.raft_id)
         except ValueError as error:
             raise _unreachable(node, f"its peer port is not known: {error}") from None
         try:

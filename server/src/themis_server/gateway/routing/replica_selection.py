@@ -184,9 +184,9 @@ class Routing:
         if node is None or not node.peer or self._calls is None:
             return None
         known = self._hosts.get(node_id)
-        if known is None or known.address.where != node.peer:
+        if known is None or known.address.where != node.peer or known.address.raft_id != node.raft_id:
             try:
-                address = PeerAddress.of(node_id, node.peer)
+                address = PeerAddress.of(node_id, node.peer, node.raft_id)
             except ValueError:
                 return None
             known = self._hosts[node_id] = RemoteHost(address, self._calls)
