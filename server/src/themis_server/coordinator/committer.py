@@ -44,9 +44,10 @@ from themis_server.query.store import (
     WriteStatus,
 )
 from themis_server.query.transactions.reads import StatementReads
+from themis_server.query.writing_store import Changes
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
-from themis_server.worker.write_messages import DocumentLock, LastWriteRequest, ValidationRequest
+from themis_server.worker.write_messages import ChangesRequest, DocumentLock, LastWriteRequest, ValidationRequest
 
 _STATUSES: Final[dict[int, WriteStatus]] = {
     Status.PRECONDITION_FAILED: WriteStatus.CONFLICT,
@@ -173,6 +174,11 @@ class Committer:
         self._gateway.require(Feature.TRANSACTION_QUERIES)
         handle = await self.resolve(request.collection, Action.READ)
         return await self._gateway.scanner.last_write(handle.collection.id)
+
+    async def changes(self, request: ChangesRequest) -> Changes:
+        """Return the writes to a collection after a position."""
+        handle = await self.resolve(request.collection, Action.READ)
+        return await self._gateway.feeds.tail(handle, request.position)
 
     async def _read_set(self, reads: StatementReads) -> ReadSet:
         read_set = ReadSet(self._gateway.resolver, self._context)

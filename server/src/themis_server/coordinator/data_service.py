@@ -83,6 +83,7 @@ from themis_server.worker.messages import (
 )
 from themis_server.worker.statistics_messages import StatisticsRequest
 from themis_server.worker.write_messages import (
+    ChangesRequest,
     ChildrenRequest,
     CommitRequest,
     ConstraintsRequest,
@@ -239,6 +240,7 @@ class QueryDataService:
             ValidationRequest: self.transaction.apply_schema,
             DocumentLock: self.transaction.lock,
             LastWriteRequest: self.transaction.last_write,
+            ChangesRequest: self.transaction.changes,
             TimeLimitExtension: self._extend_time_limit,
             ConstraintsRequest: self._find_constraints,
             RequirementsRequest: self._find_requirements,

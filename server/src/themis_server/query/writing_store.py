@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence, Set
 from typing import TYPE_CHECKING, Protocol
 
+import msgspec
+
 from themis_server.query.commit import Commit
 from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.store import Collection, CommitResult, Store, TransactionLimits
@@ -13,6 +15,15 @@ from themis_server.storage.writes import Write
 
 if TYPE_CHECKING:  # it has index entries, whose expressions need a `Run`
     from themis_server.query.transactions.pending import OpenTransaction
+
+
+class Changes(msgspec.Struct, frozen=True, array_like=True):
+    """A page of the writes to a collection, and the position after them."""
+
+    position: bytes
+    documents: list[tuple[bytes, bytes | None]] | None
+    """Uuids with their stored values, or with None after a delete. None if they are unknown: scan the collection."""
+    has_more: bool = False
 
 
 class WritingStore(Store, Protocol):
@@ -43,6 +54,10 @@ class CommitService(Protocol):
 
     def last_write(self, collection: Collection) -> int:
         """Return the digest of a collection's last writes; then read the latest data."""
+        ...
+
+    def changes(self, collection: Collection, position: bytes) -> Changes:
+        """Return the writes after a position, which is empty at first; then read the latest data."""
         ...
 
     def lock_documents(

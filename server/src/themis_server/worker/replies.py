@@ -15,6 +15,7 @@ from themis_server.query.store import (
     SeriesPoints,
 )
 from themis_server.query.transactions.pending import OpenTransaction
+from themis_server.query.writing_store import Changes
 
 COLLECTION = msgspec.msgpack.Decoder(Collection | None)
 COLLECTIONS = msgspec.msgpack.Decoder(list[Collection])
@@ -29,6 +30,7 @@ NUMBER = msgspec.msgpack.Decoder(int)
 JSON = msgspec.msgpack.Decoder(bytes)
 DOCUMENTS = msgspec.msgpack.Decoder(list[bytes])
 COMMIT_RESULT = msgspec.msgpack.Decoder(CommitResult)
+CHANGES = msgspec.msgpack.Decoder(Changes)
 CONSTRAINTS = msgspec.msgpack.Decoder(list[Constraints])
 REPLAYED = msgspec.msgpack.Decoder(OpenTransaction)
 REQUIREMENTS = msgspec.msgpack.Decoder(list[Requirements])

@@ -16,12 +16,14 @@ from themis_server.query.store import (
 )
 from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.query.transactions.reads import StatementReads
+from themis_server.query.writing_store import Changes
 from themis_server.storage.writes import Write
 from themis_server.worker import replies
 from themis_server.worker.backoff import Backoff
 from themis_server.worker.channel import Channel
 from themis_server.worker.query_view import QueryView
 from themis_server.worker.write_messages import (
+    ChangesRequest,
     ChildrenRequest,
     CommitRequest,
     ConstraintsRequest,
@@ -68,6 +70,12 @@ class CommitClient(msgspec.Struct, eq=False):
         digest = replies.NUMBER.decode(self._channel.call(LastWriteRequest(self._channel.next_number(), collection)))
         self._refresh()
         return digest
+
+    def changes(self, collection: Collection, position: bytes) -> Changes:
+        """Return the writes after a position, which is empty at first; then read the latest data."""
+        reply = self._channel.call(ChangesRequest(self._channel.next_number(), collection, position))
+        self._refresh()
+        return replies.CHANGES.decode(reply)
 
     def lock_documents(
         self, keys: Sequence[bytes], evaluation_s: float, reads: StatementReads | None = None, conflicts: int = 0

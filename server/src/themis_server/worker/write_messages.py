@@ -67,6 +67,14 @@ class DocumentLock(msgspec.Struct, array_like=True, frozen=True, tag=56):
     conflicts: int = 0
 
 
+class ChangesRequest(msgspec.Struct, array_like=True, frozen=True, tag=99):
+    """Get the writes to a collection after a position: `Changes`."""
+
+    number: int
+    collection: Collection
+    position: bytes
+
+
 class LastWriteRequest(msgspec.Struct, array_like=True, frozen=True, tag=84):
     """Get the digest of a collection's last writes: `int`."""
 
@@ -135,4 +143,5 @@ WriteRequest = (
     | ValidationRequest
     | DocumentLock
     | LastWriteRequest
+    | ChangesRequest
 )

@@ -14,8 +14,12 @@ from server.tests.unit.inprocess import SHARDS
 from themis_server._generated.names import uuid_of_name
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import outcome_unknown
+from themis_server.gateway.feed import tail
 from themis_server.gateway.transactions.reservations import Reservations
-from themis_server.query.writes import missed_searches
+from themis_server.query.execution.upsert import _Examples
+from themis_server.query.writes import missed_searches, streamed
+from themis_server.query.writes.committed_examples import CommittedExamples
+from themis_server.shard import feed_reads
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import Commit, Prepare
 from themis_server.statemachine.read_validation import ReadValidator
@@ -189,25 +193,49 @@ async def test_a_range_beyond_the_limit_is_escalated(app, monkeypatch, search, p
     assert "Index all searched attributes" in str(output.execution.run.warnings)
 
 
-@pytest.mark.parametrize("search", ["prefix", "exact"])
+@pytest.mark.parametrize("feed", ["whole", "paged", "lost", "ignored"])
 @pytest.mark.parametrize("policy", ["staged", "streamed"])
-async def test_an_unselective_range_is_not_read_for_every_part(app, monkeypatch, policy, search):
-    c, commits = await app.bookings(), []
+async def test_an_unselective_range_is_validated_from_the_feed(app, monkeypatch, policy, feed):
+    """The last case plants a fault."""
+    c, commits, examined = await app.bookings(), [], []
     await app.batch({f"{c['@c']}/{n}": {"day": 2} for n in range(400)})
     monkeypatch.setattr(missed_searches, "READS_MAX", 2)
-    monkeypatch.setattr(missed_searches, "UNSELECTIVE_WRITES_MAX", 2)
+    monkeypatch.setattr(_Examples, "of_stored", lambda *args, of=_Examples.of_stored: examined.append(1) or of(*args))
+    monkeypatch.setattr(streamed, "BATCH_MAX", 4)
+    if feed == "paged":
+        monkeypatch.setattr(tail, "_PAGE_BYTES", SHARDS)
 
-    async def note(request):
-        if is_commit(request):
-            commits.append(request.commit)
+    async def overtake(request):
+        if not is_commit(request):
+            return
+        commits.append(request)
+        if len(commits) == 6:
+            await app.put(f"{c['@c']}/r", day=2, room=40, n=10)
+            await app.patch(f"{c['@c']}/7", room=39, n=20)
+            await app.patch(f"{c['@c']}/8", room=38)
+            await app.patch(f"{c['@c']}/8", room=None)
+            if feed == "lost":
+                horizons = iter([1 << 62])
+                monkeypatch.setattr(feed_reads, "_horizon", lambda _: next(horizons, 0))
+            if feed == "ignored":
+                monkeypatch.setattr(CommittedExamples, "_advance", lambda _: False)
 
-    text = upsert(search, 20, POLICIES[policy][1])
-    output = await app.query(text, c, writes_max=4, on_request=note, seed=int(c["@c"][8:]))
+    text = upsert("prefix", 40, POLICIES[policy][1])
+    await app.query(text, c, writes_max=4, on_request=overtake, seed=int(c["@c"][8:]))
 
-    assert await counters(app, c) == [1] * 20
-    validated = [bool(one.reads and one.reads.collections) for one in commits]
-    assert (validated[0], validated[-1]) == (True, search == "exact")
-    assert ("could insert a duplicate" in str(output.execution.run.warnings)) == (search == "prefix")
+    assert (await counters(app, c) == [*[1] * 38, 21, 11]) == (feed != "ignored")
+    assert len(commits) >= 10
+    assert len(examined) < 6 * 440
+
+
+async def test_a_search_gives_up_an_index_that_its_own_inserts_make_unselective(app):
+    c = await app.bookings()
+
+    result = await app.nodes[0].run(upsert("prefix", 1200), c)
+
+    stats = result["extra"]["stats"]
+    assert 10_000 < stats["documents_scanned"] + stats["documents_looked_up"] < 30_000
+    assert await app.plain("RETURN SUM(FOR b IN @@c RETURN b.n)", c) == [1200]
 
 
 async def test_a_thousand_candidates_keep_the_guarantee(app, monkeypatch):

@@ -5,6 +5,7 @@ batch      collects changes, and moves the position past them
 reader     one batch of changes after a position, waiting for the first if asked to
 watcher    wakes waiting readers when a shard applies a write
 gaps       the errors for a feed that cannot be continued
+tail       the latest writes, for the validation of a large UPSERT
 
 With change images, a feed reads change logs instead of events:
 

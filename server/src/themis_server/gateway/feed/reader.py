@@ -35,6 +35,7 @@ from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
 from themis_server.gateway.feed.gaps import StaleCollectionError, check_gaps
 from themis_server.gateway.feed.images import ImageReader
 from themis_server.gateway.feed.position import LogCursor, Position, invalid_position, position_expired
+from themis_server.gateway.feed.tail import read_changes
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName, Resolver
 from themis_server.gateway.routing import rerouting
@@ -44,6 +45,7 @@ from themis_server.gateway.scan import Scanner
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.topology import shard_id
+from themis_server.query.writing_store import Changes
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import FeedCursor, FeedItem, FeedPart, FeedResult
@@ -140,6 +142,10 @@ class FeedReader:
                 handles, wait_s = await resolve(), until_s - self._now_s()
                 if [handle.collection for handle in handles] == collections:
                     raise collection_not_found(*name) from None
+
+    async def tail(self, handle: CollectionHandle, position: bytes) -> Changes:
+        """Return a page of the latest writes to a collection, for a query."""
+        return await read_changes(self._shards, handle.collection.id, position)
 
     async def _resolve(
         self, context: RequestContext, names: Sequence[QualifiedName], position: Position | None

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Container
+from collections.abc import Container, Iterator
 from struct import Struct
 from typing import Any, Final
 
@@ -41,13 +41,18 @@ class ExampleIndex:
 
     def first(self, values: list[Any]) -> bytes | None:
         """Return the uuid of the document that has had these values for longest."""
-        if (chain := self._chains.get(fingerprint(values))) == ABSENT:
-            return None
-        while (entry := self._heads[chain]) != ABSENT:
+        return next(self.matches(fingerprint(values)), None)
+
+    def matches(self, digest: bytes) -> Iterator[bytes]:
+        """Yield the uuids of the documents whose values have a fingerprint, oldest first."""
+        chain = self._chains.get(digest)
+        entry = ABSENT if chain == ABSENT else self._heads[chain]
+        while entry != ABSENT:
             if self._chain_of[entry] == chain:
-                return self._crypt(_HALVES.pack(*self._uuids.slice(2 * entry, 2 * entry + 2)), entry)
-            self._heads[chain] = self._next[entry]
-        return None
+                yield self._crypt(_HALVES.pack(*self._uuids.slice(2 * entry, 2 * entry + 2)), entry)
+            elif entry == self._heads[chain]:
+                self._heads[chain] = self._next[entry]
+            entry = self._next[entry]
 
     def put(self, uuid: bytes, values: list[Any] | None) -> None:
         """Record the values of a document; None if it does not exist."""

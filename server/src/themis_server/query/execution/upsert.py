@@ -52,6 +52,8 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 Path = tuple[str, ...]
 _EXAMPLES_MAX: Final = 20_000
 """Up to so many input rows, the hash index has only the documents that they search for."""
+_REJECTED_MAX: Final = 20_000
+"""The hash index takes over once an index has returned so many more false candidates than there are documents."""
 _LIMIT_BYTES_PER_STAGED_ENTRY: Final = 1000
 """The index entry of a staged write takes about 250 bytes. All may take a quarter of the memory limit."""
 
@@ -93,14 +95,16 @@ class _Examples:
             found.append(value)
         return found
 
-    def fingerprint_of(self, documents: DocumentReader, uuid: bytes, stored: bytes) -> bytes:
-        return fingerprint(self.canonical(self.values_of(documents.whole(uuid, stored))))
+    def of_stored(self, documents: DocumentReader, uuid: bytes, stored: bytes) -> list[Any]:
+        return self.canonical(self.values_of(documents.whole(uuid, stored)))
 
 
 class Upserter(Writer):
     """Creates or changes a document for each row: (search, document, update, ...rest)."""
 
     _needs_new = True
+    _rejected = 0
+    _documents = 0
 
     def __init__(
         self,
@@ -210,7 +214,7 @@ class Upserter(Writer):
         if found is not None and any(uuid in self._batch for uuid, _ in found):
             self._flush()
             found = index.candidates(values)
-        if found is None:
+        if found is None or (len(found) > 1 and self._is_unselective(len(found) - 1)):
             self._flush()
             self._index = None
             return False
@@ -224,6 +228,13 @@ class Upserter(Writer):
             with suppress(QueryError):  # raised again when the document is written
                 self._unwritten.add(self._examples.key(self._examples.values_of(pending.make(old))))
         return True
+
+    def _is_unselective(self, rejected: int) -> bool:
+        """Count further false candidates; return whether all have cost more than a scan."""
+        self._rejected += rejected
+        if self._rejected > _REJECTED_MAX + self._documents:
+            self._documents = self.writes.store.count(self.collection)
+        return self._rejected > _REJECTED_MAX + self._documents
 
     def _upsert_filtered(self, row: _Upsert) -> None:
         """Process a row of UPSERT FILTER."""
@@ -291,8 +302,10 @@ class Upserter(Writer):
     def _validator(self) -> SearchValidator | None:
         writes, target = self.writes, self._target
         if target.search_validator is None and writes.validates_searches:
-            example_of = partial(self._examples.fingerprint_of, self.documents)
-            target.search_validator = SearchValidator(writes.store, writes.findings, self.collection, example_of)
+            example_of = partial(self._examples.of_stored, self.documents)
+            target.search_validator = SearchValidator(
+                writes.store, writes.findings, self.collection, example_of, self.run.spill
+            )
         return target.search_validator
 
     def _missed(self, values: list[Any]) -> MissedSearch | None:

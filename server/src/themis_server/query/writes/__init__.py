@@ -8,7 +8,7 @@ context          what the evaluations share
 write_set        one record for each written document
 script_cascades  adds the cascades of a script's statement to it
 pending_write    a row on its way into the write set
-missed_searches  makes concurrent UPSERTs insert once
+missed_searches  makes concurrent UPSERTs insert once, with `committed_examples` for unselective indexes
 records          a list that spills
 placeholders     stand for revisions until the commit
 tracking_store   records reads, and applies each `overlay` of uncommitted documents

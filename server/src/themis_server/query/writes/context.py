@@ -36,8 +36,6 @@ class Findings:
         """Documents with the defaults of their schema. They are reused, because generated values would differ."""
         self.escalated_searches: set[str] = set()
         """The collections in which the searches of an UPSERT cover too many documents to validate each."""
-        self.unvalidated_searches: set[str] = set()
-        """Those of them in which it has stopped validating."""
 
     def forget_violations(self) -> None:
         """Skip no row until it is found to violate a constraint again."""

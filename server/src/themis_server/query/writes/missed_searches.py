@@ -3,12 +3,13 @@
 Just before a commit, the index ranges of its inserts are read together. If they hold no new match, they join the commit
 as one range read. So it does not matter how the search was made, how long ago, or what earlier parts have committed.
 Ranges that are too large for that are escalated: the commit then checks that the collection has had no write.
+Once such reads have cost as much as a scan, a hash index replaces them (`committed_examples`).
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from itertools import chain, groupby, islice
 from operator import itemgetter
 from typing import Final, NamedTuple
@@ -25,18 +26,17 @@ from themis_server.indexes.secondary.range_reads import (
     version_digest,
 )
 from themis_server.query.errors import Number
+from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection
 from themis_server.query.transactions.reads import READS_MAX, CollectionReads, StatementReads
+from themis_server.query.values.order import fingerprint
+from themis_server.query.writes.committed_examples import CommittedExamples, ExampleOf
 from themis_server.query.writes.context import Findings, WriteContext
 from themis_server.query.writes.overlay import Overlay
 from themis_server.query.writing_store import WritingStore
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
 
-UNSELECTIVE_WRITES_MAX: Final = 50_000
-"""Later parts do not validate an unselective search: reading its range for each would take quadratic time."""
-DOCUMENTS_PER_INSERT: Final = 20
-"""A search is unselective if a commit reads more than `READS_MAX` documents, and so many for each insert."""
 _SHARED_MAX: Final = 64
 _RESERVE_AFTER: Final = 2
 """Conflicts of a part."""
@@ -72,12 +72,14 @@ class SearchValidator:
         store: WritingStore,
         findings: Findings,
         collection: Collection,
-        example_of: Callable[[bytes, bytes], bytes],
+        example_of: ExampleOf,
+        spill: SpillSpace | None,
     ) -> None:
-        """`example_of` returns the fingerprint of the example that a uuid and a stored value match."""
         self._store = store
         self._findings = findings
-        self._is_unselective = False
+        self._spill = spill
+        self._committed: CommittedExamples | None = None
+        self._escalated_documents = 0
         self._collection = collection
         self._example_of = example_of
         self._rejected: dict[frozenset[int], frozenset[int]] = {}
@@ -101,13 +103,13 @@ class SearchValidator:
         `first_write` returns that position for a uuid, or a negative number. Later searches have seen that write.
         """
         collection = self._collection
-        if self._is_unselective and min(searches) >= UNSELECTIVE_WRITES_MAX:
-            self._findings.unvalidated_searches.add(collection.name)
-            return Validation([], {})
-        self._is_unselective = False
         spans = disjoint(chain.from_iterable([search.spans for search in searches.values()]))
         matcher = _Matcher(self._collection, searches, self._example_of, first_write)
-        read = self._read_range(spans, matcher) or self._read_escalated(spans, matcher, len(searches))
+        if self._committed is None:
+            read = self._read_range(spans, matcher) or self._read_escalated(spans, matcher)
+        else:
+            read = self._last_write()
+            matcher.add(self._committed.matches(matcher.examples))
         return Validation(
             [CollectionReads(collection.namespace, collection.name, collection.id, ranges=[read])], matcher.matches
         )
@@ -124,14 +126,20 @@ class SearchValidator:
             matcher.add(page)
         return RangeRead(Measure.DOCUMENTS, sum(digests) & DIGEST_MASK, len(digests), spans)
 
-    def _read_escalated(self, spans: tuple[IndexSpan, ...], matcher: _Matcher, inserts: int) -> RangeRead:
-        read, documents = RangeRead(Measure.LAST_WRITE, self._store.commits.last_write(self._collection)), 0
+    def _last_write(self) -> RangeRead:
+        return RangeRead(Measure.LAST_WRITE, self._store.commits.last_write(self._collection))
+
+    def _read_escalated(self, spans: tuple[IndexSpan, ...], matcher: _Matcher) -> RangeRead:
+        read, documents = self._last_write(), 0
         for page in self._index_pages(spans) or self._store.scan(self._collection):
             matcher.add(page)
             documents += len(page)
         if documents > READS_MAX:
             self._findings.escalated_searches.add(self._collection.name)
-        self._is_unselective = documents > READS_MAX + DOCUMENTS_PER_INSERT * inserts
+            self._escalated_documents += documents
+            # UPSERT FILTER has no examples, but each of its searches reads the range anyway.
+            if matcher.examples and self._escalated_documents >= self._store.count(self._collection):
+                self._committed = CommittedExamples(self._store, self._collection, self._example_of, self._spill)
         return read
 
     def _index_pages(self, spans: tuple[IndexSpan, ...]) -> Iterator[Sequence[Pair]] | None:
@@ -151,7 +159,7 @@ class _Matcher:
         self,
         collection: Collection,
         searches: Mapping[int, MissedSearch],
-        example_of: Callable[[bytes, bytes], bytes],
+        example_of: ExampleOf,
         first_write: Callable[[bytes], int],
     ) -> None:
         self.matches: dict[int, Pair] = {}
@@ -166,9 +174,13 @@ class _Matcher:
             else:
                 self._by_filter.setdefault(search, []).append(position)
 
+    @property
+    def examples(self) -> Set[bytes]:
+        return self._by_example.keys()
+
     def add(self, page: Sequence[Pair]) -> None:
         for pair in page if self._by_example else ():
-            self._record(pair, self._by_example.get(self._example_of(*pair), ()))
+            self._record(pair, self._by_example.get(fingerprint(self._example_of(*pair)), ()))
         documents = Overlay(self._collection.namespace, dict(page))
         for search, positions in self._by_filter.items():
             for pair in _within(self._collection, documents, search.spans):
@@ -192,19 +204,12 @@ def validate_part(store: WritingStore, validate: Callable[[], Validation], confl
 
 
 def report_escalated(context: WriteContext) -> None:
-    """Warn of the UPSERTs whose validation was costly, or has stopped."""
-    findings = context.findings
-    for name in sorted(findings.unvalidated_searches):
+    """Warn of the UPSERTs whose validation was costly."""
+    for name in sorted(context.findings.escalated_searches):
         context.run.notify(
             Number.RESOURCE_LIMIT,
-            f"after the first {UNSELECTIVE_WRITES_MAX:,} writes, a concurrent UPSERT in {name} could insert a "
-            f"duplicate: no index narrows the search to {READS_MAX:,} documents. Index all searched attributes",
-        )
-    for name in sorted(findings.escalated_searches - findings.unvalidated_searches):
-        context.run.notify(
-            Number.RESOURCE_LIMIT,
-            f"to insert no duplicate, each commit of the UPSERT reads more than {READS_MAX:,} documents of {name} "
-            "again, and conflicts with any write there. Index all searched attributes, "
+            f"to insert no duplicate, the UPSERT reads more than {READS_MAX:,} documents of {name} again, "
+            "and its commits conflict with any write there. Index all searched attributes, "
             "or add OPTIONS {allowPhantoms: true}",
         )
 
