@@ -105,6 +105,10 @@ _UNSORTABLE_TIME: Final = re.compile(rb"T\d\d:\d\d:\d\d(?:Z|[.\d]*[+-])")
 # A regular expression that begins with a character class is several times slower than a translation and a search.
 _NUMBER_SHAPE: Final = bytes.maketrans(b"123456789,[-", b"000000000:::")
 _LONG_INTEGER: Final = b":" + b"0" * 19
+_DIGITS: Final = bytes.maketrans(b"123456789", b"000000000")
+_UNQUOTED_NAME: Final = b"0:"
+"""msgspec writes a Decimal as a number even where it names a member."""
+_STRINGS: Final[frozenset[type]] = frozenset({str})
 _PARTS_OF_URN: Final = b'{"model":"'
 """The start of a Urn as msgspec encodes it; a cheap pre-check that most documents fail."""
 
@@ -121,6 +125,8 @@ class _Normalizer(msgspec.Struct, gc=False):
         """Return what to encode for a value. A container is copied only if one of its members changes."""
         container: object = type(value)  # pyright: ignore[reportUnknownVariableType]
         if container is dict:
+            if self.formats.decimals != "text" and not _STRINGS.issuperset(map(type, value)):
+                value = _with_decimal_names_as_text(value)
             members = value.items()
         elif container is list or container is tuple:
             if len(value) >= _LONG_LIST_ITEMS and _is_verbatim_list(value):
@@ -166,6 +172,10 @@ class _Normalizer(msgspec.Struct, gc=False):
         return value
 
 
+def _with_decimal_names_as_text(members: Any) -> Any:
+    return {str(name) if isinstance(name, Decimal) else name: member for name, member in members.items()}
+
+
 def _is_verbatim_list(members: Sequence[Any]) -> bool:
     """Check a list of scalars, such as a vector, without a loop in Python. A sum is finite only if all terms are."""
     return _VERBATIM.issuperset(map(type, members)) or (
@@ -179,7 +189,10 @@ def _may_need_normalizing(encoded: bytes, formats: ValueFormats) -> bool:
     if b"null" in encoded or (formats.datetimes != "original" and times.search(encoded)) or _PARTS_OF_URN in encoded:
         return True
     return formats.decimals != "text" and (
-        b"NaN" in encoded or b"Infinity" in encoded or _LONG_INTEGER in encoded.translate(_NUMBER_SHAPE)
+        b"NaN" in encoded
+        or b"Infinity" in encoded
+        or _LONG_INTEGER in encoded.translate(_NUMBER_SHAPE)
+        or _UNQUOTED_NAME in encoded.translate(_DIGITS)
     )
 
 
