@@ -14,13 +14,13 @@ cases:
   - {call: cancel_job, args: *id, error: {kind: api, code: job_conflict}}
 
 - name: a-lost-response-to-a-cancel-is-retried
-  about: Canceling twice is harmless. A query cannot be paused.
+  about: Canceling twice is harmless.
   faults:
   - {match: {operation: cancelJob}, do: {close: after_commit}}
   steps:
   - {call: start_query, args: {query: RETURN SLEEP(60)}, value: *started, save: {id: query_id}}
-  - {call: pause_job, args: *id, error: {kind: api, code: job_conflict}}
-  - {call: resume_job, args: *id, value: {$$subset: {state: running, actions: [cancel]}}}
+  - {call: pause_job, args: *id, value: {$$subset: {state: paused, actions: [resume, cancel]}}}
+  - {call: resume_job, args: *id, value: {$$subset: {state: running, actions: [pause, cancel]}}}
   - {call: cancel_job, args: *id, value: {$$subset: *id}}
   - {within_ms: 15000, until: {call: get_job, args: *id, value: {$$subset: {state: canceled}}}}
   - {call: query_status, args: {query_id: "${id}"}, value: {$$subset: {state: stopped}}}

@@ -183,7 +183,7 @@ def test_a_blocked_repair_says_why_survives_a_kill_and_ends_after_a_drop(fleet: 
     for is_last in (False, True):
         with ThemisClient([node.start().endpoint]) as db:
             (job,) = wait_for(lambda: [one for one in db.list_jobs() if one.error], "the obstacle")
-            assert (job.kind, job.state, job.actions) == ("repair", "running", [])
+            assert (job.kind, job.state, job.actions) == ("repair", "running", ["pause"])
             assert "no other replica" in str(job.error)
             if is_last:
                 db.drop_collection("things")

@@ -21,6 +21,7 @@ from aiohttp.streams import EMPTY_PAYLOAD
 from aiohttp.web_protocol import RequestHandler
 
 from themis_server._generated.errors import ErrorCode
+from themis_server.admission.background import in_background
 from themis_server.api.request import Origin, Request
 from themis_server.api.response import Stream
 from themis_server.errors import ThemisServerError
@@ -344,6 +345,18 @@ def _head_error(exc: BaseException | None, message: str | None) -> ThemisServerE
     return ThemisServerError(ErrorCode.BAD_REQUEST, f"malformed HTTP request: {detail[:200]}")
 
 
+class _JobConnection(Connection):
+    """The connection of a job's child process."""
+
+    __slots__ = ()
+
+    async def _respond(self, request: Request) -> bool:
+        try:
+            return await super()._respond(request)
+        finally:
+            self._edge.job_requests += 1
+
+
 class TooManyHeaders(ThemisServerError):
     """A request has too many headers; `Edge` adds the limit."""
 
@@ -363,7 +376,8 @@ class Server(web.Server):
     def __call__(self, delegate: Principal | None = None) -> RequestHandler:
         """Make the protocol of a new connection; see `Origin.delegate`."""
         target, header = self.edge.line_limits()
-        return Connection(self, delegate, loop=self._loop, max_line_size=target, max_field_size=header, **self._options)
+        protocol = _JobConnection if in_background() else Connection
+        return protocol(self, delegate, loop=self._loop, max_line_size=target, max_field_size=header, **self._options)
 
     def pre_shutdown(self) -> None:
         """Close connections that are idle, and the others after the request that is under way."""

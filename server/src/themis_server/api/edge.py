@@ -89,6 +89,8 @@ class Edge:
         self.refusal: str | None = None
         """While set, why this node answers nothing but its probes."""
         self.in_flight = 0
+        self.job_requests = 0
+        """How many requests of the child processes of jobs it has served."""
         self._closing = False
         self._budget = BodyBudget(config.limits.bodies_bytes_max)
         self._response_budget = BodyBudget(_RESPONSE_BUDGET_RATIO * config.limits.bodies_bytes_max, "responses")

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from themis_server.backup.stream import Begin, Content, End, Frame, Heartbeat
 from themis_server.jobs.execution import POLL_S, Execution
 from themis_server.jobs.in_process import InProcessJobs
-from themis_server.jobs.record import Job, job_id
+from themis_server.jobs.record import Job, counted, job_id
 from themis_server.jobs.registry import JobRegistry
 from themis_server.jobs.resumer import JobDoneError, JobFailedError
 
@@ -34,7 +34,7 @@ class BackupJobs(InProcessJobs):
         job = execution.job
         remedy = "the schedule takes the next one" if job.description == SCHEDULED else "take it again if it is not"
         raise JobFailedError(
-            f"its node {job.node} stopped after at least {job.done:,} entities; "
+            f"its node {job.node} stopped after at least {counted(job.done, job.unit)}; "
             f"`themis-admin backup list` shows whether it is complete; {remedy}"
         )
 
@@ -57,7 +57,9 @@ async def reported(frames: AsyncGenerator[Frame], execution: Execution, *, has_b
                 execution.job = replace(execution.job, notes=f"backup {frame.id}")
                 execution.report(total=frame.entities if is_full else 0)
             elif isinstance(frame, Content):
-                execution.report(execution.job.done + frame.entities, phase=f"{frame.file.number + 1:,} files written")
+                execution.report(
+                    execution.job.done + frame.entities, phase=f"{counted(frame.file.number + 1, 'files')} written"
+                )
             elif isinstance(frame, End):
                 execution.report(phase=_WHOLE)
 

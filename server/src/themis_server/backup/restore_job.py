@@ -189,8 +189,7 @@ class RestoreJobs(Resumer):
                 if not await self._is_unattended(restore, beat):
                     return
                 await self._staging.load(restore.restore_id, position, number, data)
-                # Not paced: admission control counts these writes as those of clients, so it would give way to itself.
-                execution.report(execution.job.done + 1)
+                await execution.checkpoint(execution.job.done + 1)
 
 
 def remaining(plan: Plan, inventory: StagingInventory, restore: StoredRestore) -> tuple[Plan, list[Progress]]:

@@ -66,6 +66,7 @@ class ConversionResumer(Resumer):
             raise JobCanceledError("it has ended, and its namespace has been dropped or converted again")
         if conversion.state != "done":
             raise JobFailedError(conversion.error) if conversion.error else JobCanceledError()
+        execution.report(conversion.entities, conversion.entities)
 
     async def clean_up(self, execution: Execution) -> None:
         """Discard the copies."""
@@ -90,7 +91,10 @@ class ConversionResumer(Resumer):
         await self._records.cancel(job.namespace)
 
     async def _step(self, execution: Execution, conversion: Conversion) -> None:
-        execution.report(phase=conversion.state)
+        if conversion.state == "copying":  # after a kill, the job's record is behind
+            progress = await self._records.progress(execution.job.namespace)
+            execution.report(progress.copied, progress.total)
+        execution.report(conversion.entities or None, conversion.entities or None, conversion.state)
         try:
             await self._converter.step(execution.job.namespace, execution.checkpoint)
         except ThemisServerError as error:

@@ -30,7 +30,7 @@ from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.coordinator.response import ResultBatch, encode_response
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.query.routing import Strategy
-from themis_server.worker.connection import WorkerConnection, WorkerLost
+from themis_server.worker.connection import RequestHandler, WorkerConnection, WorkerLost
 from themis_server.worker.messages import Lookahead, Outcome, QueryFailure, RequestFailure, Rows, RunQuery
 from themis_server.worker.pool import WorkerPool
 
@@ -66,6 +66,7 @@ class RunningQuery:
         self.token = token
         self.query_id = request.query_id or f"{services.node_id}-{token}"
         self.data = data
+        self.serve: RequestHandler = data.serve
         self.tenant = NO_TENANT
         self.is_detached = False
         self.state: State = "waiting"
@@ -125,7 +126,7 @@ class RunningQuery:
             ThemisServerError: the query failed or was stopped.
         """
         self._executed_s = spent_s
-        self._compute(lambda worker: worker.run_query(self._run_command(), self.data.serve))
+        self._compute(lambda worker: worker.run_query(self._run_command(), self.serve))
         try:
             return await self._wait()
         except asyncio.CancelledError:

@@ -60,11 +60,27 @@ class DeclaredIndexes:
 class SearchIndexStatus:
     """Asks all nodes about their builds. Event loop only."""
 
-    def __init__(self, me: str, indexes: SearchIndexes, standing: ClusterHealth, calls: NodeCalls) -> None:
+    def __init__(
+        self, me: str, indexes: SearchIndexes, catalog: Catalog, standing: ClusterHealth, calls: NodeCalls
+    ) -> None:
         self._node_id = me
         self._indexes = indexes
         self._standing = standing
         self._calls = calls
+        self._catalog = catalog
+
+    def unfinished(self) -> list[tuple[int, int]]:
+        """Return the collection id and the number of each index that this node is building."""
+        return [(key.collection, number) for key in self._indexes.unfinished() for number in self._numbers(key)]
+
+    def obey(self, is_paused: Callable[[int, int], bool]) -> None:
+        """Have this node's builds ask, by collection id and index number, whether they are paused."""
+        self._indexes.is_paused = lambda key: any([is_paused(key.collection, one) for one in self._numbers(key)])
+
+    def _numbers(self, key: IndexKey) -> list[int]:
+        collection = self._catalog.by_id.get(key.collection)
+        defined = () if collection is None else indexes_of(self._catalog, collection)
+        return [index.number for index in defined if index.is_search and key_of(key.collection, index) == key]
 
     def handlers(self) -> dict[str, Callable[[Identity, bytes], Awaitable[bytes]]]:
         """Return the handlers of the peer methods."""

@@ -131,6 +131,7 @@ class SearchIndex:
         services.state.watch(self.watch)
         self._now = asyncio.get_running_loop().time
         self.is_declared = False
+        self._is_recovering = saved is not None
         self.used_s = self._flushed_s = self._checkpointed_s = self._now()
         self.error: JobError | None = None
         """Why the last build or flush failed."""
@@ -201,6 +202,11 @@ class SearchIndex:
             return None
         return parts if state.cursor.position == mark else None
 
+    @property
+    def is_building(self) -> bool:
+        """Whether it still needs a scan of the collection."""
+        return not (self.segments or self._is_recovering)
+
     def progress(self) -> float:
         """Return the built fraction: 1 only once searches can use it."""
         if self.segments:
@@ -215,6 +221,7 @@ class SearchIndex:
         await self.mark()
         if saved is not None:
             await self._recover(saved)
+            self._is_recovering = False
         pause_s = poll_s = self._services.schedule.poll_s
         while True:
             self._wake.clear()

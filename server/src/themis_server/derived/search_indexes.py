@@ -96,6 +96,8 @@ class SearchIndexes:
         self._by_collection: dict[int, list[SearchIndex]] = {}
         self._removals: set[asyncio.Task[None]] = set()
         self._is_closing = False
+        self.is_paused: Callable[[IndexKey], bool] = lambda _: False
+        """A paused build is discarded, so that it holds no worker, and searches scan instead of waiting for it."""
         for kind, services in self._services.items():
             for path, saved in manifest.scan_indexes(files, services.folder, services.form).items():
                 key, shards = IndexKey(kind, saved.collection, saved.names), local.generations(saved.collection)
@@ -177,6 +179,10 @@ class SearchIndexes:
         has_failed = not (index.segments or index.error is None or isinstance(index.error, ShardsUnreadableError))
         return BuildStatus(index.progress(), str(index.error) if has_failed else "")
 
+    def unfinished(self) -> list[IndexKey]:
+        """Return the declared indexes that are being built here."""
+        return [key for key, index in self._indexes.items() if index.is_declared and index.is_building]
+
     def _create_declared(self) -> None:
         declared = self._declared()
         for key in [key for key, index in self._indexes.items() if index.is_declared and key not in declared]:
@@ -194,6 +200,8 @@ class SearchIndexes:
 
     def _reconcile(self) -> None:
         self._remove_broken(list(self._indexes.values()))
+        for key in filter(self.is_paused, self.unfinished()):
+            self._remove(key)
         self._create_declared()
         for kind in self._kinds:
             self._evict(kind)
@@ -225,7 +233,7 @@ class SearchIndexes:
 
     def _create(self, key: IndexKey) -> SearchIndex | None:
         shards = self._local.generations(key.collection)
-        if self._is_closing or not self._kinds[key.kind].bytes_max or not shards:
+        if self._is_closing or not self._kinds[key.kind].bytes_max or not shards or self.is_paused(key):
             return None
         return self._add(SearchIndex(key, shards, self._services[key.kind]))
 

@@ -213,7 +213,7 @@ class ImportJob:
         try:
             async with (
                 resources.slots.slot(self.tenant),
-                asyncio.timeout(resources.runtime_s),
+                asyncio.timeout(resources.runtime_s) as time_limit,
                 resources.children.running(task, principal) as child,
             ):
                 while self.status.is_busy:
@@ -222,8 +222,7 @@ class ImportJob:
                         raise ChildProcessError(f"its process exited with status {await child.status()}")
                     self._update_status(msgspec.json.decode(line, type=ImportStatus))
                     if self._load is not None and self.status.is_busy:
-                        # Not paced: its writes are requests of a client, so it would give way to itself.
-                        await self._load.sleep(0)
+                        await _checkpoint(self._load, time_limit)
                         child.writer.write(b"\n")
         except TimeoutError:
             self._update_status(
@@ -241,6 +240,17 @@ class ImportJob:
             self._load.report(rows, round(rows / progress.share) if progress.share else 0)
             if progress.rejected:
                 self._load.job = msgspec.structs.replace(self._load.job, notes=f"rows rejected: {progress.rejected:,}")
+
+
+async def _checkpoint(load: Execution, time_limit: asyncio.Timeout) -> None:
+    """The time that a load yields to clients is not its own. That of a pause is, or it could keep its slot forever."""
+    now_s, deadline_s = asyncio.get_running_loop().time, time_limit.when()
+    assert deadline_s is not None
+    left_s = deadline_s - now_s()
+    time_limit.reschedule(None)
+    await load.pacer.pause()
+    time_limit.reschedule(now_s() + left_s)
+    await load.sleep(0)
 
 
 def not_found() -> ThemisServerError:

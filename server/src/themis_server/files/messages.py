@@ -21,7 +21,7 @@ class WriteCsv(msgspec.Struct, frozen=True, tag=True):
 class Read(msgspec.Struct, frozen=True, tag=True):
     """Task: load a file into a collection or, without one, preview it. The child sends `ImportStatus` messages.
 
-    After each in the state `loading` it waits for an empty line, which the node withholds while the job is paused.
+    After each in the state `loading` it waits for an empty line, which the node withholds to pace or pause the job.
     """
 
     file: str

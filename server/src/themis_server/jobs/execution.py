@@ -8,6 +8,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from themis_server.admission.background import as_background
 from themis_server.admission.controller import JobPacer
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -59,10 +60,12 @@ class Execution:
             job = replace(job, eta_s=eta_s, error=error, advanced_ms=self._clock.unix_ms())
         self.job = replace(job, done=done, total=total, phase=phase)
 
-    async def checkpoint(self, done: int | None = None, total: int | None = None, phase: str | None = None) -> None:
-        """End a step: note the progress, give way to clients, and wait while the job is paused."""
+    async def checkpoint(
+        self, done: int | None = None, total: int | None = None, phase: str | None = None, *, at_least_s: float = 0.0
+    ) -> None:
+        """End a step: note the progress, give way to clients or to a rate limit, and wait while the job is paused."""
         self.report(done, total, phase)
-        await self.pacer.pause()
+        await self.pacer.pause(at_least_s)
         await self._obey_pause()
 
     async def sleep(self, seconds: float) -> None:
@@ -99,7 +102,8 @@ class Execution:
     def ensure_running(self) -> None:
         """Start the loop, unless it runs or the job has ended."""
         if self.job.is_active and (self.task is None or self.task.done()):
-            self.task = asyncio.create_task(self._supervise(), name=self.job.id)
+            with as_background():
+                self.task = asyncio.create_task(self._supervise(), name=self.job.id)
 
     async def _supervise(self) -> None:
         try:

@@ -64,6 +64,12 @@ class Job(msgspec.Struct, frozen=True, omit_defaults=True):
         return self.state in ("running", "paused", "canceling")
 
 
+def counted(count: int, unit: str) -> str:
+    """Return a number with a unit, which is given in the plural."""
+    singular = "entity" if unit == "entities" else unit.removesuffix("s")
+    return f"{count:,} {singular if count == 1 else unit}"
+
+
 def job_id(kind: str, *identity: str | int | bytes) -> str:
     """Return the id that every node derives for the same work."""
     return f"{kind}-{hashlib.blake2b(msgspec.json.encode(identity), digest_size=6).hexdigest()}"

@@ -14,7 +14,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.jobs import retention
 from themis_server.jobs.execution import POLL_S, Execution
 from themis_server.jobs.ownership import Affinity, Membership, Ownership
-from themis_server.jobs.record import TEXT_CHARS_MAX, Job, JobAction, JobState, job_conflict, job_not_found
+from themis_server.jobs.record import TEXT_CHARS_MAX, Job, JobAction, JobState, counted, job_conflict, job_not_found
 from themis_server.jobs.resumer import Resumer
 from themis_server.jobs.table import BATCH_JOBS, JobTable
 from themis_server.metadata.catalog import Catalog
@@ -332,5 +332,5 @@ async def _steer_kind(resumer: Resumer, job: Job, action: JobAction) -> None:
 
 
 def _loss(job: Job, node: str) -> str:
-    progress = f" after at least {job.done:,} {job.unit}" if job.unit else ""
+    progress = f" after at least {counted(job.done, job.unit)}" if job.unit else ""
     return f"its node {node} stopped{progress}, and no other node has its input; start it again"

@@ -1,13 +1,14 @@
-"""The build of an index as a job. It fills the claims and copies, and waits for the shards' leaders to add entries."""
+"""An index build as a job. It fills the claims and copies, and waits for the shards' entries or the nodes' files."""
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterator, Sequence
-from typing import Final
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from typing import Final, Protocol
 
 from themis_server.clock import Clock
-from themis_server.errors import ThemisServerError
+from themis_server.derived.search_indexes import BuildStatus
+from themis_server.errors import ThemisServerError, not_ready
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, CollectionHandle
@@ -17,7 +18,7 @@ from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, job_conflict, job_id
 from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
-from themis_server.metadata import indexes
+from themis_server.metadata import exclusions, indexes
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.metadata.foreign_key_changes import check_index_drop
@@ -26,6 +27,22 @@ from themis_server.shard.index_build import IndexBuilder
 _PARALLEL_MAX: Final = 4
 """A step mostly waits for round trips and commits, which concurrent steps share."""
 _MEASURE_EVERY_S: Final = 1.0
+
+
+class SearchBuilds(Protocol):
+    """The builds of vector and full-text indexes (`coordinator.search_index_status`)."""
+
+    def unfinished(self) -> list[tuple[int, int]]:
+        """Return the collection id and the number of each index that this node is building."""
+        ...
+
+    def obey(self, is_paused: Callable[[int, int], bool]) -> None:
+        """Have this node's builds ask whether they are paused."""
+        ...
+
+    async def of(self, collection: int, records: Sequence[IndexRecord]) -> dict[int, BuildStatus]:
+        """Return, by index number, the status on the slowest node."""
+        ...
 
 
 class IndexBuildResumer(Resumer):
@@ -40,12 +57,15 @@ class IndexBuildResumer(Resumer):
         self,
         gateway: Gateway,
         local: IndexBuilder,
+        searches: SearchBuilds,
         remove_dropped: Callable[[Sequence[int]], Awaitable[None]],
         clock: Clock,
     ) -> None:
         self._catalog = catalog = gateway.catalog_sync.catalog
         self._scanner = gateway.scanner
+        self._registry = gateway.jobs
         self._local = local
+        self._searches = searches
         self._remove_dropped = remove_dropped
         self._now_s = clock.monotonic_s
         self._unique = UniqueIndexBuilder(catalog, gateway.transaction_service, gateway.scanner, remove_dropped)
@@ -57,10 +77,15 @@ class IndexBuildResumer(Resumer):
         """By collection, the jobs for its unfinished claims and copies."""
         self._changed = set(catalog.by_id)
         catalog.subscribers.append(self._changed)
-        local.is_paused = lambda collection_id, number: gateway.jobs.is_paused(job_id(self.kind, collection_id, number))
+        local.is_paused = self.is_paused
+        searches.obey(self.is_paused)
+
+    def is_paused(self, collection_id: int, number: int) -> bool:
+        """Whether the build of an index is paused."""
+        return self._registry.is_paused(job_id(self.kind, collection_id, number))
 
     def discover(self) -> Iterator[Job]:
-        """Yield the builds that the catalog has as unfinished, and those of the shards that are led here."""
+        """Yield the builds that the catalog has as unfinished, and those that run on this node."""
         while self._changed:
             self._unbuilt.pop(collection_id := self._changed.pop(), None)
             if (collection := self._catalog.by_id.get(collection_id)) is not None:
@@ -69,7 +94,7 @@ class IndexBuildResumer(Resumer):
                     self._unbuilt[collection_id] = unbuilt
         for jobs in self._unbuilt.values():
             yield from jobs
-        for collection_id, number in self._local.unfinished():
+        for collection_id, number in (*self._local.unfinished(), *self._searches.unfinished()):
             if (found := self._index(collection_id, number)) is not None and found[1].failure is None:
                 yield self._job(*found)
 
@@ -116,16 +141,15 @@ class IndexBuildResumer(Resumer):
         collection, index = found
         if not self.can_cancel(job):
             raise job_conflict(f"the job {job.id} is part of a restore, a conversion or a recovery; wait for it")
-        if index.is_built and (await self._scanner.index_progress(_handle(collection))).get(index.number) == 1:
+        if await self._is_ready(collection, index):
             raise job_conflict(f"it is too late to cancel the job {job.id}; drop the index {index.name} instead")
         if (found := self._find(job)) is None:
             return
         try:
+            exclusions.require_allowed(self._catalog, "alter", [collection])
             unused = check_index_drop(self._catalog, *found)
         except ThemisServerError as error:
             raise job_conflict(error.detail) from error
-        if collection.namespace in self._catalog.converting:
-            raise job_conflict(f"cannot cancel the job {job.id} while its namespace is being converted; wait for that")
         await self._remove_dropped(await indexes.drop(self._catalog, found[0], index.name, unused))
 
     async def progress(self, handle: CollectionHandle, index: IndexRecord, entries: float) -> float:
@@ -133,10 +157,21 @@ class IndexBuildResumer(Resumer):
         claims = 1.0 if index.uniqueness is None else await self._unique.progress(handle, index)
         return min(entries, claims, await self._copies.progress(handle, index) if index.copies else 1.0)
 
+    async def _is_ready(self, collection: Collection, index: IndexRecord) -> bool:
+        if index.is_search:
+            return (await self._searches.of(collection.id, [index]))[index.number].progress == 1
+        return index.is_built and (await self._scanner.index_progress(_handle(collection))).get(index.number) == 1
+
     async def _measure(self, execution: Execution, collection: Collection, index: IndexRecord) -> float:
         handle = _handle(collection)
-        entries = await self._scanner.index_progress(handle)
-        fraction = await self.progress(handle, index, entries[index.number])
+        entries: Mapping[int, float] = {}
+        if index.is_search:
+            fraction, problem = (await self._searches.of(collection.id, [index]))[index.number]
+            if problem:  # that node keeps trying
+                raise not_ready(f"cannot build the index: {problem}")
+        else:
+            entries = await self._scanner.index_progress(handle)
+            fraction = await self.progress(handle, index, entries[index.number])
         # Counted once, or the writes of clients would pass for progress.
         total = execution.job.total or sum((await self._scanner.count(handle))[0].values())
         execution.report(int(fraction * total), total, "building" if fraction else "waiting for the shards")

@@ -25,9 +25,9 @@ from typing import NamedTuple
 import msgspec
 
 from themis_server._generated.urn import UrnPrefix
-from themis_server.errors import ErrorCode, ThemisServerError, model_mismatch, namespace_converting, namespace_not_found
+from themis_server.errors import ErrorCode, ThemisServerError, model_mismatch, namespace_not_found
 from themis_server.lru import LruCache
-from themis_server.metadata import access
+from themis_server.metadata import access, exclusions
 from themis_server.metadata.catalog_barrier import CATCH_UP_S, CHANGED, CatalogBarrier
 from themis_server.metadata.catalog_keys import (
     COLLECTIONS,
@@ -564,9 +564,8 @@ class Catalog:
             converts: Whether this is a step of a conversion. Nothing else may change the collections of its namespace.
         """
         precheck()
-        for name in () if converts else self.converting:
-            if any(key.startswith(f"{COLLECTIONS}{name}/") for key in (*compares, *extras.compares)):
-                raise namespace_converting(name)
+        if not converts:
+            exclusions.require_alterable(self, [*compares, *extras.compares])
         ops = [*ops, *extras.puts, Put(CHANGED, b"{}")]
         revision = await self._store.transaction({**compares, **extras.compares}, ops)
         if revision is None:

@@ -1,28 +1,32 @@
 """Which jobs exclude which other jobs and catalog changes.
 
 A job counts by what it has put into the catalog, not by its record: the change compares those catalog keys, and nodes
-of release 0.5 keep no records. `Catalog.commit` refuses all other changes of the collections under a conversion.
+of release 0.5 keep no records. A rebalance likewise counts by its single key.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import Final, Literal, TypeAlias
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
 
-from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.indexes import indexes_of
+from themis_server.errors import ErrorCode, ThemisServerError, namespace_converting
+from themis_server.metadata.catalog_keys import COLLECTIONS
 
-Operation: TypeAlias = Literal["convert", "truncate", "rename", "recover", "resume a cascade in"]
+if TYPE_CHECKING:
+    from themis_server.metadata.catalog import Catalog, Collection
+
+Operation: TypeAlias = Literal["alter", "rebalance", "convert", "truncate", "rename", "recover", "resume a cascade in"]
 
 EXCLUSIONS: Final[Mapping[Operation, Mapping[str, ErrorCode]]] = {
+    "alter": {"conversion": ErrorCode.NAMESPACE_CONVERTING},  # any change of the catalog's collections, also a drop
+    "rebalance": {"rebalance": ErrorCode.REBALANCE_CONFLICT},
     "convert": dict.fromkeys(("restore", "cascade", "index_build"), ErrorCode.CONVERSION_CONFLICT),
     "truncate": {"restore": ErrorCode.RESTORE_CONFLICT, "cascade": ErrorCode.REQUIRED_BY_CONSTRAINT},
     "rename": {"restore": ErrorCode.RESTORE_CONFLICT, "cascade": ErrorCode.REQUIRED_BY_CONSTRAINT},
     "recover": {"conversion": ErrorCode.NAMESPACE_CONVERTING},  # it may yet refill the collection
     "resume a cascade in": {"restore": ErrorCode.RESTORE_CONFLICT},  # some children may not be published yet
 }
-"""For each operation, the kinds of job that exclude it from a collection, and the error that it gets."""
+"""For each operation, the kinds of job that exclude it, and the error that it gets."""
 
 
 def conflict(catalog: Catalog, operation: Operation, collections: Iterable[Collection]) -> ThemisServerError | None:
@@ -38,6 +42,20 @@ def require_allowed(catalog: Catalog, operation: Operation, collections: Iterabl
     """Raise the `conflict`, if there is one."""
     if (error := conflict(catalog, operation, collections)) is not None:
         raise error
+
+
+def require_compatible(operation: Operation, kind: str, detail: str, **fields: Any) -> None:
+    """Refuse an operation if it is excluded by a job that the caller has found itself."""
+    if (code := EXCLUSIONS[operation].get(kind)) is not None:
+        raise ThemisServerError(code, detail, **fields)
+
+
+def require_alterable(catalog: Catalog, keys: Sequence[str]) -> None:
+    """Refuse a change that compares the catalog key of a collection, even a new one, in a namespace with a job."""
+    for name in catalog.converting:
+        if any([key.startswith(f"{COLLECTIONS}{name}/") for key in keys]):
+            read_only = namespace_converting(name)
+            require_compatible("alter", "conversion", read_only.detail, **read_only.fields)
 
 
 def _restores(_: Catalog, collection: Collection) -> Iterator[str]:
@@ -56,7 +74,8 @@ def _cascades(catalog: Catalog, collection: Collection) -> Iterator[str]:
 
 
 def _index_builds(catalog: Catalog, collection: Collection) -> Iterator[str]:
-    for index in indexes_of(catalog, collection):
+    defined = catalog.indexes.get(collection.id)
+    for index in () if defined is None else defined.record.indexes:
         if index.failure is None and not index.is_built:
             yield f"its index {index.name} is being built; wait for it"
 

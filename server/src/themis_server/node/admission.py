@@ -6,6 +6,7 @@ admission.share   the share of the time that this node grants to background work
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
@@ -21,12 +22,26 @@ if TYPE_CHECKING:
     from themis_server.node.services import Components
 
 SHARE: Final = "admission.share"
+JOB_OPERATIONS: Final = frozenset(
+    {
+        "adminRestore",
+        "adminRestoreChunk",
+        "adminRebalanceStatus",
+        "getDetachedQuery",
+        "getImport",
+        "getJob",
+        "getPlacement",
+        "listJobs",
+    }
+)
+"""These drive a job or wait for one, so their callers gain nothing if it slows down."""
 
 
 class AdmissionService:
     """Runs the node's admission controller. Event loop only."""
 
-    def __init__(self, components: Components) -> None:
+    def __init__(self, components: Components, child_requests: Callable[[], int]) -> None:
+        self._child_requests = child_requests
         self._components = components
         self._host = components.shards.routing.local_host
         self._controller = self._host.admission
@@ -57,7 +72,9 @@ class AdmissionService:
 
     def _count_requests(self) -> int:
         """Requests come from clients and from other nodes. Many of the former are in both counts."""
-        http, shard = sum([one.requests for one in self._components.instruments.operations()]), self._host.requests
+        operations = self._components.instruments.operations()
+        served = sum([one.requests for one in operations if one.operation not in JOB_OPERATIONS])
+        http, shard = served - self._child_requests(), self._host.requests
         self._requests += max(http - self._http_requests, shard - self._shard_requests)
         self._http_requests, self._shard_requests = http, shard
         return self._requests

@@ -64,7 +64,7 @@ class RepairComponents:
         )
         throttle = MeteredThrottle(config.raft.snapshot_bytes_per_s, clock)
         self.service = RepairService(context, Downloader(config.node.id, context.topology, calls, throttle), throttle)
-        self.jobs = RepairJobs(config.node.id, self.service.repair, throttle, routing.pacer("repair"), clock)
+        self.jobs = RepairJobs(config.node.id, self.service, throttle, routing.pacer("repair"), clock)
         donor = Donor(
             state, thread, lambda group: group in self.service.damaged_groups, config.raft.snapshot_chunk_bytes
         )

@@ -226,7 +226,7 @@ def build_services(components: Components) -> Services:
     )
     watch_transactions(gateway, components.instruments)
     watch_jobs(gateway.jobs, components.instruments, clock)
-    admission = AdmissionService(components)
+    admission = AdmissionService(components, lambda: edge.job_requests)
     schedule = None
     if config.backup.destination:
         schedule = BackupSchedule(
@@ -243,7 +243,6 @@ def build_services(components: Components) -> Services:
         retention_ms=config.idempotency.retention_s * 1000,
         drops=retention,
     )
-    shard_jobs = build_shard_jobs(components, gateway, changes)
     constraints = ConstraintRecovery(gateway, components.local, changes.remove_dropped)
     components.status.constraints = lambda: constraints.report
     rules = DocumentRules(limits.json_depth_max, limits.strict_json)
@@ -266,7 +265,10 @@ def build_services(components: Components) -> Services:
         on_damage=components.state.damage.report,
     )
     data = _build_query_data(components, gateway, rules, asking, workers)
-    search_status = SearchIndexStatus(me, data.search_indexes, components.standing, components.node_calls)
+    search_status = SearchIndexStatus(
+        me, data.search_indexes, components.catalog, components.standing, components.node_calls
+    )
+    shard_jobs = build_shard_jobs(components, gateway, changes, search_status)
     queries = QueryManager(me, workers, data, _query_limits(config), clock, components.instruments)
     cluster_queries = ClusterQueries(me, queries, components.standing, components.node_calls)
     verifier = IndexVerifier(

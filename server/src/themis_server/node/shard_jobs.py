@@ -7,10 +7,11 @@ from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from themis_server.admission.background import as_background
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.routing.replica_selection import Routing
-from themis_server.maintenance.index_builds import IndexBuildResumer
+from themis_server.maintenance.index_builds import IndexBuildResumer, SearchBuilds
 from themis_server.maintenance.validations import ValidationResumer
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.schema_validation import SchemaScanner
@@ -31,12 +32,14 @@ class ShardJobs(NamedTuple):
     tasks: Mapping[str, Callable[[], Awaitable[None]]]
 
 
-def build_shard_jobs(components: Components, gateway: Gateway, changes: CatalogChanges) -> ShardJobs:
+def build_shard_jobs(
+    components: Components, gateway: Gateway, changes: CatalogChanges, searches: SearchBuilds
+) -> ShardJobs:
     """Build and register index builds and validations."""
     routing, catalog, clock = gateway.routing, components.catalog, components.clock
     indexing = IndexBuilder(routing.replicas, catalog, components.step_sizes)
     schemas = SchemaScanner(routing.replicas, catalog)
-    builds = IndexBuildResumer(gateway, indexing, changes.remove_dropped, clock)
+    builds = IndexBuildResumer(gateway, indexing, searches, changes.remove_dropped, clock)
     gateway.jobs.register(builds)
     gateway.jobs.register(ValidationResumer(gateway, schemas))
 
@@ -60,8 +63,9 @@ async def _validate(run_once: Callable[[], Awaitable[bool]], routing: Routing) -
     """Run validation steps until canceled."""
     while True:
         pacer = routing.pacer("validation", ())
-        while await run_once():
-            await pacer.pause(_SCAN_PAUSE_MIN_S, _PAUSE_MAX_S)
+        with as_background():
+            while await run_once():
+                await pacer.pause(_SCAN_PAUSE_MIN_S, _PAUSE_MAX_S)
         await asyncio.sleep(_EVERY_S)
 
 

@@ -99,7 +99,7 @@ class Downloader:
                 if piece.chunk is None:
                     break
                 await finish_in_thread(partial(staging.add, piece.chunk))
-                await asyncio.sleep(self._throttle.take(len(piece.chunk.pairs)))
+                await self._throttle.wait(len(piece.chunk.pairs))
             staged = await finish_in_thread(partial(staging.end, piece.totals))
             await finish_in_thread(lambda: list(target.replace(keys.group_ranges(offer.manifest.group), staged.load)))
         finally:

@@ -2,28 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable
+import asyncio
 
 from themis_server.admission.controller import JobPacer
 from themis_server.clock import Clock
-from themis_server.jobs.execution import Execution
+from themis_server.jobs.execution import POLL_S, Execution
 from themis_server.jobs.ownership import Affinity
-from themis_server.jobs.record import Job, JobAction, job_conflict, job_id
+from themis_server.jobs.record import Job, job_id
 from themis_server.jobs.registry import JobRegistry
 from themis_server.jobs.resumer import Resumer
+from themis_server.repair.service import RepairService
 from themis_server.replication.snapshot.throttle import Throttle
+from themis_server.storage.keys import METADATA_GROUP
 
 
 class MeteredThrottle(Throttle):
-    """All that a repair reads or receives passes its throttle, which so measures its progress."""
+    """All that a repair reads or receives passes its throttle, which so measures, paces and pauses it."""
 
     execution: Execution | None = None
 
-    def take(self, size_bytes: int) -> float:
-        """Take bytes, and count them."""
-        if self.execution is not None:
-            self.execution.report(self.execution.job.done + size_bytes)
-        return super().take(size_bytes)
+    async def wait(self, size_bytes: int) -> None:
+        """End a step; raises `JobInterruptedError` if the job is paused."""
+        assert self.execution is not None
+        await self.execution.checkpoint(self.execution.job.done + size_bytes, at_least_s=self.take(size_bytes))
 
 
 class RepairJobs(Resumer):
@@ -33,12 +34,13 @@ class RepairJobs(Resumer):
     affinity = Affinity.NODE
     retry_s = (0.25, 10.0)
     starts_over = True
+    restarts_after_pause = True  # an attempt stops replicas, and collects the writes of the others in memory
 
     def __init__(
-        self, me: str, repair: Callable[[], Awaitable[None]], throttle: MeteredThrottle, pacer: JobPacer, clock: Clock
+        self, me: str, service: RepairService, throttle: MeteredThrottle, pacer: JobPacer, clock: Clock
     ) -> None:
         self._me = me
-        self._repair = repair
+        self._service = service
         self._throttle = throttle
         self._pacer = pacer
         self._clock = clock
@@ -71,21 +73,18 @@ class RepairJobs(Resumer):
             execution = self._registry.start(job)
         assert execution.task is not None
         await execution.task
+        while execution.job.is_active:  # after a pause, the registry gives it a new task
+            await asyncio.sleep(POLL_S)
 
     async def resume(self, execution: Execution) -> None:
-        """Repair what is damaged. It does not give way to clients."""
+        """Repair what is damaged."""
         self._throttle.execution = execution
-        await self._repair()
+        await self._service.repair()
 
     def can_pause(self, job: Job) -> bool:
-        """It never can."""
-        return False
+        """A node whose metadata is damaged goes on, since it might never learn that the job was resumed."""
+        return job.node != self._me or METADATA_GROUP not in self._service.damaged_groups
 
     def can_cancel(self, job: Job) -> bool:
         """It never can."""
         return False
-
-    async def steer(self, job: Job, action: JobAction) -> None:
-        """Refuse a pause."""
-        if action == "pause":
-            raise job_conflict("a repair cannot be paused, since its shards lack a replica until it ends")

@@ -37,7 +37,7 @@ async def rewrite_log(
             raise
 
     try:
-        await read_through(Log(log).live_ranges(), replacement.copy_slice, throttle)
+        await read_through(Log(log).live_ranges(), replacement.copy_slice, throttle.wait)
         while not await try_swap(thread, swap):
             await finish_in_thread(replacement.catch_up)
     except CorruptionError:

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Awaitable, Callable
 from functools import partial
 from typing import Final, TypeAlias
 
-from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.threads import finish_in_thread
 
 Ranges: TypeAlias = list[tuple[bytes, bytes]]
@@ -17,16 +15,11 @@ _PAIR_BYTES: Final = 64
 """Charged for each pair in addition to its size: small ones cost CPU time rather than I/O."""
 
 
-async def read_through(
-    ranges: Ranges,
-    read_slice: SliceReader,
-    throttle: Throttle,
-    pause: Callable[[float], Awaitable[None]] = asyncio.sleep,
-) -> None:
+async def read_through(ranges: Ranges, read_slice: SliceReader, pace: Callable[[int], Awaitable[None]]) -> None:
     """Read `ranges` to their end, consuming the list: after an error it holds what is left."""
     while ranges:
         size_bytes = await finish_in_thread(partial(_advance, ranges, read_slice))
-        await pause(throttle.take(size_bytes))
+        await pace(size_bytes)
 
 
 def _advance(ranges: Ranges, read_slice: SliceReader) -> int:

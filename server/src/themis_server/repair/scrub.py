@@ -87,11 +87,14 @@ class Scrubber:
         """Run one pass; it ends at the first damage."""
         self._pacer.resume()
         try:
-            await read_through(self._ranges(), self._database.read_slice, self._throttle, self._pacer.pause)
+            await read_through(self._ranges(), self._database.read_slice, self._pace)
         except CorruptionError:
             return  # the engine has set off its alarm
         await self._compare_files()
         self._on_pass()
+
+    async def _pace(self, size_bytes: int) -> None:
+        await self._pacer.pause(self._throttle.take(size_bytes))
 
     async def _compare_files(self) -> None:
         database, swaps, before = self._database, self._database.swaps, self._checksums

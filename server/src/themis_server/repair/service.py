@@ -23,6 +23,7 @@ from typing import Final, TypeVar
 from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
 from themis_server.errors import not_ready
+from themis_server.jobs.resumer import JobInterruptedError
 from themis_server.metadata.topology import Node, Topology, group_name
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
@@ -155,6 +156,10 @@ class RepairService:
                 else:
                     await self._attempt()
                 continue
+            except JobInterruptedError:
+                self.obstacle = "its job is paused; see `themis-admin jobs`"
+                await self._on_driver(self._resume_suspended)
+                raise
             except _MoreDamageError:
                 obstacle = ""
             except (RepairBlockedError, EngineError, OSError) as error:
@@ -192,7 +197,7 @@ class RepairService:
         for group in groups:
             ranges = self._unread.setdefault(group, list(keys.group_ranges(group)))
             try:
-                await read_through(ranges, self._state.read_slice, self._throttle)
+                await read_through(ranges, self._state.read_slice, self._throttle.wait)
                 self._unreadable -= {group}
             except CorruptionError:
                 self._unreadable |= {group}
@@ -231,7 +236,7 @@ class RepairService:
         for group in sorted(set(Log(self._context.log).groups()).difference(damaged)):
             await self._copy(replacement, list(keys.group_ranges(group)))
         with suppress(CorruptionError):  # the values that matter are in memory
-            await read_through([keys.LOCAL_RANGE], replacement.copy_slice, self._throttle)
+            await read_through([keys.LOCAL_RANGE], replacement.copy_slice, self._throttle.wait)
 
     async def _copy(self, replacement: Replacement, ranges: Ranges) -> None:
         def copy_slice(start: bytes, end: bytes) -> list[tuple[bytes, bytes]]:
@@ -239,7 +244,7 @@ class RepairService:
             return replacement.copy_slice(start, end)
 
         try:
-            await read_through(ranges, copy_slice, self._throttle)
+            await read_through(ranges, copy_slice, self._throttle.wait)
         except CorruptionError:
             self._unread.clear()
             raise _MoreDamageError from None

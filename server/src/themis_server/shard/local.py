@@ -133,14 +133,14 @@ class LocalHost:
         self._idempotency_retention_ms = idempotency_retention_ms
         self.scatter_server = ScatterServer(replicas, clock)
         self.requests = 0
-        """How many reads and entity writes it has served, but for the scans that background jobs use too."""
+        """How many reads and entity writes of clients it has served, apart from scans."""
         self.admission = AdmissionController(clock)
 
     # Reads
 
     async def read(self, request: ShardRequest[ReadPart]) -> list[ReadResult | Failure]:
         """Read entities."""
-        self.requests += request.level != Level.SNAPSHOT
+        self.requests += request.level != Level.SNAPSHOT and not request.is_background
         room = max(request.bytes_max // max(len(request.parts), 1), 1)
 
         def make_reader(replica: Replica, part: ReadPart) -> Callable[[], _Values]:
@@ -239,12 +239,12 @@ class LocalHost:
 
     async def scatter(self, request: ScatterRequest, timeout_s: float) -> ScatterResponse | None:
         """Run short probes in several shards together; None if they must be asked one by one."""
-        self.requests += 1
+        self.requests += not request.is_background
         return await self.scatter_server.serve(request)
 
     async def probe(self, request: ShardRequest[ProbePart]) -> list[ProbeResult | Failure]:
         """Run probes of any length, shard by shard."""
-        self.requests += 1
+        self.requests += not request.is_background
         views: list[tuple[ProbePart, PagedReader]] = []
         outputs: list[ProbeResult] = []
 
@@ -385,7 +385,7 @@ class LocalHost:
 
     async def mutate(self, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:
         """Write entities."""
-        self.requests += 1
+        self.requests += not request.is_background
 
         async def write(replica: Replica, part: MutatePart) -> WriteResult:
             encoded, mutate = part.command, checked_mutate(part.command, self._command_bytes_max)

@@ -7,6 +7,7 @@ from typing import Annotated, Final
 import msgspec
 from msgspec import Meta
 
+from themis_server.admission.background import in_background
 from themis_server.query.scatter.probes import Matches, ShardProbe
 from themis_server.shard.leadership import LeaderClaim
 from themis_server.shard.read_guard import Role
@@ -35,6 +36,7 @@ class ScatterRequest(msgspec.Struct, array_like=True, frozen=True):
     """Whether periodic barriers help the caller. A strong query has had its own."""
     confirms_claims: bool
     """Whether the caller hears from a majority of each shard's voters, so that a leader needs no barrier."""
+    is_background: bool = msgspec.field(default_factory=in_background)
 
 
 class ScatterResponse(msgspec.Struct, array_like=True, frozen=True):

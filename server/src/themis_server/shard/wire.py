@@ -13,6 +13,7 @@ from typing import Annotated, Any, Final, Generic, TypeVar
 import msgspec
 from msgspec import Meta
 
+from themis_server.admission.background import in_background
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import Span
 from themis_server.query.scatter.probes import Matches
@@ -62,6 +63,7 @@ class ShardRequest(msgspec.Struct, Generic[P], array_like=True, frozen=True):
     """The Raft id of the node that has `terms`."""
     terms: Annotated[dict[int, _Count], Meta(max_length=PARTS_MAX)] = {}
     """For a strong read: the terms of the caller's replicas, by group (see `shard.leadership`)."""
+    is_background: bool = msgspec.field(default_factory=in_background)
 
     def __post_init__(self) -> None:
         """Reject epochs that do not match the parts."""

@@ -14,6 +14,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from themis_server.admission.background import in_background
 from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveResult
 from themis_server.statemachine.read_checks import ReadChecks
@@ -100,6 +101,7 @@ class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     """From rules version 3 on, writes are recorded and replayed one by one, instead of under `digest`."""
     pool: Pool | None = None
     """Of the record. From rules version 5 on, its limit replaces `records_max`."""
+    is_background: bool = msgspec.field(default_factory=in_background)
 
 
 class DropCollection(msgspec.Struct, array_like=True, frozen=True, tag="d"):
@@ -286,6 +288,7 @@ class Commit(msgspec.Struct, array_like=True, frozen=True, tag="C"):
     receipt: Receipt | None = None
     participants: tuple[tuple[int, int], ...] = ()
     """As in `Resolve`."""
+    is_background: bool = msgspec.field(default_factory=in_background)
 
 
 class Resolve(msgspec.Struct, array_like=True, frozen=True, tag="R"):

@@ -91,7 +91,7 @@ class DataMachine:
         reader: The stored state.
         run_backfill: Must run each index backfill step exactly once. Lets the caller time it, as this package has
             no clock.
-        on_write: Called for each `Mutate` and `Commit`.
+        on_write: Called for each `Mutate` and `Commit` of a client.
     """
 
     def __init__(
@@ -261,7 +261,8 @@ class DataMachine:
             self._entities.listeners = self._create_listeners()
 
     def _mutate(self, command: Mutate, proposed: int, now_ms: int, overlay: Overlay) -> Result:
-        self._on_write()
+        if not command.is_background:
+            self._on_write()
         if self.state.rules < rules.NEWEST and self.state.rules < _required_rules(command):
             return MutateResult((Outcome(Status.RULES_TOO_OLD, 0),) * (len(command.writes) + bool(command.points)))
         if command.swap is not None:
@@ -337,7 +338,8 @@ class DataMachine:
             case Prepare():
                 return self._transactions.prepare(command, proposed, overlay)
             case Commit():
-                self._on_write()
+                if not command.is_background:
+                    self._on_write()
                 return self._transactions.commit(command, proposed, now_ms, overlay)
             case Resolve():
                 return self._transactions.resolve(command, proposed, overlay)

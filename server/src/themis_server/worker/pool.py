@@ -11,6 +11,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Final
 
+from themis_server.admission.background import as_background
 from themis_server.errors import not_ready, shutting_down
 from themis_server.indexes.derived_files import PLAINTEXT_FILES, DerivedFiles
 from themis_server.observability.log import get_logger
@@ -152,7 +153,8 @@ class WorkerPool:
         try:
             with theirs:
                 socket.send_fds(self._control, [RECORD.pack(FORK, worker.number, 0)], [theirs.fileno()])
-            await asyncio.get_running_loop().create_unix_connection(lambda: worker, sock=ours)
+            with as_background(False):  # a worker that a job starts goes on to serve clients
+                await asyncio.get_running_loop().create_unix_connection(lambda: worker, sock=ours)
         except OSError:  # the fork server has exited
             ours.close()
             self._on_fork_server_lost(self._control)

@@ -78,6 +78,6 @@ def reporting_to(
 
     def report(read: int, earning: int) -> None:
         backoff.extend(earning * per_document_s)
-        channel.notify(ProgressReport(channel.next_number(), read, earning))
+        channel.call(ProgressReport(channel.next_number(), read, earning))  # a paused job withholds the reply
 
     return ReadProgress(backoff.runtime_s, count_documents, report)

@@ -3,7 +3,10 @@
 import asyncio
 import shutil
 import weakref
-from tempfile import mkdtemp
+from contextlib import ExitStack
+from functools import cached_property
+from pathlib import Path
+from tempfile import TemporaryDirectory, mkdtemp
 from types import SimpleNamespace
 from typing import ClassVar
 
@@ -40,6 +43,19 @@ class Scenario:
     outcome, can_cancel = "done", True
     writes_while_paused = False
     after_drop, after_rename = "canceled", "done"
+    name_after_rename = "people"
+    fails_with_its_node = works_in_threads = False
+
+    @cached_property
+    def resources(self):
+        return ExitStack()
+
+    @cached_property
+    def directory(self):
+        return Path(self.resources.enter_context(TemporaryDirectory()))
+
+    def search_builds(self, world):
+        return SimpleNamespace(unfinished=list, obey=lambda _: None)
 
     def wire(self, world):
         """Register the kind, unless the world has it; return further background loops."""
@@ -170,6 +186,7 @@ class Conversion(Scenario):
     async def check(self, world, *, is_done):
         await super().check(world, is_done=is_done)
         assert (slot_of((await world.db.collection("users")).id) is not None) == is_done
+        assert world.job is None or world.job.done == len(USERS) or not is_done
         await world.db.put("users/new")
 
 
@@ -199,6 +216,7 @@ class Rebalance(Scenario):
     async def check(self, world, *, is_done):
         await super().check(world, is_done=is_done)
         assert (shard_id(1) not in world.topology.current.owners) == is_done
+        assert not world.job.error
         assert not any(move.is_active for move in world.topology.current.moves)
 
 

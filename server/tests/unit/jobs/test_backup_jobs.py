@@ -8,15 +8,12 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from server.tests.unit.inprocess import refused
-from server.tests.unit.jobs.scenarios import Restore, Scenario
+from server.tests.unit.jobs.local_scenarios import ScheduledBackup
+from server.tests.unit.jobs.scenarios import Restore
 from server.tests.unit.jobs.test_contract import drop_namespace, finish, steer
 from server.tests.unit.jobs.world import simulate
 from themis_server.backup.errors import StorageUnavailableError
 from themis_server.backup.folder import FolderStorage
-from themis_server.backup.repository import open_repository
-from themis_server.backup.schedule import BackupSchedule
-from themis_server.backup.verification import verify_backups
-from themis_server.config import Backup
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import collection_changes
 from themis_server.metadata.catalog import NO_EXTRAS
@@ -170,38 +167,17 @@ def test_a_restore_waits_for_its_storage_and_counts_as_stalled_unless_it_is_paus
     simulate(Restore(), run)
 
 
-class ScheduledBackup(Scenario):
-    kind = "backup"
-
-    def __init__(self, folder):
-        self.config = Backup(destination=str(folder), interval_s=3600)
-
-    def wire(self, world):
-        me, metrics = world.me.node_id, Instruments("test")
-        self.schedule = BackupSchedule(me, self.config, world.gateway, world.store, world.clock, metrics)
-        return [self.schedule.run]
-
-
-@pytest.mark.parametrize("event", ["nothing", "rename", "drop", "cancel", "kill"])
-def test_a_paused_backup_keeps_its_snapshot_until_it_is_canceled_or_killed(tmp_path, event):
+@pytest.mark.parametrize("action", ["resume", "cancel"])
+def test_a_paused_backup_keeps_its_snapshot_and_the_schedule_does_not_repeat_it(action):
     async def run(world):
-        await world.until(lambda: world.job)
-        world.jobs.executions[world.job.id].obey("paused")  # a request would take longer than this backup
+        await world.until(lambda: world.job and world.job.notes)
+        await steer(world, "pause")
         await asyncio.sleep(5)
-        assert (world.job.state, repository.finished()) == ("paused", [])
         await world.db.put("users/later")
-        if change := {"rename": rename_users, "drop": drop_namespace}.get(event):
-            await change(world)
-        await (world.restart() if event == "kill" else steer(world, "cancel" if event == "cancel" else "resume"))
+        await drop_namespace(world)
+        await steer(world, action)
         await world.settle()
-        if event == "cancel":
-            assert await world.scenario.schedule.run_once() > 3000
-        return world.job
+        assert await world.scenario.schedule.run_once() > 3000
+        await world.scenario.check(world, is_done=action == "resume")
 
-    repository = open_repository(str(tmp_path))
-    job = simulate(ScheduledBackup(tmp_path), run)
-
-    assert job.state == {"cancel": "canceled", "kill": "failed"}.get(event, "done"), job
-    backups = repository.finished()
-    assert [repository.manifest(one).collections[0].entities for one in backups] == [16] * (job.state == "done")
-    assert not any(verify_backups(repository, backups).values())
+    simulate(ScheduledBackup(), run)

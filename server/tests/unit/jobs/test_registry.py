@@ -155,7 +155,7 @@ async def test_a_job_outlives_its_node_where_its_input_does(cluster, affinity, f
         cluster.members.remove("a")
     job = await cluster.settle(after_s=ownership.GRACE_S)
     assert (job.state, job.node) == expected
-    assert ("at least 1 rows" in job.error) == (job.state == "failed")
+    assert ("at least 1 row," in job.error) == (job.state == "failed")
 
 
 @pytest.mark.parametrize(("affinity", "node"), [(Affinity.CLUSTER, "c"), (Affinity.PROCESS, "a")])

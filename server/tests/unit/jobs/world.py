@@ -1,4 +1,4 @@
-"""An in-process node with its real background loops, in simulated time, which can be killed at any log entry."""
+"""An in-process node with its real background loops, in simulated time, which can be killed at any step."""
 
 import asyncio
 import selectors
@@ -32,26 +32,39 @@ class _SkippingLoop(asyncio.SelectorEventLoop):
 
     def run_in_executor(self, _executor, function, *arguments):
         async def call():
+            await self.on_blocking_call()
             return function(*arguments)
 
         return self.create_task(call())
 
 
 class World(inprocess.InProcess):
-    """`scenario.wire` adds its kind after each start."""
+    """`scenario.wire` adds its kind after each start. `entries` counts log entries, and steps that write none."""
 
     def __init__(self, scenario, clock):
         super().__init__(clock=clock, page_bytes_max=1 << 24)
         self.scenario, self.clock, self.entries, self.last_entry = scenario, clock, 0, None
-        self.is_dead = False
+        self.is_dead, self.restarts = False, 0
+        self.on_proposal = lambda command: None
 
     def propose(self, group, command, handle):
         if not self.is_dead:
-            self.entries += 1
-            self.is_dead = self.entries == self.last_entry
+            self.count_step()
+            if group:
+                self.on_proposal(command)
             asyncio.get_running_loop().call_later(_COMMIT_S, super().propose, group, command, handle)
 
+    def count_step(self):
+        self.entries += 1
+        self.is_dead |= self.entries == self.last_entry
+
+    async def _on_blocking_call(self):
+        if self.scenario.works_in_threads:
+            self.count_step()
+            await asyncio.sleep(4 * _COMMIT_S)
+
     async def open(self):
+        asyncio.get_running_loop().on_blocking_call = self._on_blocking_call
         await super().open()
         self.jobs, self.db, self._tasks = self.gateway.jobs, Tenant(self), []
         components = SimpleNamespace(catalog=self.catalog, clock=self.clock, step_sizes=StepSizes())
@@ -59,7 +72,7 @@ class World(inprocess.InProcess):
             self.jobs.run,
             self.gateway.transaction_recovery.resolve_intents,
             self.changes.finish_drops,
-            *build_shard_jobs(components, self.gateway, self.changes).tasks.values(),
+            *build_shard_jobs(components, self.gateway, self.changes, self.scenario.search_builds(self)).tasks.values(),
             *self.scenario.wire(self),
         ]
 
@@ -69,6 +82,7 @@ class World(inprocess.InProcess):
     async def restart(self):
         """Kill the node once what it has proposed is committed, and start it again."""
         self.is_dead = True
+        self.restarts += 1
         await cancel_all(asyncio.all_tasks() - {asyncio.current_task()})
         await asyncio.sleep(2 * _COMMIT_S)
         await cancel_all(asyncio.all_tasks() - {asyncio.current_task()})
@@ -114,4 +128,5 @@ def simulate(scenario, body):
         patch.setattr(inprocess, "SystemClock", lambda: clock)
         for name, value in scenario.thresholds.items():
             patch.setattr(f"themis_server.{name}", value)
-        return runner.run(main())
+        with scenario.resources:
+            return runner.run(main())

@@ -199,8 +199,7 @@ class KeyRotator:
         async def pause(written_bytes: int, at_least_s: float) -> None:
             if written_bytes:
                 rotation.report(rotation.job.done + written_bytes, phase=_REWRITING)
-            await rotation.pacer.pause(at_least_s)
-            await rotation.sleep(0)
+            await rotation.checkpoint(at_least_s=at_least_s)
 
         rewriter, self._activity = self._rewriter, _REWRITING
         before, newest = self._old_files(inventory), self._keyring.keys.newest

@@ -68,7 +68,8 @@ class RebalanceResumer(Resumer):
         if rebalance.state == "failed":
             raise JobFailedError(f"{rebalance.error}; its finished moves stay")
         if rebalance.state == "canceled":
-            raise JobCanceledError("its finished moves stay")
+            execution.job = replace(execution.job, notes="its finished moves stay")
+            raise JobCanceledError
 
     async def steer(self, job: Job, action: JobAction) -> None:
         """Do as the commands for rebalances do."""

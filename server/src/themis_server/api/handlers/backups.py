@@ -13,6 +13,7 @@ from aiohttp.http import HttpVersion11
 from msgspec.structs import asdict, replace
 
 from themis_server._generated import models
+from themis_server.admission.background import as_background
 from themis_server.api.call import BodyBudget, Call
 from themis_server.api.catalog import time_of
 from themis_server.api.response import Response
@@ -60,6 +61,7 @@ class BackupHandlers:
         self._gateway = gateway
         self._jobs = jobs
         self._restorer = restorer
+        self._restore_pacer = gateway.routing.pacer("restore")
         self._clock = clock
         self._keyring = keyring
         # The size of a chunk was fixed by the node that took the backup, so lowered limits must not apply to it.
@@ -167,7 +169,7 @@ class BackupHandlers:
         query = call.query()
         overwrite, is_first = query["overwrite"] is True, query["first"] is True
         raw = await self._restore_body(call)
-        with _checking_body():
+        with _checking_body(), as_background():
             plan = await asyncio.to_thread(decode_json, raw, Plan)
             call.namespaces = list(plan.definitions.namespaces)
             status = await self._restorer.advance(plan, overwrite=overwrite, is_first=is_first)
@@ -187,8 +189,10 @@ class BackupHandlers:
         query = call.query()
         (restore_id,) = call.path_values()
         raw = await self._restore_body(call)
-        with _checking_body():
+        self._restore_pacer.resume()
+        with _checking_body(), as_background():
             await self._restorer.load(restore_id, int(query["position"]), int(query["number"]), raw)
+        await self._restore_pacer.pause()
         return Response(204)
 
     async def _restore_body(self, call: Call) -> bytes:

@@ -266,8 +266,10 @@ def restore(client: Client, options: argparse.Namespace) -> int:
     except DamagedBackupError as error:
         raise AdminError(f"{error}; drop the restoring_* collections; {_CHOOSE_ANOTHER}") from None
     except (AdminError, BackupError, KeyboardInterrupt) as error:
+        if (job := status.get("job_id")) and isinstance(error, ResponseError) and _is_canceled(client, job):
+            raise
         _say(f"the restore is unfinished: resume it with --backup {backup}, or drop the restoring_* collections")
-        if job := status.get("job_id"):
+        if job:
             _leave_job(client, job, is_interrupted=isinstance(error, KeyboardInterrupt), overwrite=options.overwrite)
         raise
     for note in status["notes"]:
@@ -280,6 +282,13 @@ def restore(client: Client, options: argparse.Namespace) -> int:
     columns = (Column("RESTORED", lambda row: row["collection"]), Column("ENTITIES", lambda row: row["entities"]))
     sys.stdout.write(render(document, options.output, lambda wide: table(restored, columns, wide=wide)))
     return 0
+
+
+def _is_canceled(client: Client, job: str) -> bool:
+    try:
+        return client.get(f"/jobs/{job}")["state"] in ("canceling", "canceled")
+    except AdminError:  # the caller reports the failure of the restore itself
+        return False
 
 
 def _leave_job(client: Client, job: str, *, is_interrupted: bool, overwrite: bool) -> None:

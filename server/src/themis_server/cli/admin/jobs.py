@@ -15,6 +15,7 @@ from themis_server.cli.admin.output import Column, format_duration, printable, r
 from themis_server.cli.admin.quotas import format_size
 from themis_server.cli.admin.waiting import poll
 from themis_server.cli.output import print_text
+from themis_server.jobs.record import counted
 
 _Job: TypeAlias = Mapping[str, Any]
 
@@ -25,7 +26,7 @@ _UNAVAILABLE: Final = 503
 
 def _progress(job: _Job) -> str:
     done, total, unit = job["done"], job.get("total"), job.get("unit")
-    amount = "" if unit is None else format_size(done) if unit == "bytes" else f"{done:,} {unit}"
+    amount = "" if unit is None else format_size(done) if unit == "bytes" else counted(done, unit)
     share = f"{min(100 * done // total, 100)} %" if total else ""
     return ", ".join(filter(None, [share, amount, None if "ended_at" in job else job.get("phase")]))
 

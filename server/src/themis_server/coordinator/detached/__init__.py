@@ -4,6 +4,6 @@ Invariants: a query has a replicated status before it starts, and is never start
 
     status       the status, and its replicated record
     execution    one query on this node, with its `stored_rows`
-    job          its entry in the job registry
+    job          its entry in the job registry, which pauses and paces it
     service      starts queries, and finds them from any node
 """

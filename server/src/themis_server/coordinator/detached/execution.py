@@ -11,7 +11,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.coordinator import failures
-from themis_server.coordinator.detached.job import QueryJobs, job_of, outcome_of
+from themis_server.coordinator.detached.job import QueryJobs, job_of, outcome_of, serve_paced
 from themis_server.coordinator.detached.status import DetachedStatus, StatusRecord
 from themis_server.coordinator.detached.stored_rows import StoredRows
 from themis_server.coordinator.query_info import describe
@@ -73,6 +73,7 @@ class DetachedExecution:
         work = asyncio.create_task(self._execute(self._source), name="detached-query-rows")
         steps, clean_up = partial(self._follow, work, record), partial(self._stop, work, record)
         self.job, task = jobs.start(job_of(self.status()), steps, clean_up)
+        self._source.serve = partial(serve_paced, self._source.data, self.job)
         return task
 
     async def _stop(self, work: asyncio.Task[None], record: StatusRecord, execution: Execution) -> None:

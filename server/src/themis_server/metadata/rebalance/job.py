@@ -15,6 +15,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.metadata import exclusions
 from themis_server.storage.hash_ranges import Ranges
 
 KEY: Final = "/rebalance"
@@ -98,7 +99,7 @@ def require_ended(job: Job | None) -> None:
     """Raise rebalance_conflict while a rebalance is active."""
     if job is not None and job.is_active:
         remedy = "wait for it to end" if job.state == "canceling" else "wait for it to end, or cancel it"
-        raise conflict(f"rebalance {job.id} is {job.state}; {remedy}")
+        exclusions.require_compatible("rebalance", "rebalance", f"rebalance {job.id} is {job.state}; {remedy}")
 
 
 def pause(job: Job | None) -> Job:

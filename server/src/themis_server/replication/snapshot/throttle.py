@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+
 from themis_server.clock import Clock
 
 
@@ -29,3 +31,7 @@ class Throttle:
         now_s = self._clock.monotonic_s()
         self._paid_until_s = max(self._paid_until_s, now_s - self._burst_s) + size_bytes / self._bytes_per_s
         return max(0.0, self._paid_until_s - now_s)
+
+    async def wait(self, size_bytes: int) -> None:
+        """Take bytes, and wait until they may be used."""
+        await asyncio.sleep(self.take(size_bytes))
