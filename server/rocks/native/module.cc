@@ -422,9 +422,10 @@ PyObject* CompactFile(const Database& database, PyObject* argument) {
 
 PyObject* Ingest(const Database& database, PyObject* arguments) {
   PyObject *files, *given;
-  long move_files = 0;
+  long move_files = 0, allow_blocking_flush = 0;
   if (!PyArg_ParseTuple(arguments, "O!O", &PyList_Type, &files, &given) ||
-      !ReadAttribute(given, "move_files", &move_files)) {
+      !ReadAttribute(given, "move_files", &move_files) ||
+      !ReadAttribute(given, "allow_blocking_flush", &allow_blocking_flush)) {
     return nullptr;
   }
   std::vector<std::string> paths(PyList_Size(files));
@@ -433,6 +434,7 @@ PyObject* Ingest(const Database& database, PyObject* arguments) {
   }
   rocksdb::IngestExternalFileOptions options;
   options.move_files = move_files;
+  options.allow_blocking_flush = allow_blocking_flush;
   return NoneOrRaise(database->db->IngestExternalFile(paths, options));
 }
 
@@ -535,10 +537,12 @@ PyObject* OpenTable(PyObject* self, PyObject* argument) {
   return ToPath(argument, &path) ? NoneOrRaise(ValueOf<TableWriter>(self).writer->Open(path)) : nullptr;
 }
 
+// `del writer[key]` has no value, and writes a tombstone.
 int PutInTable(PyObject* self, PyObject* key_object, PyObject* value_object) {
   Slice key, value;
-  if (!ToSlice(key_object, &key) || !ToSlice(value_object ? value_object : Py_None, &value)) return -1;
-  const Status status = ValueOf<TableWriter>(self).writer->Put(key, value);
+  if (!ToSlice(key_object, &key) || (value_object && !ToSlice(value_object, &value))) return -1;
+  rocksdb::SstFileWriter& writer = *ValueOf<TableWriter>(self).writer;
+  const Status status = value_object ? writer.Put(key, value) : writer.Delete(key);
   if (status.ok()) return 0;
   NoneOrRaise(status);
   return -1;

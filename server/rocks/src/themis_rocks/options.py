@@ -161,6 +161,11 @@ class IngestExternalFileOptions:
     """The options of an ingestion."""
 
     move_files = False
+    allow_blocking_flush = True
+
+    def set_allow_blocking_flush(self, allow_blocking_flush: bool) -> None:
+        """Set whether a memtable that overlaps the files is flushed; otherwise the ingestion fails."""
+        self.allow_blocking_flush = allow_blocking_flush
 
     def set_move_files(self, move_files: bool) -> None:
         """Set whether files are moved instead of copied."""
