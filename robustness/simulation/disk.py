@@ -84,6 +84,7 @@ class SimulatedDisk(MemoryEngine):
         self._power = power
         self._on_sync = on_sync
         self._on_slice = on_slice
+        self.run_files.before_write = self._before_run_write
 
     def write(self, overlay: Overlay) -> None:
         """Apply a write; it is visible at once and durable after the next sync."""
@@ -108,19 +109,25 @@ class SimulatedDisk(MemoryEngine):
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
         """Let a load take the place of `ranges`, in slices; the power may fail before each."""
-        slices = super().replace(ranges, name, verify=verify)
+        return self._powered(super().replace(ranges, name, verify=verify), "replace")
 
-        def powered() -> Iterator[None]:
-            while True:
-                self._power.use(f"{self._name} replace")
-                self._on_slice()
-                try:
-                    next(slices)
-                except StopIteration:
-                    return
-                yield
+    def ingest(self, name: str, *, verify: bool = False) -> Iterator[None]:
+        """Ingest a load, likewise."""
+        return self._powered(super().ingest(name, verify=verify), "ingest")
 
-        return powered()
+    def _powered(self, slices: Iterator[None], operation: str) -> Iterator[None]:
+        while True:
+            self._power.use(f"{self._name} {operation}")
+            self._on_slice()
+            try:
+                next(slices)
+            except StopIteration:
+                return
+            yield
+
+    def _before_run_write(self) -> None:
+        self._power.use(f"{self._name} run")
+        self._check_space()
 
     def lose_power(self, random: Random) -> int:
         """Keep what was synced and a random prefix of what came after; return how many writes were lost."""

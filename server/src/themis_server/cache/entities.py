@@ -241,6 +241,7 @@ class CoherentEngine:
         self.scan = engine.scan
         self.snapshot = engine.snapshot
         self.cursor = engine.cursor
+        self.runs = engine.runs
         self.bulk_load = engine.bulk_load
         self.bulk_loads = engine.bulk_loads
         self.discard_load = engine.discard_load
@@ -262,6 +263,10 @@ class CoherentEngine:
         """Replace `ranges` with a bulk load, as one long write during which nothing is cached."""
         slices = self._engine.replace(ranges, name, verify=verify)
         return self._replace(ranges, slices)
+
+    def ingest(self, name: str, *, verify: bool = False) -> Iterator[None]:
+        """Ingest a bulk load, likewise."""
+        return self._replace(_RANGES, self._engine.ingest(name, verify=verify))
 
     def _replace(self, ranges: Sequence[tuple[bytes, bytes]], slices: Iterator[None]) -> Iterator[None]:
         replaced = Overlay(self._engine)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
+from functools import partial
 from typing import TYPE_CHECKING
 
 from themis_server.admin.audit.recorder import Recorder
@@ -13,6 +14,7 @@ from themis_server.admin.encryption.rotation import DataKeyRotations, KeyRotator
 from themis_server.api.handlers.encryption import EncryptionHandlers
 from themis_server.jobs.registry import JobRegistry
 from themis_server.peer import Handler
+from themis_server.worker.bulk_pool import BulkPool
 from themis_server.worker.pool import WorkerPool
 
 if TYPE_CHECKING:
@@ -38,10 +40,15 @@ def build_key_management(
         owners = FileOwners(
             databases=components.databases,
             audit_chains=list(audit.chains.values()),
-            replace_workers=workers.replace_workers,
+            replace_workers=partial(_replace_workers, workers, components.bulk),
         )
         local = rotator = KeyRotator(config, components.keyring, owners, components.clock, components.instruments)
         jobs["key-upkeep"] = rotator.maintain
     registry.register(DataKeyRotations(rotator))
     cluster = ClusterEncryption(config.node.id, local, components.topology, components.node_calls)
     return KeyManagement(EncryptionHandlers(cluster, strict_json=config.limits.strict_json), cluster.handlers(), jobs)
+
+
+async def _replace_workers(queries: WorkerPool, bulk: BulkPool) -> None:
+    await queries.replace_workers()
+    await bulk.replace_workers()

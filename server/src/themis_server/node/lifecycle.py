@@ -462,6 +462,7 @@ class Node:
                 state=self._stores.state,
                 keyring=self._stores.keyring,
                 databases={"raft": self._stores.log, "data": self._stores.state},
+                bulk=self._stores.bulk,
                 cache=self._stores.cache,
                 take_view=self._stores.state.snapshot,
                 hold=self._replication.pending.hold,

@@ -127,6 +127,7 @@ from themis_server.security.rights import Principal
 from themis_server.shard.step_sizes import StepSizes
 from themis_server.shard.write_hold import WriteHold
 from themis_server.storage.engine import ReadView
+from themis_server.worker.bulk_pool import BulkPool
 from themis_server.worker.decrypted_copies import DecryptedCopies
 from themis_server.worker.pool import WorkerPool
 
@@ -160,6 +161,7 @@ class Components:
     state: StateDatabase
     keyring: Keyring | None
     databases: Mapping[str, Database]
+    bulk: BulkPool
     cache: EntityCache
     take_view: Callable[[], ReadView]
     hold: WriteHold

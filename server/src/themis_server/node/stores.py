@@ -35,6 +35,7 @@ from themis_server.storage.garbage import GarbageLedger
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace
 from themis_server.storage.tuning import Role
+from themis_server.worker.bulk_pool import BulkPool
 
 StartCheck: TypeAlias = Callable[[Config, Identity, Databases, DataKeys | None], None]
 
@@ -56,6 +57,7 @@ class Stores:
     keyring: Keyring | None
     """None unless the node is encrypted."""
     local: DiskMetadataCache
+    bulk: BulkPool
 
     @property
     def keys(self) -> DataKeys | None:
@@ -78,6 +80,7 @@ class Stores:
 
         No data is lost: the log retains every entry until the state that contains it has been synced.
         """
+        self.bulk.close()
         instruments.rocksdb.forget("raft")
         instruments.rocksdb.forget("data")
         for step in (self.local.write_spare_copy, self.state.sync, self.state.close, self.log.close):
@@ -200,6 +203,7 @@ def _open(
         _log.warning(
             "log.tail.cut", bytes=log.truncated_bytes, why="torn by a power failure; no write in it was acknowledged"
         )
+    state.run_files.remove_temporary()
     state.garbage = GarbageLedger(state)
     cache = EntityCache(state, storage.entity_cache_bytes, storage.index_filter_bytes)
     space = DiskSpace(directory.path, storage.disk_reserve_bytes, clock.monotonic_s)
@@ -213,4 +217,5 @@ def _open(
         space,
         keyring,
         DiskMetadataCache(state, log),
+        BulkPool(state),
     )

@@ -262,7 +262,8 @@ class RepairService:
         downloaded = {bounds for group in positions for bounds in keys.group_ranges(group)}
         while True:
             while replacement.stale_ranges:
-                if (bounds := replacement.stale_ranges.popleft()) not in downloaded:
+                bounds = replacement.stale_ranges.popleft()
+                if not any([start <= bounds[0] < end for start, end in downloaded]):
                     await self._copy(replacement, [bounds])
             await finish_in_thread(self._state.flush)
             await finish_in_thread(replacement.catch_up)

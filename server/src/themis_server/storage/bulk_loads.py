@@ -18,18 +18,24 @@ import msgspec
 from themis_server.security.private_files import sync_directory
 from themis_server.storage.binding import Binding
 from themis_server.storage.engine import CorruptionError
+from themis_server.storage.garbage import DeletedRows
 
 _SEALED = "sealed"
 _LINKS = "links"
 
 
-class _File(msgspec.Struct, array_like=True, frozen=True):
+class LoadFile(msgspec.Struct, array_like=True, frozen=True):
+    """An SST file of a load. Releases up to 0.5, which only replace ranges, wrote the first three fields."""
+
     name: str
     size_bytes: int
     checksum: int
+    first: bytes = b""
+    last: bytes = b""
+    deleted: tuple[DeletedRows, ...] = ()
 
 
-_decoder = msgspec.json.Decoder(list[_File])
+_decoder = msgspec.json.Decoder(list[LoadFile])
 
 
 class LoadDirectory:
@@ -38,7 +44,7 @@ class LoadDirectory:
     def __init__(self, path: Path, binding: Binding) -> None:
         self.path = path
         self.binding = binding
-        self._finished: list[_File] = []
+        self._finished: list[LoadFile] = []
 
     def create(self) -> None:
         """Create the directory, removing any previous contents."""
@@ -46,12 +52,12 @@ class LoadDirectory:
         self.path.mkdir(parents=True, mode=0o700)
 
     def new_file(self) -> Path:
-        """Return the path of the next SST file; keys ascend from file to file."""
+        """Return the path of the next SST file."""
         return self.path / f"{len(self._finished) + 1:06}.sst"
 
-    def finish_file(self, file: Path) -> None:
+    def finish_file(self, file: Path, first: bytes, last: bytes, deleted: tuple[DeletedRows, ...]) -> None:
         """Record a complete SST file. Its checksum is taken here, so that a large load is sealed within a timeout."""
-        self._finished.append(_File(file.name, *self._size_and_checksum(file)))
+        self._finished.append(LoadFile(file.name, *self._size_and_checksum(file), first, last, deleted))
 
     def seal(self) -> None:
         """Write the manifest durably. The SST files must already be synced."""
@@ -69,7 +75,7 @@ class LoadDirectory:
             checksum = zlib.crc32(piece, checksum)
         return size, checksum
 
-    def files(self, *, verify: bool) -> list[Path]:
+    def files(self, *, verify: bool) -> list[LoadFile]:
         """Return the SST files in order; with `verify`, check their checksums.
 
         Raises `CorruptionError` if they do not match the manifest.
@@ -86,15 +92,16 @@ class LoadDirectory:
                 raise CorruptionError(f"{file} is missing or has changed size since it was sealed")
             if verify and self._size_and_checksum(file)[1] != expected.checksum:
                 raise CorruptionError(f"{file} fails its checksum")
-        return [self.path / expected.name for expected in sealed]
+        return sealed
 
-    def link(self, files: list[Path]) -> list[Path]:
+    def link(self, files: list[LoadFile]) -> list[Path]:
         """Return hard links to `files` for RocksDB to ingest."""
         links = self.path / _LINKS
         shutil.rmtree(links, ignore_errors=True)
         links.mkdir()
         linked = [links / file.name for file in files]
-        for file, link in zip(files, linked, strict=True):
+        for link in linked:
+            file = self.path / link.name
             try:
                 os.link(file, link)
             except OSError:  # a file system without hard links

@@ -7,7 +7,8 @@ raft/         the Raft log
 data/         the state
 *.watermark.json  how far each of the two is durable
 dry-run/      a copy of both while a start checks them; disposable
-snapshots/    incoming snapshots; disposable
+snapshots/    bulk loads: the SST files of incoming snapshots and runs
+runs/         sorted runs
 queries/      RocksDB's info log of each worker, by process id; disposable
 """
 

@@ -4,9 +4,15 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Callable, Iterator, Sequence
-from typing import Protocol
+from typing import TYPE_CHECKING, Protocol, TypeAlias
 
 from themis_server.storage.pages import PagedReader
+
+if TYPE_CHECKING:
+    from themis_server.storage.runs.store import RunStore
+
+Row: TypeAlias = tuple[bytes, bytes | None]
+"""A key and its value; None is a tombstone."""
 
 
 class EngineError(Exception):
@@ -22,6 +28,10 @@ class DiskFull(EngineError):
 
 class CorruptionError(EngineError):
     """Stored bytes are not what was written. Nothing may be served from them."""
+
+
+class CorruptRun(EngineError):
+    """A sorted run is missing, damaged or not the expected one. The store itself is intact."""
 
 
 class DirectoryLocked(EngineError):
@@ -85,7 +95,7 @@ class Cursor(PagedReader, Protocol):
 
 
 class BulkLoad(Protocol):
-    """Sorted pairs staged outside a store, to be ingested by `Engine.replace`.
+    """Sorted rows staged outside a store, for `Engine.replace` or `Engine.ingest`.
 
     Use from one thread at a time. Invisible until ingested, and bypasses the write-ahead log and the memtable.
     """
@@ -93,8 +103,11 @@ class BulkLoad(Protocol):
     size_bytes: int
     """Bytes of keys and values added so far."""
 
-    def add(self, pairs: Sequence[tuple[bytes, bytes]]) -> None:
-        """Add pairs; keys must ascend across all calls. After `DiskFull` or `EngineError`, call `discard`."""
+    def add(self, rows: Sequence[Row]) -> None:
+        """Add rows. After `DiskFull` or `EngineError`, call `discard`.
+
+        Keys must ascend within a call, and those of one kind (the first byte) across all calls.
+        """
         ...
 
     def seal(self) -> None:
@@ -108,6 +121,9 @@ class BulkLoad(Protocol):
 
 class Engine(BatchReader, Protocol):
     """An ordered key-value store with atomic batches and explicit durability."""
+
+    runs: RunStore
+    """The sorted runs beside it."""
 
     def write(self, overlay: Overlay) -> None:
         """Apply all that `overlay` collected, atomically. Visible at once, durable after `sync()`.
@@ -160,6 +176,13 @@ class Engine(BatchReader, Protocol):
         Raises:
             CorruptionError: the load is missing, unsealed or fails verification; nothing was changed.
             DiskFull: no space; may be retried from the start.
+        """
+        ...
+
+    def ingest(self, name: str, *, verify: bool = False) -> Iterator[None]:
+        """Write the rows and tombstones of a sealed load over the present rows; otherwise like `replace`.
+
+        Earlier writes become durable first. The load's keys must not be written until the iterator is exhausted.
         """
         ...
 

@@ -7,7 +7,7 @@ records are local to the node. They are written in the batch that deletes, so th
 from __future__ import annotations
 
 import threading
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from typing import Final
 
@@ -15,7 +15,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, Engine, Overlay, ReadView, ViewLost
+from themis_server.storage.engine import CorruptionError, Engine, Overlay, ReadView, Row, ViewLost
 
 _MEASURED_BYTES_MAX: Final = 32 << 20
 _MEASURED_ROWS_MAX: Final = 100_000
@@ -38,6 +38,32 @@ class GarbageRange(msgspec.Struct, array_like=True, frozen=True):
     """How many rows were deleted one by one; 0 if the whole range was."""
     last_key: bytes = b""
     """The latest of those."""
+
+
+class DeletedRows(msgspec.Struct, array_like=True, frozen=True):
+    """The tombstones of one collection or index in a batch or a bulk load. A stored format."""
+
+    prefix: bytes
+    first: bytes
+    last: bytes
+    count: int
+    latest: bytes
+    sample: list[bytes]
+    """The keys by whose values the size is estimated."""
+
+    def followed_by(self, later: DeletedRows) -> DeletedRows:
+        """Return these and greater keys together."""
+        sample = (self.sample + later.sample)[:_SAMPLES_ENOUGH]
+        return DeletedRows(self.prefix, self.first, later.last, self.count + later.count, later.latest, sample)
+
+
+def deleted_rows(rows: Iterable[Row]) -> list[DeletedRows]:
+    """Summarize the tombstones among some rows."""
+    summaries = []
+    for prefix, deleted in keys.by_data_prefix([key for key, value in rows if value is None]).items():
+        sample = deleted[:: max(_SAMPLE_EVERY, len(deleted) // _SAMPLES_ENOUGH)]
+        summaries.append(DeletedRows(prefix, min(deleted), max(deleted), len(deleted), deleted[-1], sample))
+    return summaries
 
 
 class GarbageLedger:
@@ -63,16 +89,28 @@ class GarbageLedger:
             self._unmeasured.append((self._state.snapshot(), wanted))
             for start, end in wanted:  # it counts as large if the node stops before it is measured
                 changed[keys.garbage(start, is_range=True)] = GarbageRange(start, end, _MEASURED_BYTES_MAX)
-        deleted = [row for row, value in batch.pending.items() if value is None]
-        for prefix, rows in keys.by_data_prefix(deleted).items():
-            sample = rows[:: max(_SAMPLE_EVERY, len(rows) // _SAMPLES_ENOUGH)]
-            has_values = not keys.is_index_entry(prefix)
-            sizes = [len(row) + (self._value_bytes(row) if has_values else 0) for row in sample]
-            key, size = keys.garbage(prefix, is_range=False), sum(sizes) * len(rows) // len(sizes)
-            total = self._add(key, GarbageRange(min(rows), max(rows) + b"\0", size, len(rows), rows[-1]))
-            if total.size_bytes % _STORE_EVERY_BYTES < size:
+        for key, added in self.estimate(deleted_rows(batch.pending.items())).items():
+            total = self._add(key, added)
+            if total.size_bytes % _STORE_EVERY_BYTES < added.size_bytes:
                 changed[key] = total
         return {key: msgspec.msgpack.encode(record) for key, record in changed.items()}
+
+    def estimate(self, deleted: Iterable[DeletedRows]) -> dict[bytes, GarbageRange]:
+        """Return the records of rows that are about to be deleted."""
+        records = {}
+        for rows in deleted:
+            has_values = not keys.is_index_entry(rows.prefix)
+            sizes = [len(row) + (self._value_bytes(row) if has_values else 0) for row in rows.sample]
+            key, size = keys.garbage(rows.prefix, is_range=False), sum(sizes) * rows.count // len(sizes)
+            records[key] = GarbageRange(rows.first, rows.last + b"\0", size, rows.count, rows.latest)
+        return records
+
+    def record(self, estimated: Mapping[bytes, GarbageRange]) -> None:
+        """Add and store the records of tombstones that were ingested; raises `EngineError`."""
+        overlay = Overlay(self._state)
+        for key, added in estimated.items():
+            overlay.put(key, msgspec.msgpack.encode(self._add(key, added)))
+        self._state.write(overlay)
 
     def _value_bytes(self, row: bytes) -> int:
         try:

@@ -14,10 +14,14 @@ from themis_server.storage.engine import (
     DiskFull,
     EngineError,
     Overlay,
+    Row,
     ViewLost,
     multi_get_in_order,
 )
 from themis_server.storage.pages import PagedReader
+from themis_server.storage.runs.files import MemoryRunFiles
+from themis_server.storage.runs.pages import ascends, size_of
+from themis_server.storage.runs.store import RunStore
 
 _Undo = list[tuple[bytes, bytes | None]]
 
@@ -35,6 +39,8 @@ class MemoryEngine:
         self._loads: dict[str, MemoryLoad] = {}
         self.syncs = 0
         self.full = False
+        self.run_files = MemoryRunFiles(self._check_space)
+        self.runs = RunStore(self.run_files)
 
     def get(self, key: bytes) -> bytes | None:
         """Return the value at `key`, or None."""
@@ -116,6 +122,7 @@ class MemoryEngine:
                 self._set(key, old, [])
         self._unsynced.clear()
         self._loads = {name: load for name, load in self._loads.items() if load.sealed}
+        self.run_files.remove_temporary()
 
     def snapshot(self) -> MemoryView:
         """Return a copy-on-write view of the store."""
@@ -153,10 +160,17 @@ class MemoryEngine:
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
         """Delete `ranges` and ingest the sealed load `name`, yielding between steps so that tests can crash there."""
+        return self._replace(ranges, self._sealed_load(name))
+
+    def ingest(self, name: str, *, verify: bool = False) -> Iterator[None]:
+        """Ingest the sealed load `name` over the present rows, likewise."""
+        return self._ingest(self._sealed_load(name))
+
+    def _sealed_load(self, name: str) -> MemoryLoad:
         load = self._loads.get(name)
         if load is None or not load.sealed:
             raise CorruptionError(f"there is no sealed load {name!r}")
-        return self._replace(ranges, load)
+        return load
 
     def _replace(self, ranges: Sequence[tuple[bytes, bytes]], load: MemoryLoad) -> Iterator[None]:
         emptied = Overlay(self)
@@ -164,6 +178,9 @@ class MemoryEngine:
             emptied.delete_range(start, end)
         self.write(emptied)
         yield
+        yield from self._ingest(load)
+
+    def _ingest(self, load: MemoryLoad) -> Iterator[None]:
         self.sync()
         yield
         # Durable without a sync, like a file that RocksDB ingests. Two parts simulate two files.
@@ -264,19 +281,20 @@ class MemoryLoad:
     def __init__(self, engine: MemoryEngine, name: str) -> None:
         self._engine = engine
         self._name = name
-        self.pairs: list[tuple[bytes, bytes]] = []
+        self.pairs: list[Row] = []
+        self._last_of_kind: dict[bytes, bytes] = {}
         self.sealed = False
         self.size_bytes = 0
 
-    def add(self, pairs: Sequence[tuple[bytes, bytes]]) -> None:
-        """Add pairs in key order."""
+    def add(self, rows: Sequence[Row]) -> None:
+        """Add rows in key order."""
         if self._engine.full:
             raise DiskFull("simulated full disk in the memory engine")
-        for key, value in pairs:
-            if self.pairs and key <= self.pairs[-1][0]:
-                raise EngineError("the keys of a load must ascend")
-            self.pairs.append((key, value))
-            self.size_bytes += len(key) + len(value)
+        if not ascends(rows) or any([key <= self._last_of_kind.get(key[:1], b"") for key, _ in rows]):
+            raise EngineError("the keys of a load must ascend")
+        self._last_of_kind |= {key[:1]: key for key, _ in rows}
+        self.pairs += rows
+        self.size_bytes += size_of(rows)
 
     def seal(self) -> None:
         """Finish the load; it now survives a crash."""

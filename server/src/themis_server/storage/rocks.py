@@ -2,8 +2,7 @@
 
 Much of the design follows from measured GIL behavior: `write()` holds the GIL, even through an fsync or a write stall;
 `flush_wal`, `flush` and `compact_range` release it. So writes are synced separately, and bulk loads bypass the write
-path as SST files. Ingesting one holds the GIL for 2 to 4 ms at any size, provided that no overlapping memtable must be
-flushed first.
+path as SST files (see `rocks_ingestion`).
 """
 
 from __future__ import annotations
@@ -15,13 +14,12 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor, wait
 from functools import partial
-from itertools import count
+from itertools import chain, count
 from pathlib import Path
 from typing import NamedTuple
 
-from themis_server.storage import bulk_loads, file_swap, opening
+from themis_server.storage import bulk_loads, file_swap, opening, rocks_ingestion
 from themis_server.storage.binding import PLAINTEXT, Binding, Options, RdictIter, ReadOptions
 from themis_server.storage.bulk_loads import LoadDirectory
 from themis_server.storage.cursor import RocksCursor, cursor_options
@@ -32,6 +30,9 @@ from themis_server.storage.log_gaps import Gap
 from themis_server.storage.rocks_errors import compaction_error, translate_error
 from themis_server.storage.rocks_load import RocksLoad
 from themis_server.storage.rocks_view import RocksView
+from themis_server.storage.runs.files import RUNS, RunDirectory
+from themis_server.storage.runs.store import RunStore
+from themis_server.storage.slices import WAIT_S, run_in_background
 from themis_server.storage.table_files import TableFile, TableFiles
 from themis_server.storage.tuning import Role, fit_to_disk, options_for
 from themis_server.storage.watch import WriteWatch, WriteWatches
@@ -49,10 +50,6 @@ _SIMILAR_FILES = 32
 """Few, because the node's budget of file descriptors counts only two databases."""
 _BACKGROUND_ERRORS = "rocksdb.background-errors"
 _UNUSED_KEY = b""
-_BACKGROUND_WAIT_S = 0.0002
-"""How long a slice waits for a background thread: short enough not to stall others, long enough not to spin."""
-_LEVEL0_FILES_MAX = 4
-"""A load of more files than this compacts its ranges first; see `_delete_ranges`."""
 
 
 class Journal(NamedTuple):
@@ -104,7 +101,9 @@ class RocksEngine:
         self._modifying: list[None] = []
         """An item for each call in progress that changes the database. None begins while `_reopening` is held."""
         self.binding, self._api = binding, binding.api
-        self._loads_path = path.parent / "snapshots" if loads_path is None else loads_path
+        self.loads_path = path.parent / "snapshots" if loads_path is None else loads_path
+        self.run_files = RunDirectory(self.loads_path.with_name(RUNS), binding.keys)
+        self.runs = RunStore(self.run_files)
         self._views: set[RocksView] = set()
         self._settings = (role, block_cache_bytes, write_buffer_bytes, max_open_files)
         self._reopening = threading.Lock()
@@ -119,7 +118,7 @@ class RocksEngine:
         self._files = file_swap.new_stand_in(path) if is_lost else path
         self._watermark = Watermark(path) if has_watermark and not is_lost else None
         try:
-            self._open(opening.prepare(self._files, role, binding, self._watermark, self._loads_path))
+            self._open(opening.prepare(self._files, role, binding, self._watermark, self.loads_path))
         except BaseException:
             self._close_watermark()
             raise
@@ -275,7 +274,7 @@ class RocksEngine:
     def _await_quiet(self, timeout_s: float) -> bool:
         give_up_s = time.monotonic() + timeout_s
         while self._modifying and time.monotonic() < give_up_s:
-            time.sleep(_BACKGROUND_WAIT_S)
+            time.sleep(WAIT_S)
         return not self._modifying
 
     def _write(self, overlay: Overlay, garbage_records: dict[bytes, bytes]) -> None:
@@ -319,7 +318,7 @@ class RocksEngine:
 
     def sync_in_slices(self) -> Iterator[None]:
         """Like `sync`, on a background thread."""
-        return _run_in_background(self.sync)
+        return run_in_background(self.sync)
 
     def _check_log(self) -> None:
         """Raise `DiskFull` while the write-ahead log is in its error state after any write found the disk full."""
@@ -348,65 +347,62 @@ class RocksEngine:
 
     def bulk_load(self, name: str) -> RocksLoad:
         """Start a bulk load, staged as SST files outside the database."""
-        return RocksLoad(
-            LoadDirectory(self._loads_path / name, self.binding), options_for(self.binding, *self._settings)
-        )
+        return RocksLoad(LoadDirectory(self.loads_path / name, self.binding))
 
     def bulk_loads(self) -> dict[str, bool]:
         """Return whether each existing load is sealed, by name."""
-        return bulk_loads.list_loads(self._loads_path)
+        return bulk_loads.list_loads(self.loads_path)
 
     def discard_load(self, name: str) -> None:
         """Remove a load."""
-        LoadDirectory(self._loads_path / name, self.binding).remove()
+        LoadDirectory(self.loads_path / name, self.binding).remove()
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
         """Delete `ranges`, then ingest the SST files of the load `name`, one per slice."""
-        directory = LoadDirectory(self._loads_path / name, self.binding)
-        return self._replace(ranges, directory, directory.files(verify=verify))
+        directory = LoadDirectory(self.loads_path / name, self.binding)
+        return self._replace(ranges, rocks_ingestion.replace(self, ranges, directory, directory.files(verify=verify)))
 
-    def _replace(
-        self, ranges: Sequence[tuple[bytes, bytes]], directory: LoadDirectory, files: list[Path]
-    ) -> Iterator[None]:
+    def _replace(self, ranges: Sequence[tuple[bytes, bytes]], slices: Iterator[None]) -> Iterator[None]:
         self._watches.invalidate()
-        yield from self._delete_ranges(ranges, compact=len(files) > _LEVEL0_FILES_MAX)
-        try:
-            linked = directory.link(files)
-        except OSError as error:
-            raise self._failure(error, f"{directory.path} cannot be linked") from error
-        options = self._api.IngestExternalFileOptions()
-        options.set_move_files(True)
-        for file in linked:  # one at a time: each holds the GIL for 2 ms, with its sync
-            yield
-            try:
-                self._db.ingest_external_file([str(file)], options)
-            except Exception as error:
-                raise self._failure(error, f"cannot ingest {file}") from error
+        yield from slices
         if (journal := self.journal) is not None:
             journal.ingested.extend(ranges)
+        yield from self._finish_ingestion()
+
+    def ingest(self, name: str, *, verify: bool = False) -> Iterator[None]:
+        """Ingest the SST files of the load `name` over the present rows, one per slice."""
+        directory = LoadDirectory(self.loads_path / name, self.binding)
+        return chain(rocks_ingestion.ingest(self, directory, directory.files(verify=verify)), self._finish_ingestion())
+
+    def _finish_ingestion(self) -> Iterator[None]:
         # Read-only instances (the workers) see ingested files only after a later write. Once that is flushed, a
         # manifest that has lost them also lacks a sequence number, which the next start notices.
         self._write_noop()
-        yield from _run_in_background(self.flush)
+        yield from run_in_background(self.flush)
 
-    def _delete_ranges(self, ranges: Sequence[tuple[bytes, bytes]], *, compact: bool) -> Iterator[None]:
-        """Delete `ranges` durably.
+    def ingest_file(self, file: Path, ranges: Sequence[tuple[bytes, bytes]], *, may_flush: bool) -> bool:
+        """Move an SST file in, and report `ranges` as changed; False if a memtable must be flushed first."""
+        options, changed = self._api.IngestExternalFileOptions(), Overlay(self)
+        options.set_move_files(True)
+        options.set_allow_blocking_flush(may_flush)
+        changed.ranges.extend(ranges)
 
-        The tombstones must be flushed before ingestion, or RocksDB flushes them itself with the GIL held. With
-        `compact`, the ranges are also compacted; otherwise all files of the load would land in level 0, where many
-        files cause write stalls.
-        """
-        deletions = Overlay(self)
-        for start, end in ranges:
-            if next(self.scan(start, end, 1), None) is not None:
-                deletions.delete_range(start, end)
-        if deletions:
-            self.write(deletions)
-            yield
-        yield from _run_in_background(self.flush)
-        if deletions and compact:
-            with contextlib.suppress(EngineError):  # the old data is gone, so the load must go on, if only to level 0
-                yield from _run_in_background(*(partial(self.compact, start, end) for start, end in deletions.ranges))
+        def move_in() -> None:
+            self._db.ingest_external_file([str(file)], options)
+            if (journal := self.journal) is not None:
+                journal.writes.append(changed)  # copying the ranges again would not apply the file's tombstones
+                journal.ingested.extend(ranges)
+
+        self._watches.begin(changed)
+        try:
+            self._modify(move_in, f"cannot ingest {file}", retries=False)
+        except EngineError as error:
+            if "requires flush" not in str(error):
+                raise
+            return False
+        finally:
+            self._watches.end(changed)
+        return True
 
     def flush(self) -> None:
         """Flush the memtables to an SST file. Slow; releases the GIL."""
@@ -507,7 +503,7 @@ class RocksEngine:
     def create_similar(self, path: Path) -> RocksEngine:
         """Create an empty database with the same role, encryption and directory for bulk loads."""
         return RocksEngine(
-            path, self._settings[0], max_open_files=_SIMILAR_FILES, loads_path=self._loads_path, binding=self.binding
+            path, self._settings[0], max_open_files=_SIMILAR_FILES, loads_path=self.loads_path, binding=self.binding
         )
 
     def swap_files(self, complete: Callable[[], None], changed: Overlay) -> bool:
@@ -584,13 +580,3 @@ class RocksEngine:
         watermark, self._watermark = self._watermark, None
         if watermark is not None:
             watermark.close()
-
-
-def _run_in_background(*calls: Callable[[], None]) -> Iterator[None]:
-    """Run GIL-releasing calls in order on a background thread; yield until they have finished."""
-    with ThreadPoolExecutor(1, "storage-aside") as thread:
-        futures = [thread.submit(call) for call in calls]
-        while wait(futures, _BACKGROUND_WAIT_S).not_done:
-            yield
-        for call in futures:
-            call.result()

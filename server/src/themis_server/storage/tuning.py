@@ -48,6 +48,11 @@ def _file_bytes(path: Path) -> int:
     return min(max(shutil.disk_usage(path).total // _FILES_PER_DISK, _FILE_BYTES_MIN), _FILE_BYTES_MAX)
 
 
+def load_options(binding: Binding) -> Options:
+    """Return the options for the SST files of a bulk load, which use no cache or memtable."""
+    return options_for(binding, Role.STATE, _FILE_BYTES_MIN, _FILE_BYTES_MIN, -1)
+
+
 def options_for(
     binding: Binding, role: Role, block_cache_bytes: int, write_buffer_bytes: int, max_open_files: int
 ) -> Options:

@@ -20,7 +20,7 @@ class ViewPages(PagedReader):
 
     def scan(self, start: bytes, end: bytes) -> Iterator[list[Pair]]:
         """Yield the pairs with start <= key < end in key order."""
-        return paged(self._view.scan(start, end))
+        yield from paged(self._view.scan(start, end))  # a generator, so that a scan keeps this reader alive
 
     def scan_values(self, start: bytes, end: bytes) -> Iterator[list[bytes]]:
         """Like `scan`, but yields only values."""

@@ -24,5 +24,6 @@ not know: HTTP, replication, authorization.
     batches, api_models   rows as JSON batches of bounded size; statistics, warnings and plans as API models
     language              the AQL reference for editors
     offload               helper processes for other work that may take long; `offload_process` is their main loop
+    bulk, bulk_pool       other processes, which produce sorted runs and SST files; `bulk_process` is their main loop
     memory, backoff       memory limits and accounting; delays after write conflicts
 """

@@ -28,7 +28,7 @@ _READABLE_BYTES_MAX: Final = 1 << 20
 """A larger file is not what its name says."""
 _FIELDS_BYTES: Final = 64
 _MOVABLE: Final = frozenset(
-    ["raft", "data", "snapshots", "queries", "columns", "vectors", "words", "audit", "history", "spool", "tls"]
+    ["raft", "data", "snapshots", "runs", "queries", "columns", "vectors", "words", "audit", "history", "spool", "tls"]
 )
 """The node's directories. An operator may link one to another disk, so only these links are followed."""
 

@@ -2,7 +2,7 @@
 
 raft/, data/             RocksDB compacts each table, and reopens to start new logs and a new manifest
 audit/                   the chain replaces the file between two appends
-written once             a re-encrypted copy is renamed over it: derived files, checkpoints, RocksDB's other files
+written once             a re-encrypted copy is renamed over it: derived files, runs, checkpoints, RocksDB's other files
 queries/, *.partial      deleted when the workers that may be writing them have exited
 anything else            left alone: snapshots/ empties itself, and the rest is not the node's
 """
@@ -24,6 +24,7 @@ from themis_server.admin.audit.chain import Chain
 from themis_server.admin.encryption.checkpoints import CHECKPOINTS
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.reencryption import COPY_NAME, reencrypt
+from themis_server.storage.runs.files import RUNS, SEALED_SUFFIX
 from themis_server.threads import finish_in_thread
 
 _WRITTEN_ONCE: Final = ("columns", "vectors", "words", "history", "tls", "first-login", CHECKPOINTS)
@@ -91,7 +92,7 @@ class FileRewriter:
                 await self._copy(path, pause)
         elif top == "audit":
             await self._throttle(await finish_in_thread(partial(self._rewrite_audit_file, path)), pause)
-        elif any([fnmatch(top, pattern) for pattern in _WRITTEN_ONCE]):
+        elif any([fnmatch(top, pattern) for pattern in _WRITTEN_ONCE]) or (top, path.suffix) == (RUNS, SEALED_SUFFIX):
             await self._copy(path, pause)
 
     def _rewrite_audit_file(self, path: Path) -> int:
@@ -144,7 +145,7 @@ class FileRewriter:
             return f"waiting for reads, backups or compactions to release {name}"
         if top == _STAGED:
             return f"waiting for the installation of a snapshot to release {name}"
-        if any([fnmatch(top, pattern) for pattern in _WRITTEN_ONCE]):
+        if top == RUNS or any([fnmatch(top, pattern) for pattern in _WRITTEN_ONCE]):
             return f"waiting to rewrite {name}"
         return f"waiting for {name}, which is not one of the node's files: move it out of the data directory"
 

@@ -1,0 +1,90 @@
+"""The slices in which a `RocksEngine` takes over the SST files of a bulk load.
+
+RocksDB ingests a file with the GIL held, for 2 to 4 ms at any size. Whatever else it would wait for meanwhile is done
+beforehand, in the background: the flush of an overlapping memtable, and the compaction of a crowded level 0.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from themis_server.storage.bulk_loads import LoadDirectory, LoadFile
+from themis_server.storage.engine import EngineError, Overlay
+from themis_server.storage.rocks_errors import translate_error
+from themis_server.storage.slices import WAIT_S, run_in_background
+
+if TYPE_CHECKING:
+    from themis_server.storage.rocks import RocksEngine
+
+_UNCOMPACTED_FILES_MAX: Final = 4
+"""A load of more files than this compacts the ranges that it replaces; see `_delete_ranges`."""
+_LEVEL0_FILES_MAX: Final = 14
+"""From 20 on, RocksDB stalls writes, which hold the GIL."""
+_LEVEL0_WAIT_S: Final = 10.0
+_FLUSHES_MAX: Final = 3
+
+
+def replace(
+    engine: RocksEngine, ranges: Sequence[tuple[bytes, bytes]], directory: LoadDirectory, files: list[LoadFile]
+) -> Iterator[None]:
+    """Delete `ranges`, and ingest the files."""
+    yield from _delete_ranges(engine, ranges, compact=len(files) > _UNCOMPACTED_FILES_MAX)
+    for link in _links(directory, files):
+        yield from _ingest_file(engine, link, ranges=())
+
+
+def ingest(engine: RocksEngine, directory: LoadDirectory, files: list[LoadFile]) -> Iterator[None]:
+    """Ingest the files over the present rows."""
+    yield from engine.sync_in_slices()  # a crash must not keep the files and lose earlier writes
+    ledger = engine.garbage
+    for file, link in zip(files, _links(directory, files), strict=True):
+        garbage = {} if ledger is None else ledger.estimate(file.deleted)
+        yield from _ingest_file(engine, link, [(file.first, file.last + b"\0")])
+        if ledger is not None and garbage:
+            ledger.record(garbage)
+
+
+def _links(directory: LoadDirectory, files: list[LoadFile]) -> list[Path]:
+    try:
+        return directory.link(files)
+    except OSError as error:
+        raise translate_error(error, f"{directory.path} cannot be linked") from error
+
+
+def _ingest_file(engine: RocksEngine, file: Path, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[None]:
+    yield
+    yield from _await_room(engine)
+    for _ in range(_FLUSHES_MAX):
+        if engine.ingest_file(file, ranges, may_flush=False):
+            return
+        yield from run_in_background(engine.flush)
+    engine.ingest_file(file, ranges, may_flush=True)  # the memtable has only what was written during the last flush
+
+
+def _await_room(engine: RocksEngine) -> Iterator[None]:
+    give_up_s = time.monotonic() + _LEVEL0_WAIT_S
+    while (engine.property("rocksdb.num-files-at-level0") or 0) >= _LEVEL0_FILES_MAX:
+        if engine.damage.cause is not None or time.monotonic() > give_up_s:  # compactions may have stopped
+            return
+        time.sleep(WAIT_S)
+        yield
+
+
+def _delete_ranges(engine: RocksEngine, ranges: Sequence[tuple[bytes, bytes]], *, compact: bool) -> Iterator[None]:
+    """Delete `ranges` durably. Unless they are compacted, all files of the load land in level 0."""
+    deletions = Overlay(engine)
+    for start, end in ranges:
+        if next(engine.scan(start, end, 1), None) is not None:
+            deletions.delete_range(start, end)
+    if deletions:
+        engine.write(deletions)
+        yield
+    yield from run_in_background(engine.flush)
+    if deletions and compact:
+        with suppress(EngineError):  # the old data is gone, so the load must go on, if only to level 0
+            yield from run_in_background(*[partial(engine.compact, start, end) for start, end in deletions.ranges])

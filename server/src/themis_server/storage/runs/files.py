@@ -1,0 +1,178 @@
+"""The files of runs: written once, and visible only when sealed."""
+
+from __future__ import annotations
+
+import io
+import os
+from collections.abc import Callable
+from itertools import count
+from pathlib import Path
+from typing import BinaryIO, Final, Protocol
+
+from themis_server.security.data_files import create_file, open_file
+from themis_server.security.data_keys import DataKeys
+from themis_server.security.private_files import rename_durably, sync_directory
+
+RUNS: Final = "runs"
+"""Their directory, beside the databases."""
+SEALED_SUFFIX: Final = ".run"
+_TEMPORARY: Final = "tmp-"
+_SYNC_BYTES: Final = 8 << 20
+"""One large sync would delay those of the Raft log."""
+_numbers = count()
+
+
+def temporary_name() -> str:
+    """Return a new name for a run that need not outlive this process."""
+    return f"{_temporary_prefix(os.getpid())}{next(_numbers)}"
+
+
+def _temporary_prefix(pid: int) -> str:
+    return f"{_TEMPORARY}pid{pid}-"
+
+
+class UnsealedFile(Protocol):
+    """A file that is being written."""
+
+    def write(self, content: bytes) -> None:
+        """Append to it."""
+        ...
+
+    def seal(self) -> None:
+        """Put it in place of any file of its name; durably, unless the name is temporary."""
+        ...
+
+    def discard(self) -> None:
+        """Remove it unless it is sealed. Idempotent."""
+        ...
+
+
+class RunFiles(Protocol):
+    """Files by name. Failures raise `OSError`, `HeaderError` or `DiskFull`."""
+
+    def create(self, name: str) -> UnsealedFile:
+        """Start a file."""
+        ...
+
+    def open(self, name: str) -> BinaryIO:
+        """Open a sealed file."""
+        ...
+
+    def names(self) -> list[str]:
+        """Return the names of the sealed files, sorted."""
+        ...
+
+    def remove(self, name: str) -> None:
+        """Remove a sealed file. Idempotent."""
+        ...
+
+
+class RunDirectory:
+    """`RunFiles` on disk, shared by a node and its workers."""
+
+    def __init__(self, path: Path, keys: DataKeys | None) -> None:
+        self.path = path
+        self._keys = keys
+
+    def _file(self, name: str) -> Path:
+        return self.path / (name + SEALED_SUFFIX)
+
+    def create(self, name: str) -> UnsealedFile:
+        """Start a file."""
+        self.path.mkdir(mode=0o700, exist_ok=True)
+        return _DiskFile(self._file(name), self._keys)
+
+    def open(self, name: str) -> BinaryIO:
+        """Open a sealed file."""
+        return io.BufferedReader(open_file(self._file(name), self._keys))
+
+    def names(self) -> list[str]:
+        """Return the names of the sealed files, sorted."""
+        return sorted([file.stem for file in self.path.glob(f"*{SEALED_SUFFIX}")])
+
+    def remove(self, name: str) -> None:
+        """Remove a sealed file."""
+        self._file(name).unlink(missing_ok=True)
+
+    def remove_temporary(self, pid: int | None = None) -> None:
+        """Remove the unsealed and temporary files of a process that has ended; by default, all of them."""
+        for file in self.path.glob(f"{_TEMPORARY if pid is None else _temporary_prefix(pid)}*"):
+            file.unlink(missing_ok=True)
+
+
+class _DiskFile:
+    def __init__(self, target: Path, keys: DataKeys | None) -> None:
+        self._target = target
+        self._path = target.with_name(f"{temporary_name()}.open")
+        self._writer = create_file(self._path, keys)
+        self._is_durable = not target.name.startswith(_TEMPORARY)
+        self._unsynced_bytes = 0
+
+    def write(self, content: bytes) -> None:
+        self._writer.write(content)
+        self._unsynced_bytes += len(content)
+        if self._is_durable and self._unsynced_bytes >= _SYNC_BYTES:
+            self._writer.sync()
+            self._unsynced_bytes = 0
+
+    def seal(self) -> None:
+        with self._writer:
+            if self._is_durable:
+                self._writer.sync()
+                sync_directory(self._target.parent.parent)  # the directory may be new
+                rename_durably(self._path, self._target)
+            else:
+                self._path.rename(self._target)
+
+    def discard(self) -> None:
+        self._writer.close()
+        self._path.unlink(missing_ok=True)
+
+
+class MemoryRunFiles:
+    """`RunFiles` of a `MemoryEngine`."""
+
+    def __init__(self, before_write: Callable[[], None]) -> None:
+        """`before_write` may raise, as a full or failing disk does."""
+        self.before_write = before_write
+        self.sealed: dict[str, bytes] = {}
+
+    def create(self, name: str) -> UnsealedFile:
+        """Start a file."""
+        return _MemoryFile(self, name)
+
+    def open(self, name: str) -> BinaryIO:
+        """Open a sealed file."""
+        if name not in self.sealed:
+            raise FileNotFoundError(name)
+        return io.BytesIO(self.sealed[name])
+
+    def names(self) -> list[str]:
+        """Return the names of the sealed files, sorted."""
+        return sorted(self.sealed)
+
+    def remove(self, name: str) -> None:
+        """Remove a sealed file."""
+        self.sealed.pop(name, None)
+
+    def remove_temporary(self) -> None:
+        """Remove the temporary files."""
+        self.sealed = {name: content for name, content in self.sealed.items() if not name.startswith(_TEMPORARY)}
+
+
+class _MemoryFile:
+    def __init__(self, files: MemoryRunFiles, name: str) -> None:
+        self._files = files
+        self._name = name
+        self._pieces: list[bytes] = []
+
+    def write(self, content: bytes) -> None:
+        self._files.before_write()
+        self._pieces.append(content)
+
+    def seal(self) -> None:
+        self._files.before_write()
+        self._files.sealed[self._name] = b"".join(self._pieces)
+
+    def discard(self) -> None:
+        self._pieces.clear()

@@ -1,0 +1,93 @@
+"""The interface through which a node runs bulk tasks, and its in-process twin. `bulk_pool` has the workers.
+
+A task is a function of a `Workspace`. It, its result and its exceptions must survive pickling.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from concurrent.futures import Future
+from typing import Final, Generic, Protocol, TypeVar
+
+from themis_server.storage.engine import Engine, EngineError, ViewLost
+from themis_server.storage.runs.workspace import LocalWorkspace, Workspace
+
+T = TypeVar("T")
+T_co = TypeVar("T_co", covariant=True)
+R = TypeVar("R")
+
+SMALL_BYTES: Final = 1 << 20
+"""Up to this much input takes the node milliseconds, far less than starting a worker."""
+
+
+class WorkerLost(EngineError):
+    """A bulk worker has died or could not start. Its task may be run again, and may have left an unsealed load."""
+
+
+class Session(Protocol[T_co]):
+    """An object that stays in a worker between calls, so that pages can stream from or to it. Methods block."""
+
+    def call(self, method: Callable[[T_co], R]) -> R:
+        """Return a function of the object; raises what that raises, `WorkerLost`, or `ViewLost` once closed."""
+        ...
+
+    def close(self) -> None:
+        """Drop the object. Idempotent."""
+        ...
+
+
+class BulkTasks(Protocol):
+    """Runs tasks. They raise their own exceptions, or `WorkerLost`. `size_bytes` is that of the input, if known."""
+
+    async def run(self, task: Callable[[Workspace], T], *, size_bytes: int | None = None) -> T:
+        """Return the result of a task. A cancellation returns once the task has stopped."""
+        ...
+
+    def submit(self, task: Callable[[Workspace], T], *, size_bytes: int | None = None) -> Future[T]:
+        """Start a task from any thread."""
+        ...
+
+    def open(self, lane: str, create: Callable[[Workspace], T]) -> Session[T]:
+        """Create an object in the worker that the sessions of a lane share; blocks, but waits for no task."""
+        ...
+
+
+class LocalSession(Generic[T]):
+    """A `Session` whose object is in this process."""
+
+    def __init__(self, held: T) -> None:
+        self._held: T | None = held
+
+    def call(self, method: Callable[[T], R]) -> R:
+        """Return a function of the object."""
+        if (held := self._held) is None:
+            raise ViewLost("the session was closed")
+        return method(held)
+
+    def close(self) -> None:
+        """Drop the object."""
+        self._held = None
+
+
+class InlineTasks:
+    """`BulkTasks` that run at once on the caller's thread, for any engine."""
+
+    def __init__(self, engine: Engine) -> None:
+        self._workspace = LocalWorkspace(engine)
+
+    async def run(self, task: Callable[[Workspace], T], *, size_bytes: int | None = None) -> T:
+        """Return the result of a task."""
+        return task(self._workspace)
+
+    def submit(self, task: Callable[[Workspace], T], *, size_bytes: int | None = None) -> Future[T]:
+        """Return the finished future of a task."""
+        future: Future[T] = Future()
+        try:
+            future.set_result(task(self._workspace))
+        except Exception as error:
+            future.set_exception(error)
+        return future
+
+    def open(self, lane: str, create: Callable[[Workspace], T]) -> Session[T]:
+        """Create an object."""
+        return LocalSession(create(self._workspace))

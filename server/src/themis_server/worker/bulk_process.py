@@ -1,0 +1,165 @@
+"""`python -m themis_server.worker.bulk_process NODE_PID`: a bulk worker, whose standard input is a socket to the node.
+
+    node                                     worker
+    `Setup` ------------------------------->
+    a function of the `WorkerWorkspace` ---> calls it
+                                        <--- None, whenever it opens a view
+    the `Outcome` of `sequence_number` ---->
+                                        <--- the `Outcome` of the function
+
+Each message is pickled, and follows its length.
+"""
+
+from __future__ import annotations
+
+import gc
+import pickle
+import resource
+import signal
+import socket
+import struct
+import sys
+import time
+import traceback
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, Final, NamedTuple, TypeAlias
+
+from themis_server.security.data_keys import DataKeys
+from themis_server.storage.binding import Binding
+from themis_server.storage.bulk_loads import LoadDirectory
+from themis_server.storage.engine import BulkLoad, EngineError, ViewLost
+from themis_server.storage.pages import PagedReader
+from themis_server.storage.read_only_instance import ReadOnlyInstance
+from themis_server.storage.rocks_load import RocksLoad
+from themis_server.storage.runs.files import RunDirectory
+from themis_server.storage.runs.store import RunStore
+from themis_server.storage.runs.workspace import Workspace
+from themis_server.worker.fork_server import die_with, lower_priority, raise_oom_score
+
+Outcome: TypeAlias = tuple[Any, Exception | None]
+"""A result, or an exception."""
+
+_LENGTH: Final = struct.Struct(">Q")
+_VIEW_ATTEMPTS: Final = 6
+_VIEW_BACKOFF_S: Final = 0.02
+_ALLOCATIONS_PER_COLLECTION: Final = 100_000
+"""Rows are tuples, which would start the garbage collector for every page."""
+
+
+class Setup(NamedTuple):
+    """The node's directories, and its data keys if it is encrypted."""
+
+    state: Path
+    loads: Path
+    runs: Path
+    keys: Mapping[int, bytes] | None
+
+
+def send(connection: socket.socket, message: bytes) -> None:
+    """Send a pickled message; raises `OSError`."""
+    connection.sendall(_LENGTH.pack(len(message)) + message)
+
+
+def receive(connection: socket.socket) -> bytes:
+    """Return the next pickled message; raises `OSError`."""
+    return _receive_exactly(connection, *_LENGTH.unpack(_receive_exactly(connection, _LENGTH.size)))
+
+
+def _receive_exactly(connection: socket.socket, size: int) -> bytes:
+    received = b""
+    while len(received) < size:
+        if not (piece := connection.recv(size - len(received), socket.MSG_WAITALL)):
+            raise ConnectionResetError("the other process has ended")
+        received += piece
+    return received
+
+
+def outcome_of(call: Callable[[], object]) -> bytes:
+    """Return the pickled `Outcome` of a call."""
+    try:
+        return pickle.dumps((call(), None))
+    except Exception as error:
+        frames = traceback.walk_tb(error.__traceback__)
+        error.add_note("raised at " + ", ".join([f"{frame.f_code.co_qualname}:{line}" for frame, line in frames]))
+        try:
+            pickle.loads(outcome := pickle.dumps((None, error)))
+        except Exception:  # its constructor has other arguments than `args`
+            return pickle.dumps((None, RuntimeError(f"{type(error).__name__}: {error}")))
+        return outcome
+
+
+def result_of(outcome: Outcome) -> Any:
+    """Return the result, or raise the exception."""
+    result, error = outcome
+    if error is not None:
+        raise error
+    return result
+
+
+class WorkerWorkspace(Workspace):
+    """The node's files, as another process uses them."""
+
+    def __init__(self, setup: Setup, node: socket.socket) -> None:
+        self._setup = setup
+        self._node = node
+        self._binding = Binding(None if setup.keys is None else DataKeys(setup.keys))
+        self.runs = RunStore(RunDirectory(setup.runs, self._binding.keys))
+        self.sessions: dict[int, Any] = {}
+        """The objects that stay here between calls."""
+
+    def state(self) -> PagedReader:
+        """Open a read-only instance, which never catches up again."""
+        path, why = self._setup.state, "its files change too fast"
+        for attempt in range(_VIEW_ATTEMPTS):
+            time.sleep(attempt * _VIEW_BACKOFF_S)
+            sequence_number = self._sequence_number()
+            try:
+                instance = ReadOnlyInstance(path, path.with_name("queries"), binding=self._binding)
+                if instance.catch_up(sequence_number):
+                    return instance
+            except EngineError as error:  # also if a compaction has just deleted a file
+                why = str(error)
+        raise ViewLost(f"a bulk worker cannot open a view of {path}: {why}")
+
+    def _sequence_number(self) -> int:
+        send(self._node, pickle.dumps(None))
+        return int(result_of(pickle.loads(receive(self._node))))
+
+    def bulk_load(self, name: str) -> BulkLoad:
+        """Start a bulk load."""
+        return RocksLoad(LoadDirectory(self._setup.loads / name, self._binding))
+
+
+def open_session(number: int, create: Callable[[Workspace], object], workspace: WorkerWorkspace) -> None:
+    """Create the object of a session."""
+    workspace.sessions[number] = create(workspace)
+
+
+def call_session(number: int, method: Callable[[Any], object], workspace: WorkerWorkspace) -> Any:
+    """Call a function of a session's object."""
+    return method(workspace.sessions[number])
+
+
+def close_session(number: int, workspace: WorkerWorkspace) -> None:
+    """Drop the object of a session."""
+    del workspace.sessions[number]
+
+
+def main() -> None:
+    """Serve calls until the node is gone."""
+    die_with(int(sys.argv[1]))
+    lower_priority()
+    raise_oom_score()
+    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+    signal.signal(signal.SIGTERM, signal.SIG_IGN)  # the node decides when its workers stop
+    gc.set_threshold(_ALLOCATIONS_PER_COLLECTION)
+    with socket.socket(fileno=sys.stdin.fileno()) as node, suppress(ConnectionError):
+        workspace = WorkerWorkspace(pickle.loads(receive(node)), node)
+        while True:
+            send(node, outcome_of(lambda: pickle.loads(receive(node))(workspace)))
+
+
+if __name__ == "__main__":
+    main()
