@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import signal
 import time
 from collections.abc import Iterator, Mapping, Sequence
@@ -203,6 +204,18 @@ def kill(node: NodeState | EtcdState) -> None:
     with contextlib.suppress(ClusterError):  # it has ended already
         nodes.send(node, signal.SIGKILL)
     nodes.wait_gone(node)
+
+
+def terms(state: ClusterState) -> int:
+    """Return the sum of the Raft terms of all groups. An election or a transfer of leadership adds one."""
+    latest: dict[str, int] = {}
+    for node in state.nodes:
+        status, body = nodes.ask(node, "GET", f"/api/admin/nodes/{node.id}", None, _BALANCED_TIMEOUT_S)
+        if status != 200:
+            raise servers.ServerError(f"{node.id} did not describe itself: {status} {body[:300]!r}")
+        for group in json.loads(body)["details"]["groups"]:
+            latest[group["shard_id"]] = max(group["term"], latest.get(group["shard_id"], 0))
+    return sum(latest.values())
 
 
 def wait_for_compactions(state: ClusterState) -> None:

@@ -10,6 +10,7 @@ from benchmarks.scenarios import (
     application,
     capacity,
     cluster_mixed,
+    cluster_overload,
     cluster_put,
     cluster_rebalance,
     cluster_transactions,
@@ -65,6 +66,7 @@ SCENARIOS: Final[dict[str, Scenario]] = {
     **_PUBLISHED,
     **_TARGETS,
     "capacity": capacity.run,
+    "cluster-overload": cluster_overload.run,
     "cluster-rebalance": cluster_rebalance.run,
     "move-impact": move_impact.run,
 }

@@ -1003,8 +1003,8 @@ errors:
   - code: too_many_requests
     status: 429
     title: Too many requests
-    meaning: The shard's proposal queue is full and the request was not executed. `retry_after_s` says when to retry.
-    cause: More writes than the disk or the followers can sustain.
+    meaning: A queue of the node or of a shard is full, and the request was not executed. `retry_after_s` says when to retry.
+    cause: More requests than the CPU, the disk or the followers can sustain.
     remedy: Wait and retry with backoff; write in batches.
     retryable: "yes"
     example:

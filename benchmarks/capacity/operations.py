@@ -51,12 +51,8 @@ class CapacityOperations:
         return sum(usage.disk_bytes(Path(node.data)) for node in self._state.nodes)
 
     def terms(self) -> int:
-        """Return the sum of the Raft terms of all groups. An election or a transfer of leadership adds one."""
-        terms: dict[str, int] = {}
-        for node in self._state.nodes:
-            for group in self._get(f"/api/admin/nodes/{node.id}", node)["details"]["groups"]:
-                terms[group["shard_id"]] = max(group["term"], terms.get(group["shard_id"], 0))
-        return sum(terms.values())
+        """Return the sum of the Raft terms of all groups."""
+        return clusters.terms(self._state)
 
     def verify(self) -> None:
         """Check that the data is what the operations so far should have left; raises `ServerError`."""

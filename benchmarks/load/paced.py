@@ -21,8 +21,6 @@ from typing import cast
 import msgspec
 import uvloop
 
-_CONNECTIONS_MAX = 128
-"""Per server; further requests are queued."""
 _DRAIN_S = 5.0
 _CONNECT_TIMEOUT_S = 1.0
 _NAP_S = 0.001
@@ -55,6 +53,8 @@ class Plan(msgspec.Struct, frozen=True):
     streams: list[Stream]
     warm_up_s: float = 0.0
     """Requests during the warm-up are not counted."""
+    connections_max: int = 128
+    """Per server; further requests are queued."""
 
 
 class StreamStatistics(msgspec.Struct, frozen=True):
@@ -130,7 +130,8 @@ class _ScheduledRequest:
 class _Server:
     """The connection pool and request queue of one server."""
 
-    def __init__(self, host: str, port: int, loop: asyncio.AbstractEventLoop) -> None:
+    def __init__(self, host: str, port: int, loop: asyncio.AbstractEventLoop, connections_max: int) -> None:
+        self._connections_max = connections_max
         self._host, self._port, self._loop = host, port, loop
         self._count = 0
         self._open_ones: set[_Connection] = set()
@@ -147,7 +148,7 @@ class _Server:
             self.free.pop().send(sent)
             return
         self.waiting.append(sent)
-        if self._count < _CONNECTIONS_MAX:
+        if self._count < self._connections_max:
             self._count += 1
             task = self._loop.create_task(self._open())
             self._openings.add(task)
@@ -265,7 +266,7 @@ async def send(plan: Plan) -> LoadReport:
     loop = asyncio.get_running_loop()
     source = random.Random(plan.seed)
     addresses = {(target.host, target.port) for stream in plan.streams for target in stream.targets}
-    servers = {address: _Server(*address, loop) for address in addresses}
+    servers = {address: _Server(*address, loop, plan.connections_max) for address in addresses}
     choices = [_Choice(stream, _StreamRecorder(stream), servers) for stream in plan.streams]
     shares = [stream.share for stream in plan.streams]
     generator_delay_ms = array("d")

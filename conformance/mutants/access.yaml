@@ -78,6 +78,14 @@
   cases:
   - integration/test_access.py::test_a_body_that_arrives_after_a_revocation_is_refused
 
+- name: queued-request-unchecked
+  about: "A request that has waited on an overloaded node runs after a revocation."
+  file: themis_server/api/overload.py
+  find: "await call.recheck()"
+  replace: "pass"
+  cases:
+  - unit/admission/test_concurrency.py::test_a_caller_who_was_revoked_while_waiting_is_refused
+
 - name: late-body-unchecked
   about: "A body may arrive after a revocation."
   file: themis_server/api/call.py

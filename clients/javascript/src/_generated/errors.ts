@@ -637,8 +637,8 @@ export const ErrorCode = {
    */
   SCHEMA_VIOLATION: "schema_violation",
   /**
-   * 429: The shard's proposal queue is full and the request was not executed.
-   * `retry_after_s` says when to retry.
+   * 429: A queue of the node or of a shard is full, and the request was not
+   * executed. `retry_after_s` says when to retry.
    *
    * Remedy: Wait and retry with backoff; write in batches.
    */

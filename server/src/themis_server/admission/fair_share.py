@@ -88,6 +88,11 @@ class FairSemaphore:
         release(self._held, tenant)
         self._grant()
 
+    def resize(self, capacity: int) -> None:
+        """Change the number of slots. Those that are held stay so."""
+        self._capacity = capacity
+        self._grant()
+
     @asynccontextmanager
     async def slot(self, tenant: Tenant) -> AsyncIterator[None]:
         """Hold a slot inside the context."""

@@ -8,6 +8,7 @@ import re
 import socket
 import ssl
 from collections.abc import Mapping
+from functools import partial
 from time import perf_counter
 from typing import Final
 
@@ -22,6 +23,7 @@ from themis_server.api.gate import ADMINISTRATION, Gate
 from themis_server.api.hosts import LocalHosts
 from themis_server.api.listener import Listener
 from themis_server.api.metering import Meter
+from themis_server.api.overload import OverloadGuard
 from themis_server.api.placement import PlacementHints
 from themis_server.api.problems import problem
 from themis_server.api.proxies import TrustedProxies
@@ -73,6 +75,7 @@ class Edge:
         self._meter = meter
         self._auditor = auditor
         self._gate = gate
+        self._overload = OverloadGuard(config.limits.waiting_requests_max, instruments, gate.tenant_of)
         self._limits = config.limits
         self._slow_s = config.log.slow_request_ms / 1000 or math.inf
         self._routes = Routes(handlers, instruments)
@@ -156,6 +159,7 @@ class Edge:
                 await asyncio.wait_for(self._drained.wait(), self._limits.drain_timeout_s)
             except TimeoutError:
                 _log.warning("http.drain.timeout", in_flight=self.in_flight)
+        self._overload.close()
         self._listener.abandon()
         self._server.stop_sweeping()
         await self._server.shutdown(1.0)
@@ -218,6 +222,8 @@ class Edge:
                 admitted = call
                 if self._meter.limits:
                     self._meter.charge_path(call)
+                if self._overload.is_active:
+                    handler = partial(self._overload.run, handler)
                 is_audited = operation.operation_id in self._auditor.data_operations
                 response = await (self._auditor.track(call, handler) if is_audited else handler(call))
                 size = len(response.body)
@@ -316,6 +322,7 @@ class Edge:
         """Count a connection; False if its address has too many. A trusted proxy stands for many addresses."""
         accepted = self._connections.opened(address) or address in (self._proxies or ())
         self._instruments.http_connections.set(self._connections.total)
+        self._overload.watch()
         if not accepted:
             self._instruments.http_connections_refused.inc()
         return accepted

@@ -90,6 +90,7 @@ class Gate:
     def __init__(self, access: AccessControl, authenticator: Authenticator, clock: Clock) -> None:
         self._access = access
         self._records = access.records
+        self.tenant_of = access.tenant_of
         self._authenticator = authenticator
         self._now_ms = clock.unix_ms
 

@@ -323,6 +323,10 @@ class Limits(Struct, frozen=True, cache_hash=True, kw_only=True, forbid_unknown_
     connections_per_address_max: Annotated[
         int, Meta(ge=1, le=1_000_000, description="Maximum open connections per client address.")
     ] = 200
+    waiting_requests_max: Annotated[
+        int,
+        Meta(ge=64, le=1_000_000, description="Requests that may wait on an overloaded node before it refuses more."),
+    ] = 128
     proposals_max: Annotated[
         int,
         Meta(

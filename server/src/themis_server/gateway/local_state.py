@@ -82,7 +82,9 @@ class LocalState:
             try:
                 done = replica.read_now(_nothing, need) if proof is None else replica.read_after(proof, _nothing, need)
                 if done is None:
-                    waiting.append((replica, need, replica.begin_barrier(need, must_lead=False)))
+                    # A follower needs its leader for a barrier; if that is slow, its pages go through the dispatcher.
+                    wait_s = None if replica.view.is_leader else BARRIER_WAIT_S
+                    waiting.append((replica, need, replica.begin_barrier(need, must_lead=False, timeout_s=wait_s)))
                 else:
                     found[replica] = self._served(replica, done[1])
             except ThemisServerError:
@@ -93,10 +95,7 @@ class LocalState:
         if waiting:
             proven, waiting = waiting, []
             level = proven[0][1].level
-            leading = [proof for replica, _, proof in proven if replica.view.is_leader]
-            await wait_for_barriers(leading, barrier_timeout_s(level, timeout_s))
-            # Followers need their leaders for a barrier; if that is slow, their pages go through the dispatcher.
-            await wait_for_barriers([proof for *_, proof in proven], BARRIER_WAIT_S)
+            await wait_for_barriers([proof for *_, proof in proven], barrier_timeout_s(level, timeout_s))
             for replica, need, proof in proven:
                 take(replica, need, proof)
         return found

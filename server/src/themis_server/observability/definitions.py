@@ -36,6 +36,9 @@ HTTP_REQUEST_DURATION: Final = MetricSpec(
     _REQUEST_SECONDS,
 )
 HTTP_IN_FLIGHT: Final = MetricSpec("themis_http_requests_in_flight", Kind.GAUGE, "Requests in progress.")
+HTTP_WAITING: Final = MetricSpec(
+    "themis_http_requests_waiting", Kind.GAUGE, "Requests that wait for their turn because the node is overloaded."
+)
 HTTP_CONNECTIONS: Final = MetricSpec("themis_http_connections", Kind.GAUGE, "Open client connections.")
 HTTP_CONNECTIONS_REFUSED: Final = MetricSpec(
     "themis_http_connections_refused_total",

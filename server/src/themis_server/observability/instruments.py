@@ -81,6 +81,7 @@ class Instruments:
         self._http_duration = histogram(definitions.HTTP_REQUEST_DURATION)
         self._operations: dict[str, OperationMetrics] = {}
         self.http_in_flight: Final = gauge(definitions.HTTP_IN_FLIGHT).labels()
+        self.http_waiting: Final = gauge(definitions.HTTP_WAITING).labels()
         self.http_connections: Final = gauge(definitions.HTTP_CONNECTIONS).labels()
         self.http_connections_refused: Final = counter(definitions.HTTP_CONNECTIONS_REFUSED).labels()
         self.log_fsync_seconds: Final = histogram(definitions.LOG_FSYNC).labels()

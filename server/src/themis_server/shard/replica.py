@@ -323,12 +323,15 @@ class Replica:
             await wait_for_barriers([barrier], barrier_timeout_s(need.level, timeout_s))
         return self.read_after(barrier, read_storage, need)
 
-    def begin_barrier(self, need: ReadRequirement, *, must_lead: bool = True) -> asyncio.Future[None]:
+    def begin_barrier(
+        self, need: ReadRequirement, *, must_lead: bool = True, timeout_s: float | None = None
+    ) -> asyncio.Future[None]:
         """Start the barrier for a read for which `read_now` returned None; continue with `read_after`.
 
         Args:
             need: the required consistency.
             must_lead: whether only the leader serves strong reads. A follower can too, but must ask the leader.
+            timeout_s: for the barrier, but not for write intents, which any other replica would await as well.
 
         Raises:
             Rejected: the read is strong and another replica leads.
@@ -342,7 +345,7 @@ class Replica:
             )
         # A session can be ahead of the view: another read may have seen an entry that is still being applied.
         if not self.view.intents or not self.has_lease or self.view.version < need.version:
-            return self.barrier.join_then((self.group,), partial(self._await_intents, need))
+            return self.barrier.join_then((self.group,), partial(self._await_intents, need), timeout_s)
         barrier: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._await_intents(need, barrier, {})  # the lease already shows that the replica is fresh
         return barrier

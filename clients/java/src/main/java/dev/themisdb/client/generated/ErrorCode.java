@@ -717,8 +717,8 @@ public enum ErrorCode {
   SCHEMA_VIOLATION("schema_violation", 422, "Document violates the schema", Retryable.NO, false),
 
   /**
-   * 429: The shard's proposal queue is full and the request was not executed. {@code retry_after_s}
-   * says when to retry.
+   * 429: A queue of the node or of a shard is full, and the request was not executed. {@code
+   * retry_after_s} says when to retry.
    *
    * <p>What to do: Wait and retry with backoff; write in batches.
    */
