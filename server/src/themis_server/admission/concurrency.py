@@ -25,6 +25,7 @@ _INCREASE: Final = 1.1
 _SAMPLES_MIN: Final = 8
 _SLOT_LEASE_S: Final = 1.0
 """A request that runs for longer loses its slot: it may be waiting for one that is queued."""
+_BUSY_SLOT_LEASE_S: Final = 3.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,14 +88,15 @@ class ConcurrencyLimiter:
             self._semaphore.release(slot.flow)
 
     def adjust(self, *, is_busy: bool) -> None:
-        """Set the limit by the requests that have ended since the last change, and take back expired slots."""
-        expired_s = self._now_s() - _SLOT_LEASE_S
-        for slot in [slot for slot in self._slots if slot.since_s <= expired_s]:
+        """Set the limit by the requests that have ended since the last call, and take back expired slots."""
+        now_s, lease_s = self._now_s(), _BUSY_SLOT_LEASE_S if is_busy else _SLOT_LEASE_S
+        for slot in [slot for slot in self._slots if slot.since_s + lease_s <= now_s]:
             self._free(slot)
-        latencies_s = sorted(self._latencies_s)
-        if is_busy and len(latencies_s) < _SAMPLES_MIN:
-            return
-        if is_busy and (quartile_s := latencies_s[len(latencies_s) // 4]) > LATENCY_TARGET_S:
+        latencies_s = self._latencies_s
+        if len(latencies_s) < _SAMPLES_MIN:  # after a sudden burst, no request may end for seconds
+            latencies_s += [now_s - slot.since_s for slot in self._slots]
+        quartile_s = sorted(latencies_s)[len(latencies_s) // 4] if latencies_s else 0.0
+        if is_busy and quartile_s > LATENCY_TARGET_S:
             factor = max(LATENCY_TARGET_S / quartile_s, _DECREASE_MAX)
             self.limit = max(int(min(self.limit, self._peak) * factor), LIMIT_MIN)
         else:

@@ -25,6 +25,10 @@ _GATHER_S: Final = 0.005
 """The longest that wait lasts."""
 _SWEEP_S: Final = 0.05
 """Timeouts are checked at this interval, which is cheaper than a timer for each read."""
+_PATIENCE: Final = 3
+_PATIENCE_MAX_S: Final = 2.0
+"""No read times out within so many typical rounds: on an overloaded node its fallback would only add work."""
+_SMOOTHING: Final = 0.2
 _NEVER: Final = sys.maxsize
 
 Failures: TypeAlias = Mapping[int, Rejected]
@@ -66,6 +70,7 @@ class NodeBarrier:
         self._wanted = 1
         """The next barrier starts when this many reads are waiting."""
         self._completed = 0
+        self._round_s = 0.0
         self._is_beginning = False
         self._timer: asyncio.TimerHandle | None = None
         self._sweeper: asyncio.TimerHandle | None = None
@@ -112,6 +117,8 @@ class NodeBarrier:
         """Take the Raft thread's outcome for some handles, and complete the reads that have all of theirs."""
         touched: dict[_Batch, None] = {}
         for (batch, group), outcome in outcomes:
+            if batch not in touched and not isinstance(outcome, Exception):
+                self._round_s += (self._loop.time() - batch.began_s - self._round_s) * _SMOOTHING
             touched[batch] = None
             batch.unconfirmed.discard(group)
             if isinstance(outcome, Exception):
@@ -150,7 +157,8 @@ class NodeBarrier:
     def _sweep(self) -> None:
         now_s = self._loop.time()
         for batch in list(self._in_flight):
-            self._complete(batch, now_s - batch.began_s)
+            if (waited_s := now_s - batch.began_s) >= min(_PATIENCE * self._round_s, _PATIENCE_MAX_S):
+                self._complete(batch, waited_s)
         self._sweeper = self._loop.call_later(_SWEEP_S, self._sweep) if self._in_flight else None
 
     def _stop_timer(self) -> None:

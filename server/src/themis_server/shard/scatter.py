@@ -128,8 +128,9 @@ def _is_fresh(replica: Replica, need: ReadRequirement) -> bool:
 
 
 async def _pass_barriers(reads: Sequence[_Read]) -> bool:
-    barriers = [replica.begin_barrier(need, must_lead=False) for replica, need in reads]
-    await wait_for_barriers(barriers, BARRIER_WAIT_S)
+    barriers = [replica.begin_barrier(need, must_lead=False, timeout_s=BARRIER_WAIT_S) for replica, need in reads]
+    # The fallback of a strong read would await the same write intents, so use most of the coordinator's timeout.
+    await wait_for_barriers(barriers, BARRIER_WAIT_S * (3 if reads[0][1].level == Level.STRONG else 1))
     return not any(barrier.cancelled() or barrier.exception() for barrier in barriers)
 
 

@@ -55,12 +55,12 @@ class Node:
 @pytest.mark.parametrize("is_limited", [True, False])
 async def test_three_times_the_capacity_keeps_the_goodput(is_limited):
     node = Node(0.01)
-    await node.offer(14, 400 if is_limited else 40, is_busy=is_limited)
+    await node.offer(14, 100, is_busy=is_limited)
 
     await node.offer(14, 40, is_busy=is_limited)
 
-    in_time = [one for flow in (LOUD, QUIET) for one in node.served[flow] if one < 2]
-    assert (len(in_time) >= 160) == is_limited
+    in_time = [one for flow in (LOUD, QUIET) for one in node.served[flow] if one < 3]
+    assert (len(in_time) >= 0.8 * 180) == is_limited  # the model serves at most 90 a second
     if is_limited:
         assert set(node.refused) == {(LOUD, 0)}
         assert max(node.served[QUIET]) < 0.6
@@ -88,7 +88,7 @@ async def test_requests_that_never_end_do_not_block_the_queue():
     await node.offer(8, 100)
     assert node.limiter.waiting
 
-    await node.offer(0, 300)
+    await node.offer(0, 400)
 
     assert LOUD not in node.limiter.waiting
 

@@ -51,6 +51,27 @@ async def begun(world: World, barriers: int) -> None:
             await asyncio.sleep(0.001)
 
 
+@pytest.mark.parametrize(("round_s", "times_out"), [(0.01, True), (3, False)])
+async def test_a_read_outwaits_its_timeout_while_all_rounds_are_slow(monkeypatch, round_s, times_out) -> None:
+    world, loop = World(), asyncio.get_running_loop()
+    now_s = [loop.time()]
+    with monkeypatch.context() as patch:
+        patch.setattr(loop, "time", lambda: now_s[0])
+        world.read(1)
+        await turn()
+        now_s[0] += round_s
+        world.end()
+        read = world.pending.barrier.join([1], 0.25)
+        await turn()
+
+        now_s[0] += 1
+        await turn()
+        assert read.done() == times_out
+        now_s[0] += 2
+        await turn()
+        assert list(read.result()) == [1]
+
+
 async def test_reads_that_come_together_share_a_barrier() -> None:
     world = World()
     reads = [world.read(1) for _ in range(20)]
