@@ -8,13 +8,24 @@ from __future__ import annotations
 
 import itertools
 import os
+import re
 import uuid
 from typing import Final
 
 import xxhash
 
-__all__ = ["RequestIds", "named_uuid", "new_uuid", "raft_id"]
+__all__ = [
+    "PROCESS_LABEL",
+    "RequestIds",
+    "machine_of",
+    "named_uuid",
+    "new_uuid",
+    "process_label",
+    "process_name",
+    "raft_id",
+]
 
+PROCESS_LABEL: Final = re.compile(r"process-([0-9]+)")
 _RAFT_ID_MASK: Final = (1 << 63) - 1
 _BOOT_BYTES: Final = 6
 
@@ -52,6 +63,22 @@ def raft_id(node_name: str, instance: str = "") -> int:
     """
     text = f"{node_name}/{instance}" if instance else node_name
     return (xxhash.xxh64_intdigest(text.encode()) & _RAFT_ID_MASK) or 1
+
+
+def process_label(number: int) -> str:
+    """Return what names a further process of a machine: its directory, and the end of its node id."""
+    return f"process-{number}"
+
+
+def process_name(machine: str, number: int) -> str:
+    """Return the node id of a process. The first has the name of its machine."""
+    return machine if number == 1 else f"{machine}.{process_label(number)}"
+
+
+def machine_of(node_name: str) -> str:
+    """Return the machine of a node: the failure domain, and the name in its certificate."""
+    machine, _, label = node_name.rpartition(".")
+    return machine if machine and PROCESS_LABEL.fullmatch(label) else node_name
 
 
 def new_uuid() -> str:

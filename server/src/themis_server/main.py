@@ -37,7 +37,8 @@ def run(config: Config, notes: Sequence[str] = (), *, reload_config: Callable[[]
     if config.encryption.enabled:
         resource.setrlimit(resource.RLIMIT_CORE, (0, 0))  # a core dump would hold keys and plaintext
         hide_user_data()
-    handler = log.configure(format=config.log.format, level=config.log.level)
+    process = config.node.id if systemd.SUPERVISOR_FD in os.environ else ""
+    handler = log.configure(format=config.log.format, level=config.log.level, process=process)
     for warning in (*notes, *warnings(config)):
         _log.warning("config.warning", warning=warning)
     try:
@@ -55,6 +56,7 @@ async def _serve(config: Config, handler: log.LogHandler, reload_config: Callabl
     loop = asyncio.get_running_loop()
     for number in (signal.SIGTERM, signal.SIGINT):
         loop.add_signal_handler(number, stop_requested.set)
+    systemd.watch_supervisor(stop_requested.set)
     node = Node(config)
     loop.add_signal_handler(signal.SIGHUP, node.reload, reload_config)
     node.watch_log(handler)

@@ -31,6 +31,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, no_leader
 from themis_server.gateway.routing.cluster_health import ClusterHealth, Health, Leader, NodeHealth
 from themis_server.gateway.routing.node_calls import STATUS_TIMEOUT_S, NodeCalls, Unreachable
 from themis_server.gateway.routing.replica_selection import METADATA
+from themis_server.ids import machine_of
 from themis_server.metadata import transitions
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
 from themis_server.replication.views import GroupStatus
@@ -447,6 +448,7 @@ class ClusterOperations:
         voting = source in shard.voters
         others = [node for node in topology.nodes if node.node_id in shard.node_ids and node.node_id != source]
         racks = {(node.datacenter, node.rack) for node in others}
+        machines = {machine_of(node.node_id) for node in others}
         held = {
             node.node_id: sum(node.node_id in other.node_ids for other in topology.shards) for node in topology.nodes
         }
@@ -456,6 +458,7 @@ class ClusterOperations:
             for node in topology.nodes
             if node.state == "up"
             and node.node_id not in shard.node_ids
+            and machine_of(node.node_id) not in machines
             and node.kind == ("data" if voting else "read_replica")
             and self._standing.health(node.node_id).health != "down"
         )  # fmt: skip
@@ -512,10 +515,12 @@ def _findings(
                 yield f"node {node_id} is {severity}: {'; '.join(state.reasons) or 'no reason reported'}"
     for node_id in unresponsive:
         yield f"node {node_id} does not answer: it is stopped, stuck or cut off"
-    eligible = sum(node.kind == "data" and node.state != "leaving" for node in topology.nodes)
+    staying = [node.node_id for node in topology.nodes if node.kind == "data" and node.state != "leaving"]
+    eligible = len(set(map(machine_of, staying)))
     if eligible < topology.voters_expected:
-        count = f"{eligible} node{'' if eligible == 1 else 's'}"
-        yield f"the replication factor is {topology.replicas}, but only {count} can hold a replica: add nodes"
+        unit = "node" if eligible == len(staying) else "machine"
+        count = f"{eligible} {unit}{'' if eligible == 1 else 's'}"
+        yield f"the replication factor is {topology.replicas}, but only {count} can hold a replica: add {unit}s"
     under_replicated = [
         shard.shard_id for shard in topology.shards if len(shard.voters) < min(eligible, topology.replicas)
     ]

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.cli.output import print_text
-from themis_server.cli.sources import load_config
+from themis_server.cli.sources import load_node_config
 from themis_server.clock import SystemClock
 from themis_server.config import ConfigError
 from themis_server.security.keyring import KEYRING, Keyring, WrongKeyError, public_key_of
@@ -41,7 +41,7 @@ def new_key(arguments: argparse.Namespace) -> int:
 def check_keys(arguments: argparse.Namespace) -> int:
     """Try the master key and the recovery key on a node's keyring. Changes nothing; the node may be running."""
     try:
-        config = load_config(arguments).config
+        config = load_node_config(arguments)
         if not is_encrypted(config.node.data_path):
             return _fail(f"{config.node.data_path} is not encrypted; `themis-server encrypt` converts it")
     except (ConfigError, DataDirectoryError) as error:
@@ -89,7 +89,7 @@ def _check_keys(path: Path, keys: list[bytes], *, is_recovery: bool) -> str:
 def encrypt(arguments: argparse.Namespace) -> int:
     """Encrypt the data directory of a stopped node."""
     try:
-        config = load_config(arguments).config
+        config = load_node_config(arguments)
         from themis_server.node import encryption
 
         encryption.encrypt(config.node.data_path, config.encryption, SystemClock().unix_ms(), _print_line)

@@ -11,7 +11,7 @@ import sys
 from typing import Final
 
 from themis_server.cli.output import print_text
-from themis_server.cli.sources import load_config
+from themis_server.cli.sources import load_process_configs
 from themis_server.config import ConfigError, Http
 from themis_server.security.pem import PemFile, TlsFilesError, load_pair
 
@@ -22,10 +22,17 @@ _TIMEOUT_S: Final = 5.0
 
 
 def run(arguments: argparse.Namespace) -> int:
-    """Print the node's health and return 0 if it is healthy."""
+    """Print the health of each process and return 0 if all are healthy."""
+    try:
+        configs = load_process_configs(arguments)
+    except ConfigError as problem:
+        return _fail(str(problem))
+    return max(_probe(config.http, arguments) for config in configs)
+
+
+def _probe(config: Http, arguments: argparse.Namespace) -> int:
     path = "/health/ready" if arguments.ready else "/health/live"
     try:
-        config = load_config(arguments).config.http
         if not config.port:
             raise ConfigError(["http.port: is 0 (chosen at startup), so the port to probe is unknown"])
         connection = _connection(config)

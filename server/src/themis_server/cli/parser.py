@@ -250,6 +250,7 @@ def _add_source_flags(command: argparse.ArgumentParser) -> None:
         ("--data", "DIR", "node.data_dir"),
         ("--host", "HOST", "http.host"),
         ("--port", "N", "http.port"),
+        ("--processes", "N", "node.processes"),
         ("--join", "HOST:PORT[,...]", "cluster.join"),
         ("--join-token-file", "FILE", "cluster.join_token_file"),
         ("--encryption-key-file", "FILE", "encryption.key_file"),
@@ -258,6 +259,7 @@ def _add_source_flags(command: argparse.ArgumentParser) -> None:
     )
     for flag, metavar, setting in shortcuts:
         command.add_argument(flag, dest=f"set {setting}", metavar=metavar, help=f"short for --set {setting}={metavar}")
+    command.add_argument("--process", type=int, metavar="K", help="act on process K of a machine with several")
     command.add_argument(
         "--set",
         dest="overrides",

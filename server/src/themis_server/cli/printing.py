@@ -7,7 +7,7 @@ import sys
 from typing import Final
 
 from themis_server.cli.output import print_text
-from themis_server.cli.sources import load_config
+from themis_server.cli.sources import load_config, load_node_config
 from themis_server.config import Config, ConfigError
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.keyring import KEYRING, Keyring
@@ -32,7 +32,7 @@ def print_log(arguments: argparse.Namespace) -> int:
 
     status = 0
     try:
-        config = load_config(arguments).config
+        config = load_node_config(arguments)
         files = AuditFiles(config.node.data_path / "audit", arguments.log, _data_keys(config))
         for number in files.numbers():
             lines = files.read(number).split(b"\n")[:-1]

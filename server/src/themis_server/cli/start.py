@@ -6,8 +6,10 @@ import argparse
 import sys
 
 from themis_server.cli.sources import load_config
-from themis_server.config import ConfigError
+from themis_server.config import ConfigError, Node
+from themis_server.config.processes import stored_processes
 from themis_server.errors import StartRefusedError
+from themis_server.ids import process_label, process_name
 from themis_server.security.preflight import check_tls_files
 
 __all__ = ["run"]
@@ -16,10 +18,16 @@ _EXIT_FAILURE = 1
 
 
 def run(arguments: argparse.Namespace) -> int:
-    """Start a node and return its exit code when it has stopped."""
+    """Start a node, or the processes of a machine, and return its exit code when it has stopped."""
     try:
         loaded = load_config(arguments)
         notes = (*loaded.notes, *check_tls_files(loaded.config))
+        if arguments.process is None:
+            _check_stored_processes(loaded.config.node)
+        if loaded.config.node.processes > 1:
+            from themis_server.cli import machine
+
+            return machine.run(arguments, loaded)
         # Importing the node is slow, so configuration errors are reported first.
         from themis_server.main import run as run_node
 
@@ -27,3 +35,14 @@ def run(arguments: argparse.Namespace) -> int:
     except (ConfigError, StartRefusedError) as error:
         print(f"themis-server: the node does not start\n{error}", file=sys.stderr)
         return _EXIT_FAILURE
+
+
+def _check_stored_processes(node: Node) -> None:
+    """Refuse to leave out a process that may hold the only copy of some shards."""
+    last = max(stored_processes(node.data_path), default=1)
+    if last > node.processes:
+        raise StartRefusedError(
+            f"node.processes: is {node.processes}, but {node.data_path} holds the data of process {last}. Start with "
+            f"--processes {last}. To run fewer, then run `themis-admin remove-node {process_name(node.id, last)} "
+            f"--wait`, stop the server, and delete {node.data_path / process_label(last)}"
+        )

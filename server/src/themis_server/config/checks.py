@@ -11,6 +11,7 @@ from themis_server.config.cluster_checks import check_cluster, check_metadata, c
 from themis_server.config.encryption_sections import check_encryption
 from themis_server.config.files import check_key_permissions, check_readable
 from themis_server.config.oidc_checks import check_oidc
+from themis_server.config.processes import check_processes
 from themis_server.config.sections import Config, Http, Limits, Query, Raft, is_loopback
 from themis_server.config.settings import SETTINGS
 from themis_server.config.values import strip_quotes
@@ -33,6 +34,7 @@ def check(config: Config) -> list[str]:
         *_check_query(config.query),
         *check_peer(config, loopback=is_loopback(config.peer.host)),
         *check_cluster(config.cluster, config.peer),
+        *check_processes(config),
         *check_metadata(config.metadata),
         *check_shards(config.shards),
         *check_backup(config.backup, config.encryption, config.node.data_path),

@@ -16,7 +16,7 @@ _GIB: Final = 1 << 30
 BUDGET: Final = "memory.budget_bytes"
 REFERENCE_MACHINE_BYTES: Final = 4 * _GIB
 """The machine on which each share equals the default that its section declares."""
-_BUDGET_BYTES_MIN: Final = 128 * _MIB
+BUDGET_BYTES_MIN: Final = 128 * _MIB
 _QUERIES: Final = "query.memory_total_bytes_max"
 _LIMIT_FILES: Final = ("memory.max", "memory.high", "memory.limit_in_bytes")
 _CGROUP_MOUNT: Final = re.compile(r"(?:\S+ ){3}(?P<root>\S+) (?P<point>\S+) .* - cgroup(?:(?P<v2>2) | .*\bmemory\b)")
@@ -37,7 +37,7 @@ class Memory(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
     def budget_on(self, machine_bytes: int) -> int:
         """Return the budget on a machine of the given size."""
-        return self.budget_bytes or max(machine_bytes // 2, _BUDGET_BYTES_MIN)
+        return self.budget_bytes or max(machine_bytes // 2, BUDGET_BYTES_MIN)
 
 
 class BudgetShare(NamedTuple):
@@ -85,10 +85,10 @@ def divide(memory: Memory, machine_bytes: int, query_bytes_max: int) -> dict[str
 
 def check_memory(memory: Memory) -> list[str]:
     """Return the problems of the setting."""
-    if not 0 < memory.budget_bytes < _BUDGET_BYTES_MIN:
+    if not 0 < memory.budget_bytes < BUDGET_BYTES_MIN:
         return []
     return [
-        f"{BUDGET}: {memory.budget_bytes} bytes is less than the minimum of {_BUDGET_BYTES_MIN // _MIB} MiB; "
+        f"{BUDGET}: {memory.budget_bytes} bytes is less than the minimum of {BUDGET_BYTES_MIN // _MIB} MiB; "
         "give a size with a unit, such as 2GiB, or 0 to follow the machine"
     ]
 

@@ -117,6 +117,9 @@ class Node(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             )
         ),
     ] = "data"
+    processes: Annotated[
+        int, Meta(ge=1, le=64, description="How many nodes to run as one machine, on consecutive ports.")
+    ] = 1
 
     @property
     def data_path(self) -> Path:

@@ -16,7 +16,7 @@ from msgspec.structs import replace
 
 from themis_server.config.addresses import parse_host_port
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.ids import raft_id
+from themis_server.ids import machine_of, raft_id
 from themis_server.metadata import releases
 from themis_server.metadata.topology import Node, NodeState, ReplicaPlacement, Shard, Topology
 
@@ -167,6 +167,11 @@ def replace_replica(topology: Topology, shard_id: str, source: str, target: str)
         raise ThemisServerError(ErrorCode.PLACEMENT_REFUSED, f"{source} has no replica of {shard_id}")
     if target in shard.node_ids:
         raise ThemisServerError(ErrorCode.PLACEMENT_REFUSED, f"{target} has a replica of {shard_id} already")
+    if machine_of(target) in map(machine_of, shard.node_ids - {source}):
+        raise ThemisServerError(
+            ErrorCode.PLACEMENT_REFUSED,
+            f"another process of {machine_of(target)} has a replica of {shard_id}; choose another machine",
+        )
     if to.state != "up" or (known.role == "voter" and to.kind != "data"):
         raise ThemisServerError(
             ErrorCode.PLACEMENT_REFUSED,

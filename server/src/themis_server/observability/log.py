@@ -192,20 +192,24 @@ def get_logger(name: str) -> Logger:
     return Logger(logging.getLogger(name))
 
 
-def configure(*, format: LogFormat = "auto", level: LogLevel = "info", stream: TextIO | None = None) -> LogHandler:
+def configure(
+    *, format: LogFormat = "auto", level: LogLevel = "info", stream: TextIO | None = None, process: str = ""
+) -> LogHandler:
     """Send all logs of the process to `stream` (standard error), replacing any earlier configuration.
 
     Args:
         format: `auto` is `console` on a terminal and `json` elsewhere.
         level: The minimum level of the server's events; third-party libraries never log below info.
         stream: Where to write.
+        process: A name to add to each line.
     """
     # If standard error is closed, the next opened file would get its descriptor and receive the log.
     target = stream or sys.stderr or open(os.devnull, "w", encoding="utf-8")  # noqa: SIM115
     terminal = target.isatty()
-    formatter: logging.Formatter = JsonFormatter()
+    formatter: JsonFormatter | ConsoleFormatter = JsonFormatter()
     if format == "console" or (format == "auto" and terminal):
         formatter = ConsoleFormatter(colours=terminal and "NO_COLOR" not in os.environ)
+    formatter.process = process
     handler = LogHandler(target, formatter)
     root = logging.getLogger()
     for old in _handlers():

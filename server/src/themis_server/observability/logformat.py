@@ -35,6 +35,9 @@ _NEEDS_QUOTES: Final = frozenset(' "=\\')
 class _EventFormatter(logging.Formatter):
     """The base of both formatters: extracts the parts of a record and redacts secrets."""
 
+    process = ""
+    """Names this process in each line, where several share a stream."""
+
     def _message(self, record: logging.LogRecord) -> str:
         """Return the event name, or the formatted and redacted message of a third-party record."""
         if hasattr(record, "fields"):
@@ -42,7 +45,8 @@ class _EventFormatter(logging.Formatter):
         return redact_text(_QUOTATION.sub("", str(record.msg)) if is_hiding() else record.getMessage())
 
     def _fields(self, record: logging.LogRecord) -> dict[str, object]:
-        return redact_fields(getattr(record, "fields", {}))
+        fields = redact_fields(getattr(record, "fields", {}))
+        return {"process": self.process, **fields} if self.process else fields
 
     def _exception(self, record: logging.LogRecord) -> str | None:
         if not record.exc_info or record.exc_info[0] is None:  # uvloop passes False

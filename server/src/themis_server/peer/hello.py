@@ -218,7 +218,7 @@ class HandshakeValidator:
             return FailedHandshake(rejection, by_peer=True)
         presented = self._certificate
         node_id = self._expected or (presented.name if presented else "")
-        if presented == CertificateName(self._own.cluster, "node", node_id):
+        if presented is not None and presented.covers(self._own.cluster, node_id):
             return FailedHandshake(rejection, by_peer=True)
         issued_to = presented.uri if presented else "a certificate without a name"
         detail = (
@@ -262,6 +262,6 @@ class HandshakeValidator:
             return f"the certificate was issued to a {presented.kind}, {presented.name}, not to a node"
         if presented.cluster != other.cluster:
             return f"the certificate was issued for cluster {presented.cluster}"
-        if presented.name != other.node_id:
+        if not presented.covers(other.cluster, other.node_id):
             return f"the certificate was issued to {presented.name}, but {other.node_id} presented it"
         return ""

@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from typing import Final, Literal, NamedTuple, TypeAlias
 
 from themis_server._generated.patterns import USER_NAME
+from themis_server.ids import machine_of
 
 __all__ = ["CertificateName", "InvalidName", "Kind", "certificate_name", "parse_uri"]
 
@@ -40,6 +41,10 @@ class CertificateName(NamedTuple):
     def uri(self) -> str:
         """The subject alternative name."""
         return f"themis://{self.cluster}/{self.kind}/{self.name}"
+
+    def covers(self, cluster: str, node_id: str) -> bool:
+        """Return whether a node may present this name: its own, or that of its machine."""
+        return (self.cluster, self.kind) == (cluster, "node") and self.name in (node_id, machine_of(node_id))
 
     def checked(self) -> CertificateName:
         """Return this name; raises InvalidName unless its parts are valid names of a cluster, node or user."""

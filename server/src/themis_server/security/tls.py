@@ -71,7 +71,7 @@ def peer_tls(peer: Peer, node: Node) -> PeerTls:
     """Return the contexts of a node's peer port; raises TlsFilesError also if the certificate is another node's."""
     tls = PeerTls(peer.tls_cert, peer.tls_key, peer.tls_ca)
     name = tls.own.name
-    if (name.cluster, name.name) != (node.cluster, node.id):
+    if not name.covers(node.cluster, node.id):
         raise TlsFilesError(
             f"peer.tls_cert: {peer.tls_cert} is the certificate of node {name.name!r} of cluster {name.cluster!r}; "
             f"this is node {node.id!r} of cluster {node.cluster!r}"

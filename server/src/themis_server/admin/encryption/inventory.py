@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, NamedTuple, TypeAlias
 
+from themis_server.ids import PROCESS_LABEL
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import HEADER_BYTES, HeaderError, verified_key_number
 
@@ -88,6 +89,8 @@ class _Walk:
 
     def visit(self, path: Path) -> list[Path]:
         """Record a file, or return the entries of a directory."""
+        if path.parent == self._root and PROCESS_LABEL.fullmatch(path.name) and (path / "lock").exists():
+            return []  # the data directory of another process, which has its own keys and its own report
         is_followed = path == self._root or (path.parent == self._root and path.name in _MOVABLE and path.is_dir())
         status = path.stat(follow_symlinks=is_followed)
         if stat.S_ISDIR(status.st_mode):

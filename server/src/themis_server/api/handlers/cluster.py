@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime
 from typing import Any, TypeVar
@@ -19,6 +20,7 @@ from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.node_calls import Unreachable
 from themis_server.gateway.routing.replica_selection import METADATA
+from themis_server.ids import machine_of
 from themis_server.metadata.topology import ReplicaPlacement, Topology, shard_id
 from themis_server.replication.views import GroupStatus
 
@@ -86,7 +88,7 @@ class ClusterHandlers:
                 why=state.metadata.unwritable_reason,
             ),
             unsettled=list(state.unsettled),
-            notes=[_repair_note(*repair) for repair in state.repaired_ms.items()] or None,
+            notes=[*_machine_notes(state.nodes), *(_repair_note(*one) for one in state.repaired_ms.items())] or None,
             findings=list(state.findings),
             unreachable=unreachable_nodes(state.unreachable),
             shards_without_keys=sorted(state.shards.keys() - topology.owners) or None,
@@ -212,6 +214,11 @@ def unreachable_nodes(unreachable: Iterable[Unreachable]) -> list[models.Unreach
 
 def _or_none(value: T | msgspec.UnsetType) -> T | None:
     return None if isinstance(value, msgspec.UnsetType) else value
+
+
+def _machine_notes(node_ids: Iterable[str]) -> list[str]:
+    machines = sorted(Counter(map(machine_of, node_ids)).items())
+    return [f"the machine {name} runs {count} of the nodes" for name, count in machines if count > 1]
 
 
 def _repair_note(node_id: str, unix_ms: int) -> str:

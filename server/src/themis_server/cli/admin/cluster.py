@@ -12,6 +12,7 @@ from themis_server.cli.admin.client import AdminError, Client
 from themis_server.cli.admin.confirmation import confirm
 from themis_server.cli.admin.output import Column, render, table
 from themis_server.cli.output import print_text
+from themis_server.ids import machine_of
 
 _MIB = 1 << 20
 
@@ -102,7 +103,7 @@ def nodes(client: Client, options: argparse.Namespace) -> int:
 
 def node_show(client: Client, options: argparse.Namespace) -> int:
     """Describe one node."""
-    response = client.get(f"/api/admin/nodes/{quote(options.node)}")
+    response = client.get(_node_path(options.node))
 
     def draw(wide: bool) -> str:
         text = table([response["node"]], _NODES, wide=wide)
@@ -180,27 +181,52 @@ def set_replicas(client: Client, options: argparse.Namespace) -> int:
 
 
 def drain(client: Client, options: argparse.Namespace) -> int:
-    """Move all replicas off a node."""
-    response = client.request("POST", f"/api/admin/nodes/{quote(options.node)}/drain")
-    waiting.until_drained(client, options, options.node)
-    return _print_result(response, options, f"{response['node_id']} is {response['state']} (epoch {response['epoch']})")
+    """Move all replicas off a node or a machine."""
+    return _print_states(_drain(client, options, _selected(client, options)), options)
 
 
 def undrain(client: Client, options: argparse.Namespace) -> int:
-    """Cancel the drain of a node."""
-    response = client.request("POST", f"/api/admin/nodes/{quote(options.node)}/undrain")
-    return _print_result(response, options, f"{response['node_id']} is {response['state']} (epoch {response['epoch']})")
+    """Cancel the drain of a node or a machine."""
+    names = _selected(client, options)
+    return _print_states([client.request("POST", f"{_node_path(name)}/undrain") for name in names], options)
 
 
 def remove_node(client: Client, options: argparse.Namespace) -> int:
-    """Remove a node from the cluster permanently."""
-    confirm(options, f"Remove {options.node} from the cluster permanently?", scripts_need_yes=False)
+    """Remove a node or a machine from the cluster permanently."""
+    names = _selected(client, options)
+    confirm(options, f"Remove {', '.join(names)} from the cluster permanently?", scripts_need_yes=False)
     if options.wait and not options.force:
-        client.request("POST", f"/api/admin/nodes/{quote(options.node)}/drain")
-        waiting.until_drained(client, options, options.node)
+        _drain(client, options, names)
     query = "?force=true" if options.force else ""
-    response = client.request("DELETE", f"/api/admin/nodes/{quote(options.node)}{query}")
-    return _print_result(response, options, f"{response['removed']} is removed (epoch {response['epoch']})")
+    responses = [client.request("DELETE", _node_path(name) + query) for name in names]
+    lines = [f"{response['removed']} is removed (epoch {response['epoch']})" for response in responses]
+    return _print_result(responses if options.machine else responses[0], options, "\n".join(lines))
+
+
+def _selected(client: Client, options: argparse.Namespace) -> list[str]:
+    return _processes(client, options.node) if options.machine else [options.node]
+
+
+def _processes(client: Client, name: str) -> list[str]:
+    """Return the nodes that a name covers. The first process comes last, since it may be the client's endpoint."""
+    members = [node["node_id"] for node in client.get("/api/admin/nodes")["items"]]
+    return sorted((member for member in members if machine_of(member) == name), reverse=True) or [name]
+
+
+def _node_path(name: str) -> str:
+    return f"/api/admin/nodes/{quote(name)}"
+
+
+def _drain(client: Client, options: argparse.Namespace, names: Sequence[str]) -> list[Any]:
+    responses = [client.request("POST", f"{_node_path(name)}/drain") for name in names]
+    for name in names:
+        waiting.until_drained(client, options, name)
+    return responses
+
+
+def _print_states(responses: Sequence[Any], options: argparse.Namespace) -> int:
+    lines = [f"{response['node_id']} is {response['state']} (epoch {response['epoch']})" for response in responses]
+    return _print_result(responses if options.machine else responses[0], options, "\n".join(lines))
 
 
 def replace_node(client: Client, options: argparse.Namespace) -> int:
@@ -213,28 +239,36 @@ def replace_node(client: Client, options: argparse.Namespace) -> int:
     if options.lost not in members:
         raise AdminError(f"{options.lost} is no member; if it was removed, run: themis-admin add-node {options.node}")
     confirm(options, f"Remove {options.lost} and its replicas permanently?", scripts_need_yes=False)
-    client.request("DELETE", f"/api/admin/nodes/{quote(options.lost)}?force=true")
+    for name in _processes(client, options.lost):
+        client.request("DELETE", f"{_node_path(name)}?force=true")
     return add_node(client, options)
 
 
 def _readmit(client: Client, options: argparse.Namespace) -> int:
     """Remove a node's lost directory from the cluster, which frees its name for the empty one that waits."""
-    path = f"/api/admin/nodes/{quote(options.lost)}"
-    described = client.get(path)
     # A repeated command must not remove the successor.
-    if described.get("details") is not None or described["node"]["state"] == "joining":
+    lost = [name for name in _processes(client, options.lost) if _is_gone(client, name)]
+    if not lost:
         raise AdminError(
             f"{options.lost} is running or joining, so its data is not lost; nothing was changed. "
             f"To remove it anyway, run: themis-admin remove-node {options.lost} --force"
         )
-    confirm(options, f"Abandon the data directory of {options.lost} permanently?", scripts_need_yes=False)
-    response = client.request("DELETE", f"{path}?force=true")
+    confirm(options, f"Abandon the data directory of {', '.join(lost)} permanently?", scripts_need_yes=False)
+    for name in lost:
+        client.request("DELETE", f"{_node_path(name)}?force=true")
+    response = {"replaced": lost}
     if not options.wait:
         return _print_result(response, options, f"{options.lost} may now join through cluster.seeds, without its data")
-    waiting.until_up(client, options, options.lost)
+    for name in lost:
+        waiting.until_up(client, options, name)
     waiting.until_replicated(client, options, client.get("/api/admin/status")["replicas"])
     waiting.until_safe_to_restart(client, options)
     return _print_result(response, options, f"{options.lost} has rejoined")
+
+
+def _is_gone(client: Client, name: str) -> bool:
+    described = client.get(_node_path(name))
+    return described.get("details") is None and described["node"]["state"] != "joining"
 
 
 def add_node(client: Client, options: argparse.Namespace) -> int:

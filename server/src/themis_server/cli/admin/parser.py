@@ -112,10 +112,10 @@ def _parser() -> argparse.ArgumentParser:
     command.add_argument("node", metavar="NEW", nargs="?", help="id of a successor that needs a join token")
     command.set_defaults(ttl=_DAY_S)
 
-    _add_wait_flags(_add_node_command(commands, "drain", "move all replicas off a node", cluster.drain))
-    _add_node_command(commands, "undrain", "cancel the drain of a node", cluster.undrain)
+    _add_wait_flags(_add_machine_command(commands, "drain", "move all replicas off a node", cluster.drain))
+    _add_machine_command(commands, "undrain", "cancel the drain of a node", cluster.undrain)
     command = _add_wait_flags(
-        _add_node_command(commands, "remove-node", "remove a node permanently", cluster.remove_node)
+        _add_machine_command(commands, "remove-node", "remove a node permanently", cluster.remove_node)
     )
     command.add_argument(
         "--force", action="store_true", help="remove it even if it holds replicas; it can never rejoin"
@@ -225,6 +225,12 @@ def _add_output_flag(command: argparse.ArgumentParser) -> None:
 def _add_node_command(commands: _Actions, name: str, summary: str, verb: _Handler) -> argparse.ArgumentParser:
     command = _add_api_command(commands, name, summary, verb)
     command.add_argument("node", metavar="NODE", help="node id")
+    return command
+
+
+def _add_machine_command(commands: _Actions, name: str, summary: str, verb: _Handler) -> argparse.ArgumentParser:
+    command = _add_node_command(commands, name, summary, verb)
+    command.add_argument("--machine", action="store_true", help="include all processes of the machine of this name")
     return command
 
 

@@ -10,6 +10,7 @@ from typing import Any
 from urllib.parse import quote
 
 from themis_server.cli.admin.client import AdminError, Client, NotFoundError, UnreachableError
+from themis_server.ids import machine_of
 
 _POLL_S = 0.5
 _ENOUGH_VOTERS = 3
@@ -59,7 +60,7 @@ def _voters(shard: Mapping[str, Any]) -> set[str]:
 
 def _target_voter_count(voters: Set[str], eligible: Set[str], count: int) -> int:
     """Return how many voters a shard gets. With too few nodes it is odd: one more would tolerate no more failures."""
-    most = min(count, len(voters | eligible))
+    most = min(count, len(set(map(machine_of, voters | eligible))))
     return most if most == count or most % 2 else max(most - 1, len(voters))
 
 
@@ -77,7 +78,10 @@ def until_drained(client: Client, options: argparse.Namespace, node: str) -> Non
         replicas = client.get(f"/api/admin/nodes/{quote(node)}")["node"]["replicas"]
         factor = client.get("/api/admin/status")["replicas"]
         if held:
-            no_successor = len(others) < factor and all(others | {node} <= _voters(shard) for shard in held)
+            machines = set(map(machine_of, others))
+            no_successor = len(machines) < factor and all(
+                node in _voters(shard) and machines <= set(map(machine_of, _voters(shard) - {node})) for shard in held
+            )
             hint = _NO_SUCCESSOR_HINT if no_successor else ""
             return f"{node} still holds {len(held)} replicas and leads {replicas['leaders']}{hint}"
         metadata = _metadata(client)

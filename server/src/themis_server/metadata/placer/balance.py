@@ -15,11 +15,11 @@ def balance(draft: Draft) -> None:
     cluster = draft.cluster
     if draft.moves <= 0 or _any_voter_down(draft):
         return
-    # An under-replicated shard is waiting for more nodes; moving it meanwhile gains nothing.
+    # An under-replicated shard awaits more nodes; meanwhile it moves only between the processes of a machine.
     complete = [shard for shard in draft.settled if len(cluster.voters[shard.group]) >= cluster.topology.replicas]
     _spread_racks(draft, complete)
     if draft.moves > 0 and len(cluster.targets) > 1:
-        _balance_load(draft, complete)
+        _balance_load(draft)
 
 
 def _any_voter_down(draft: Draft) -> bool:
@@ -49,12 +49,12 @@ def _spread_racks(draft: Draft, complete: list[Shard]) -> None:
                 break
 
 
-def _balance_load(draft: Draft, complete: list[Shard]) -> None:
+def _balance_load(draft: Draft) -> None:
     """Move replicas one at a time from the most loaded node to the least loaded eligible one."""
     cluster = draft.cluster
     load = cluster.load
     shards_by_node: dict[str, list[Shard]] = {node.node_id: [] for node in cluster.targets}
-    for shard in complete:
+    for shard in draft.settled:
         for node_id in cluster.voters[shard.group]:
             if node_id in shards_by_node and node_id != shard.pinned:
                 shards_by_node[node_id].append(shard)
@@ -77,11 +77,13 @@ def _balance_load(draft: Draft, complete: list[Shard]) -> None:
 
 
 def _least_loaded(draft: Draft) -> list[str]:
-    """Return the least loaded node of each rack, in ascending order of load."""
+    """Return the least loaded node of each rack, and of each machine with several processes, by ascending load."""
     cluster = draft.cluster
-    found: dict[tuple[str, str], str] = {}
+    divided = {machine for node_id, machine in cluster.machines.items() if machine != node_id}
+    found: dict[tuple[str, str] | str, str] = {}
     for node in sorted(cluster.targets, key=lambda node: (cluster.load[node.node_id], node.node_id)):
-        found.setdefault(cluster.racks[node.node_id], node.node_id)
+        machine = cluster.machines[node.node_id]
+        found.setdefault(machine if machine in divided else cluster.racks[node.node_id], node.node_id)
     return list(found.values())
 
 
@@ -92,9 +94,14 @@ def _move(draft: Draft, shard: Shard, source: str, targets: list[str]) -> bool:
         return False
     others = [cluster.racks[node_id] for node_id in cluster.voters[shard.group] if node_id != source]
     shared_now = _shares(cluster.racks[source], others)
+    occupied = cluster.machines_of(cluster.voters[shard.group] - {source})
+    is_complete = len(cluster.voters[shard.group]) >= cluster.topology.replicas
     for target in targets:
         if cluster.load[source] - cluster.load[target] < 2:
             return False
+        machine = cluster.machines[target]
+        if machine in occupied or not (is_complete or machine == cluster.machines[source]):
+            continue
         if _shares(cluster.racks[target], others) > shared_now or target in shard.node_ids:
             continue
         if draft.change(shard, with_replica_moved(shard, source, target), f"{target} has fewer replicas than {source}"):

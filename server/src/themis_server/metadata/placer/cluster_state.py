@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 import msgspec
 
+from themis_server.ids import machine_of
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
 from themis_server.metadata.transitions import may_hold_voters
 
@@ -67,6 +68,7 @@ class ClusterState:
         self.load = Counter(replica.node_id for shard in topology.shards for replica in shard.replicas)
         self.targets = [node for node in topology.nodes if self.accepts_voters(node)]
         self.racks = {node.node_id: (node.datacenter, node.rack) for node in topology.nodes}
+        self.machines = {node_id: machine_of(node_id) for node_id in self.nodes}
         self.rack_count = len({self.racks[node.node_id] for node in self.targets})
         self.voters = {shard.group: shard.voters for shard in topology.shards}
 
@@ -173,6 +175,15 @@ class ClusterState:
 
     # Failure domains
 
+    def machines_of(self, node_ids: Iterable[str]) -> set[str]:
+        """Return the machines of nodes."""
+        return {self.machines.get(node_id, node_id) for node_id in node_ids}
+
+    def candidates(self, holding: Iterable[str], voters: Iterable[str]) -> list[str]:
+        """Return the nodes that may take another voter: they hold no replica, and share no machine with `voters`."""
+        taken, occupied = set(holding), self.machines_of(voters)
+        return [n.node_id for n in self.targets if n.node_id not in taken and self.machines[n.node_id] not in occupied]
+
     def colocation(self, voters: Iterable[str]) -> tuple[int, int]:
         """Return how many voters share a rack with another, and how many a datacenter; lower is better."""
         racks = [self.racks[node_id] for node_id in voters if node_id in self.racks]
@@ -185,17 +196,15 @@ class ClusterState:
             holding: The nodes that already have a replica of the shard; they are excluded.
             voters: The shard's other voters.
         """
-        taken = set(holding)
         others = list(voters)
         racks = Counter(self.racks[node_id] for node_id in others if node_id in self.racks)
         datacenters = Counter(rack[0] for rack in racks.elements())
 
-        def cost(node: Node) -> tuple[int, int, int, str]:
-            rack = self.racks[node.node_id]
-            return racks[rack], datacenters[rack[0]], self.load[node.node_id], node.node_id
+        def cost(node_id: str) -> tuple[int, int, int, str]:
+            rack = self.racks[node_id]
+            return racks[rack], datacenters[rack[0]], self.load[node_id], node_id
 
-        free = [node for node in self.targets if node.node_id not in taken]
-        return min(free, key=cost).node_id if free else None
+        return min(self.candidates(holding, others), key=cost, default=None)
 
 
 def voters_of(replicas: Iterable[ReplicaPlacement]) -> list[str]:

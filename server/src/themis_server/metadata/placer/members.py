@@ -33,12 +33,13 @@ def plan_members(draft: Draft) -> None:
     outgoing = sorted(
         (n for n in voters if n not in staying), key=leaving.__contains__
     )  # down nodes first: they may come back
-    spare = sum(node.node_id not in voters for node in cluster.targets)
+    spare = cluster.machines_of(cluster.candidates(voters, staying))
     most = cluster.settings.voters_max
-    least = _odd(min(_FAULT_TOLERANT_VOTERS, topology.replicas, most, len(voters) + spare))
-    wanted = max(_odd(min(most, len(voters) - len(leaving) + spare)), least)
-    if len(staying) + spare < wanted:
-        staying += outgoing[: wanted - len(staying) - spare]  # no replacement is available for these yet
+    least = _odd(min(_FAULT_TOLERANT_VOTERS, topology.replicas, most, len(cluster.machines_of(voters) | spare)))
+    wanted = max(_odd(min(most, len(cluster.machines_of(set(voters) - leaving) | spare))), least)
+    if (missing := wanted - len(staying) - len(spare)) > 0:
+        # No replacement is available for these yet.
+        staying += [node_id for node_id in outgoing if cluster.machines[node_id] not in spare][:missing]
     if any_down:
         chosen = _choose_voters(draft, staying, max(wanted, len(staying)))
     else:

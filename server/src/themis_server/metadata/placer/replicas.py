@@ -65,7 +65,7 @@ def grow(draft: Draft) -> None:
     for shard in sorted(short, key=lambda shard: (len(shard.voters), shard.group)):
         if draft.growth <= 0:
             return
-        spare = sum(node.node_id not in shard.node_ids for node in cluster.targets)
+        spare = len(cluster.machines_of(cluster.candidates(shard.node_ids, shard.voters)))
         wanted = min(target_count, len(shard.voters) + spare)
         if wanted < target_count and wanted % 2 == 0:
             wanted -= 1
@@ -140,6 +140,7 @@ def pin(draft: Draft) -> None:
             continue
         *_, source = min(
             (
+                cluster.machines.get(voter) != cluster.machines[shard.pinned],
                 cluster.is_alive(voter),
                 cluster.colocation(shard.voters - {voter} | {shard.pinned}),
                 -cluster.load[voter],
