@@ -17,7 +17,8 @@ def main(arguments: Sequence[str]) -> int:
     """Count the calls of the chosen operations, or compare their CPU time with a release."""
     parser = _parser()
     options = parser.parse_args(arguments)
-    chosen, dataset = options.operations or list(CALLS_MAX), Dataset(options.documents, options.indexes)
+    chosen = options.operations or list(CALLS_MAX)
+    dataset = Dataset(options.documents, options.indexes, options.schema)
     if unknown := set(chosen) - set(CALLS_MAX):
         parser.error(f"there is no operation {min(unknown)}; choose from: {', '.join(CALLS_MAX)}")
     if options.cpu and (options.functions or not options.release):
@@ -59,6 +60,7 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("operations", metavar="OPERATION", nargs="*", help=f"of {', '.join(CALLS_MAX)}; default: all")
     parser.add_argument("--documents", type=int, default=120_000, metavar="N", help="the size of the collection")
     parser.add_argument("--indexes", action="store_true", help="give the collection two indexes")
+    parser.add_argument("--schema", action="store_true", help="give it a schema with a default and a check")
     parser.add_argument("--functions", type=int, default=0, metavar="N", help="list the N most called functions")
     parser.add_argument("--release", choices=previous.RELEASES, help="count an earlier release")
     parser.add_argument("--cpu", type=int, default=0, metavar="ROUNDS", help="compare CPU time with that release")

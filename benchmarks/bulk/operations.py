@@ -30,13 +30,15 @@ CALLS_MAX: Final = {
 _SETTINGS: Final[dict[str, Any]] = {"raft__tick_ms": "300", "cluster__node_lease_s": "600"}
 """A traced node on a loaded host must not hold elections."""
 _IDLE_S: Final = 4.0
+_SCHEMA: Final = {"required": ["n", "body"], "properties": {"n": {"type": "integer"}, "kind": {"default": 0}}}
 
 
 class Dataset(NamedTuple):
-    """The size of the collection, and whether it has two indexes."""
+    """The size of the collection, and whether it has two indexes and a schema."""
 
     documents: int
     is_indexed: bool = False
+    has_schema: bool = False
 
 
 class Cost(NamedTuple):
@@ -88,6 +90,8 @@ class _Run:
             db.collection(mails.NAME).put(mails.key(0), mails.document(0))
             for field in ("n", "kind") if self._dataset.is_indexed else ():
                 db.collection(mails.NAME).create_index([field])
+            if self._dataset.has_schema:
+                db.set_schema(mails.NAME, _SCHEMA, checks={"counted": "NEW.n >= 0"})
 
     def idle_per_s(self) -> Usage:
         began_s, before = time.monotonic(), self._read()

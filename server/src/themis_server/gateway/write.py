@@ -26,6 +26,7 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import Validation, revision_of, validate_put, validate_put_inline
 from themis_server.gateway.write_waves import Wave, WriteColumns, into_waves
 from themis_server.metadata.catalog import Collection
+from themis_server.metadata.schema_calls import BATCH_MIN, prepare_batch
 from themis_server.statemachine.command import (
     SUCCEEDED,
     KeyReused,
@@ -261,11 +262,16 @@ class WritePath:
             return WriteColumns(positions, bound, bound)
         requested, writes = dict(zip(positions, bound, strict=True)), {}
         bytes_max = self.commands.limits.document_bytes_max
-        for count, at in enumerate(positions, 1):
+        prepared: list[Write | None] = [None] * len(bound)
+        if len(bound) >= BATCH_MIN:
+            prepared = await prepare_batch(
+                collection.namespace, collection.schema, bound, self.commands.now_ms(), bytes_max
+            )
+        for count, (at, valid) in enumerate(zip(positions, prepared, strict=True), 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
             try:
-                writes[at] = await validate_put(collection, requested[at], self.commands.now_ms(), bytes_max)
+                writes[at] = valid or await validate_put(collection, requested[at], self.commands.now_ms(), bytes_max)
             except ThemisServerError as error:
                 if not options.independent or error.code == ErrorCode.NOT_READY:
                     raise

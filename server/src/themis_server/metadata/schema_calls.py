@@ -1,18 +1,25 @@
 """Runs the work of a schema where it cannot hold up other tenants.
 
 What is certain to be short (`schema.cost`) runs on the event loop, of which a namespace gets one slice per iteration.
-The rest runs in a helper process, with the same code and so with the same result. Replicas never validate.
+The rest runs in a helper process, with the same code and so with the same result. So do the batches of a bulk load.
+Replicas never validate.
 """
 
 from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import lru_cache, partial
 from typing import Final, TypeVar
 
+import msgspec
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.errors import ThemisServerError
 from themis_server.metadata.schemas import Schema, decode
+from themis_server.schema.defaults import TooLarge
+from themis_server.storage.writes import Write, WriteOp
 from themis_server.worker.offload import OffloadLimitError, offload
 
 T = TypeVar("T")
@@ -22,6 +29,10 @@ _INLINE_US_MAX: Final = 100_000
 _BACKTRACKING_S: Final = 0.005
 _SLICE_S: Final = 0.005
 _COMPILED_MAX: Final = 16
+BATCH_MIN: Final = 100
+_BULK_LOAD_MIN: Final = 2000
+"""A load of fewer documents is not worth the start of a helper process."""
+_LULL_S: Final = 30.0
 
 
 class InlineCostError(Exception):
@@ -57,6 +68,46 @@ async def call(namespace: str, schema: Schema, text: bytes, work: Callable[[Sche
             loop.call_soon(spent_s.clear)
         spent_s[namespace] = spent_s.get(namespace, 0.0) + time.perf_counter() - began_s
     return await offload(namespace, remote)
+
+
+async def prepare_batch(
+    namespace: str, schema: Schema, writes: Sequence[Write], now_ms: int, bytes_max: int
+) -> list[Write | None]:
+    """Return the puts of a bulk load with their defaults; None for each that the caller must validate by itself."""
+    (loaded, latest_s), now_s = schema.recent_load, asyncio.get_running_loop().time()
+    loaded = len(writes) + (loaded if now_s < latest_s + _LULL_S else 0)
+    schema.recent_load = loaded, now_s
+    if loaded < _BULK_LOAD_MIN or not schema.is_enforced:
+        return [None] * len(writes)
+    work = partial(_prepare_each, encoded=msgspec.msgpack.encode(writes), now_ms=now_ms, bytes_max=bytes_max)
+    try:
+        changes = await offload(
+            namespace, partial(_call_decoded, schema.encoded, work, is_edge_schema=schema.is_edge_schema)
+        )
+    except (OffloadLimitError, ThemisServerError):  # the limits are for each document, and most need no helper
+        return [None] * len(writes)
+    return list(map(changes.get, range(len(writes)), writes))
+
+
+def _prepare_each(schema: Schema, encoded: bytes, now_ms: int, bytes_max: int) -> dict[int, Write | None]:
+    """Return, by position, the writes that change, and None for those that are not valid puts."""
+    changes: dict[int, Write | None] = {}
+    for at, write in enumerate(msgspec.msgpack.decode(encoded, type=list[Write])):
+        if (prepared := _prepared(schema, write, now_ms, bytes_max)) != write:
+            changes[at] = prepared
+    return changes
+
+
+def _prepared(schema: Schema, write: Write, now_ms: int, bytes_max: int) -> Write | None:
+    if write.op != WriteOp.PUT:
+        return None
+    try:
+        document, name, violations = schema.prepare_document(
+            write.document, uuid_from_bytes(write.uuid), now_ms, bytes_max
+        )
+    except TooLarge:
+        return None
+    return None if violations else msgspec.structs.replace(write, document=document, name=write.name or name)
 
 
 async def conforms(namespace: str, schema: Schema, document: bytes, uuid: str) -> bool:

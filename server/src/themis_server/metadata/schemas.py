@@ -140,6 +140,8 @@ class Schema:
         self.conformance_checked_s = -math.inf
         """When the shards were last polled for conformance."""
         self.deadline = Deadline()
+        self.recent_load = 0, -math.inf
+        """How many documents large batches have had since the last lull, and when the latest came."""
         self._key_fields = _key_fields(record)
         self._typed_key_fields = tuple(
             [one._replace(is_integer=_is_integer(record.schema, one.path)) for one in self._key_fields]

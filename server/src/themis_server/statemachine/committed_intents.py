@@ -58,6 +58,5 @@ def _resolve(reader: Reader, shard: int, state: MachineState, intent: StoredInte
     indexes = IndexMaintainer(shard, reader, legacy_geo=state.rules < rules.GEO_SHAPES, collections=written)
     entities = EntityWriter(shard, state, dropped)
     entities.listeners = StatsMaintainer(shard), indexes
-    for write, after in intent.changes:
-        entities.store_prepared(write, after, 0, overlay)
+    entities.store_prepared(intent.changes, 0, overlay)
     entities.flush(overlay)

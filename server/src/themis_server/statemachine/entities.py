@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Sequence
+from collections.abc import Container, Iterable, Sequence
 from functools import cache, partial
 
 from themis_server.statemachine import patch
@@ -46,7 +46,7 @@ class EntityWriter:
         rows = [self._prefix_of(write.collection) + write.uuid for write in command.writes]
         outcomes = []
         for write, key, stored in zip(command.writes, rows, overlay.get_each(rows), strict=True):
-            outcome, change = self._evaluate(write, key, stored, proposed, command.document_bytes_max)
+            outcome, change = self.evaluate(write, key, stored, proposed, command.document_bytes_max)
             outcomes.append(outcome)
             if change is not None:
                 overlay.pending[key] = change.after
@@ -55,12 +55,12 @@ class EntityWriter:
                 break
         return outcomes
 
-    def evaluate(self, write: Write, proposed: int, document_bytes_max: int, overlay: Overlay) -> Evaluation:
-        """Check a write's precondition and compute its result. A successful write takes a version."""
-        key = self._prefix_of(write.collection) + write.uuid
-        return self._evaluate(write, key, overlay.get(key), proposed, document_bytes_max)
+    def rows_of(self, writes: Iterable[Write]) -> list[bytes]:
+        """Return the storage key of each write."""
+        return [self._prefix_of(write.collection) + write.uuid for write in writes]
 
-    def _evaluate(self, write: Write, key: bytes, stored: bytes | None, proposed: int, bytes_max: int) -> Evaluation:
+    def evaluate(self, write: Write, key: bytes, stored: bytes | None, proposed: int, bytes_max: int) -> Evaluation:
+        """Check a write's precondition against its row, and compute its result. A successful write takes a version."""
         if write.collection in self._dropped:
             return to_outcome((Status.COLLECTION_DROPPED, 0)), None
         op, current = write.op, 0 if stored is None else unpack_version(stored)[0]
@@ -93,11 +93,13 @@ class EntityWriter:
             overlay.pending[change.key] = change.after
         self._unflushed += changes
 
-    def store_prepared(self, write: Write, after: bytes | None, proposed: int, overlay: Overlay) -> None:
-        """Store a write that was evaluated earlier and has been locked since, unless its collection was dropped."""
-        if write.collection not in self._dropped:
-            key = self._prefix_of(write.collection) + write.uuid
-            self.store((EntityChange(write, key, overlay.get(key), after, self.next_version(proposed)),), overlay)
+    def store_prepared(self, changes: Iterable[tuple[Write, bytes | None]], proposed: int, overlay: Overlay) -> None:
+        """Store writes that were evaluated earlier and have been locked since, unless their collection was dropped."""
+        for write, after in changes:
+            if write.collection not in self._dropped:
+                key = self._prefix_of(write.collection) + write.uuid
+                self._unflushed.append(EntityChange(write, key, overlay.get(key), after, self.next_version(proposed)))
+                overlay.pending[key] = after
 
     def flush(self, overlay: Overlay) -> None:
         """Store the data that is derived from the changes of a command."""

@@ -37,7 +37,7 @@ class IndexDependencies:
 
     def record(self, writes: Iterable[Write], participants: VersionVector, overlay: Overlay) -> None:
         """Record that a transaction with these versions in its shards has made some writes in this one."""
-        for collection in sorted({write.collection for write in writes if adds_dependency(write)}):
+        for collection in sorted(dependent_collections(writes)):
             if collection not in self._dropped:
                 self.merge(collection, participants, overlay)
 
@@ -55,8 +55,11 @@ class IndexDependencies:
             overlay.delete(keys.index_dependencies(self._shard, collection))
 
 
-def adds_dependency(write: Write) -> bool:
-    """Whether a write may change a claim or a copy in a way that a lookup sees without reading the document's shard."""
-    if write.emit_event or write.op in (WriteOp.CHECK, APPEND) or slot_of(write.collection) is not None:
-        return False
-    return write.expect != _MUST_NOT_EXIST  # the lookup of a new claim reads its holder
+def dependent_collections(writes: Iterable[Write]) -> set[int]:
+    """Return where writes may change a claim or a copy so that a lookup sees it without the document's shard."""
+    return {
+        write.collection
+        for write in writes
+        if not (write.emit_event or write.op in (WriteOp.CHECK, APPEND) or slot_of(write.collection) is not None)
+        and write.expect != _MUST_NOT_EXIST  # the lookup of a new claim reads its holder
+    }

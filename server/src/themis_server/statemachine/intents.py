@@ -130,7 +130,7 @@ class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
 
     def summary(self, version: int) -> Intent:
         """Return the intent without its documents."""
-        written = frozenset([write.entity_key for write, _ in self.changes])
+        written = frozenset([write.collection.to_bytes(4) + write.uuid for write, _ in self.changes])
         collections = frozenset([write.collection for write, _ in self.changes])
         locks = Locks(self.exclusive, self.shared)
         return Intent(
@@ -201,4 +201,5 @@ def locks_of(command: Mutate | Prepare | Commit) -> Locks:
     shared += [write.entity_key for write in writes if write.op == WriteOp.CHECK]
     if isinstance(command, Mutate):
         shared += [row.collection.to_bytes(4) + uuid for row in command.points for uuid in series_of(row.row)]
-    return Locks(frozenset([write.entity_key for write in writes if write.op != WriteOp.CHECK]), frozenset(shared))
+    written = [write.collection.to_bytes(4) + write.uuid for write in writes if write.op != WriteOp.CHECK]
+    return Locks(frozenset(written), frozenset(shared))

@@ -177,8 +177,7 @@ class Participant:
                 continue
             if intent.version in command.committed:
                 changes = intents.load_intent(overlay, self._shard, intent.version).changes
-                for write, after in changes:
-                    self._entities.store_prepared(write, after, proposed, overlay)
+                self._entities.store_prepared(changes, proposed, overlay)
                 if command.participants and self._state.rules >= rules.INDEX_DEPENDENCIES:
                     self._dependencies.record([write for write, _ in changes], command.participants, overlay)
             overlay.delete(keys.intent(self._shard, intent.version))
@@ -327,13 +326,16 @@ class Participant:
         failures: dict[int, Outcome] = {}
         write_set, sequencer = command.write_set, None
         bytes_left = write_set.patched_bytes_max
-        for position, write in enumerate(write_set.writes):
-            final = write
+        rows = self._entities.rows_of(write_set.writes)
+        for position, stored in enumerate(overlay.get_each(rows)):
+            write, key = write_set.writes[position], rows[position]
             if write.op == APPEND:
                 first_version = max(proposed, last_version + 1)
                 sequencer = sequencer or Sequencer(command.transaction, first_version, self.intents, changes)
-                final = sequencer.complete(write)
-            outcome, change = self._entities.evaluate(final, proposed, write_set.document_bytes_max, overlay)
+                write = sequencer.complete(write)
+                (key,) = self._entities.rows_of([write])
+                stored = overlay.get(key)
+            outcome, change = self._entities.evaluate(write, key, stored, proposed, write_set.document_bytes_max)
             outcomes.append(outcome)
             if change is not None:
                 changes.append(change)

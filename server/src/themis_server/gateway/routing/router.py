@@ -16,6 +16,7 @@ from themis_server.metadata.topology import TopologyView
 from themis_server.storage.placement import PlacementKey, PlacementText, placement_hashes, slot_key
 
 _SLOT_PREFIX: Final = uuid_from_bytes(slot_key(0))[:-4]
+_SLOT_BYTES: Final = slot_key(0)[:-2]
 _MOVES_S: Final = 3.0
 """How long a write waits for a new token table while its key is moving between shards."""
 
@@ -58,6 +59,17 @@ class Router:
     def owner(self, key: PlacementKey, entities: int = 1) -> str:
         """Return the shard that owns the placement key of a number of entities."""
         return self.shard_of(PlacementText(uuid_from_bytes(key)), entities)
+
+    def owners(self, keys: Sequence[PlacementKey]) -> list[str]:
+        """Return the shard of each key. Those of a colocated namespace are all the same, and are looked up once."""
+        if keys and keys.count(keys[0]) == len(keys):
+            return [self.owner(keys[0], len(keys))] * len(keys)
+        if not keys or _SLOT_BYTES in (packed := b"".join(keys)):  # the load of a slot is counted for the slot
+            return list(map(self.owner, keys))
+        owners = self._topology.table.shards_for_hashes(placement_hashes(packed))
+        for shard_id in owners:
+            self.routed[shard_id] += 1
+        return owners
 
     def by_owner(self, keys: Sequence[PlacementKey]) -> dict[str, list[int]]:
         """Return the indexes of the placement keys of one collection's entities, by the shard that owns them."""

@@ -28,7 +28,7 @@ from themis_server.statemachine.command import (
     TransactionCommand,
     WriteSet,
 )
-from themis_server.statemachine.index_dependencies import VersionVector, adds_dependency
+from themis_server.statemachine.index_dependencies import VersionVector, dependent_collections
 from themis_server.statemachine.intents import Intent
 
 T = TypeVar("T")
@@ -87,7 +87,7 @@ class Coordinator:
         joining, announcing = write_sets.keys() - self._participants, self.home if announces else None
         self._participants |= joining
         self._has_only_announced |= announcing in joining
-        self._dependents.update([shard for shard, some in write_sets.items() if any(map(adds_dependency, some.writes))])
+        self._dependents.update([shard for shard, some in write_sets.items() if dependent_collections(some.writes)])
         self._steps += 1
         replies = yield {
             shard: Prepare(
@@ -119,7 +119,7 @@ class Coordinator:
         assert self.phase is Phase.ACTIVE
         self.phase = Phase.IN_DOUBT
         transaction = self.transaction if self._participants else b""
-        versions = self._versions if any(map(adds_dependency, write_set.writes)) else ()
+        versions = self._versions if dependent_collections(write_set.writes) else ()
         command = Commit(transaction, self.priority, write_set, tuple(self._intents), receipt, versions)
         replies = yield {self.home: command}
         reply = replies[self.home]

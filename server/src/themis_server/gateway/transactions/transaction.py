@@ -162,12 +162,6 @@ class Environment:
         """Return the Raft group that owns a placement key."""
         return self.shards.routing.topology.groups[self.router.owner(key)]
 
-    def owners(self, keys: Sequence[PlacementKey]) -> list[str]:
-        """Return the shard of each key. Those of a colocated namespace are all the same, and are looked up once."""
-        if keys and keys.count(keys[0]) == len(keys):
-            return [self.router.owner(keys[0], len(keys))] * len(keys)
-        return list(map(self.router.owner, keys))
-
 
 class Transaction:
     """One attempt. Entities are given by their keys: 4 bytes of collection id and 16 of uuid.
@@ -235,7 +229,7 @@ class Transaction:
         """Return the committed stored forms of entities. Each is read once per attempt; reading does not pin it."""
         wanted: dict[str, list[bytes]] = {}
         unread = [key for key in dict.fromkeys(entity_keys) if key not in self._stored]
-        for key, shard_id in zip(unread, self._environment.owners(entity_placements(unread)), strict=True):
+        for key, shard_id in zip(unread, self._environment.router.owners(entity_placements(unread)), strict=True):
             wanted.setdefault(shard_id, []).append(key)
         if wanted:
             places = {shard_id: b"".join(keys) for shard_id, keys in wanted.items()}
@@ -277,6 +271,8 @@ class Transaction:
         handles = {item.write.collection: item.handle for item in items}
         covered = {number for number, handle in handles.items() if self._environment.covers(handle.collection)}
         validated = {number for number, handle in handles.items() if _has_schema(handle) and not is_evaluated}
+        if validated:  # a schema does not concern removals
+            validated &= {item.write.collection for item in items if item.write.op != WriteOp.DELETE}
         revisions = list(map(_catalog_revision, items))
         if self._catalog_revision is not None:
             revisions.append(self._catalog_revision)
@@ -299,7 +295,7 @@ class Transaction:
                     self.reject(origin, result)
                     continue
                 write = result
-            self.writes[key] = write = with_normalized_ends(write)
+            self.writes[key] = write = with_normalized_ends(write) if write.document else write
             self._origins.setdefault(key, origin)
             if write.op != WriteOp.CHECK:
                 self._documents[key] = len(write.document)
@@ -395,10 +391,11 @@ class Transaction:
         receipt, any shard can be the home shard.
         """
         coordinator, driver = self.coordinator, self._environment.driver
-        size = sum(map(command_bytes, self.writes.values()))
+        size = command_bytes(self.writes.values())
         if size > (size_max := 2 * self._limits.atomic_bytes_max + _HEAD_BYTES):
             raise too_large(f"writes {size} bytes with those of its constraints", size_max)
-        size += sum([command_bytes(one.write) for one in self.derived])
+        if self.derived:
+            size += command_bytes([one.write for one in self.derived])
         count = len(self.writes) + len(self.derived)
         coordinator.lease_ms += int(count * _LEASE_MS_PER_ENTITY) + size // _LEASE_BYTES_PER_MS
         derives_last = size > size_max or self._needs_versions()
@@ -507,7 +504,7 @@ class Transaction:
         checks = {} if validation is None else validation.checks
         by_group: dict[int, list[Write]] = {group: [] for group in checks}
         groups = self._environment.shards.routing.topology.groups
-        for write, shard_id in zip(writes, self._environment.owners(placements(writes)), strict=True):
+        for write, shard_id in zip(writes, self._environment.router.owners(placements(writes)), strict=True):
             by_group.setdefault(groups[shard_id], []).append(write)
         return {group: self._write_set(tuple(subset), checks.get(group)) for group, subset in by_group.items()}
 

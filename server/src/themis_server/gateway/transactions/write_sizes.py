@@ -11,9 +11,9 @@ _ENTRY_BYTES: Final = 48
 """What a write adds to a command besides its document and name."""
 
 
-def command_bytes(write: Write) -> int:
-    """Return about how much a write adds to a command."""
-    return len(write.document) + len(write.name) + _ENTRY_BYTES
+def command_bytes(writes: Iterable[Write]) -> int:
+    """Return about how much some writes add to a command."""
+    return sum([len(write.document) + len(write.name) + _ENTRY_BYTES for write in writes])
 
 
 def chunks_within(writes: Iterable[Write], bytes_max: int) -> list[list[Write]]:
@@ -21,9 +21,9 @@ def chunks_within(writes: Iterable[Write], bytes_max: int) -> list[list[Write]]:
     chunks: list[list[Write]] = [[]]
     size = 0
     for write in writes:
-        size += command_bytes(write)
+        size += (added := len(write.document) + len(write.name) + _ENTRY_BYTES)
         if size > bytes_max and chunks[-1]:
             chunks.append([])
-            size = command_bytes(write)
+            size = added
         chunks[-1].append(write)
     return chunks
