@@ -106,6 +106,7 @@ class SimulatedGateway:
             clock,
             _LIMITS,
             jobs=JobRegistry(process.agent.store, catalog, membership, routing.pacer, clock),
+            ingestion=process.ingestion,
             response_bytes_max=_BYTES_MAX,
             request_timeout_s=_DISPATCH.request_timeout_s,
         )

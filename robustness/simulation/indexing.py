@@ -27,8 +27,8 @@ if TYPE_CHECKING:
 
 _EVERY_US: Final = 120_000
 _ALL_ENTITIES: Final = 100
-_NAMESPACE: Final = "simulated"
-_CHOICES: Final = (Index(1, ("by",), stored=("a",)), Index(2, ("a", "b")), Index(3, ("b",), sparse=True))
+NAMESPACE: Final = "simulated"
+CHOICES: Final = (Index(1, ("by",), stored=("a",)), Index(2, ("a", "b")), Index(3, ("b",), sparse=True))
 
 
 class IndexWorkload:
@@ -64,8 +64,8 @@ class IndexWorkload:
             command = BackfillIndex(COLLECTION, number, _ALL_ENTITIES)
         elif random.random() < 0.15 or not self._revision:
             self._revision += 1
-            wanted = tuple([index for index in _CHOICES if random.random() < 0.7])
-            command = SetIndexes(COLLECTION, self._revision, _NAMESPACE, wanted)
+            wanted = tuple([index for index in CHOICES if random.random() < 0.7])
+            command = SetIndexes(COLLECTION, self._revision, NAMESPACE, wanted)
 
         async def propose() -> None:
             try:
@@ -81,15 +81,15 @@ def _leads(process: Process, group: int) -> bool:
     return view is not None and view.is_leader and view.rules >= INDEXES
 
 
-def wrong_entries(state: Reader, group: int) -> set[bytes]:
+def wrong_entries(state: Reader, group: int, collection: int = COLLECTION) -> set[bytes]:
     """Return the entries of a shard that are there and should not be, or should be there and are not."""
-    layout = layouts.decode(state.get(keys.indexes(group, COLLECTION)))
+    layout = layouts.decode(state.get(keys.indexes(group, collection)))
     wanted = set()
     for built in layout.built:
-        prefix = keys.index_prefix(group, COLLECTION, built.index.number)
-        reader = EntryReader(built.index, _NAMESPACE)
-        for key, stored in state.scan(*keys.entity_range(group, COLLECTION)):
+        prefix = keys.index_prefix(group, collection, built.index.number)
+        reader = EntryReader(built.index, NAMESPACE)
+        for key, stored in state.scan(*keys.entity_range(group, collection)):
             if key[-16:] < built.cursor:
                 entries = reader.entries(orjson.loads(values.document_of(stored)))
                 wanted |= {prefix + entry + key[-16:] + reader.covering_value(stored) for entry in entries}
-    return wanted ^ {key + excerpt for key, excerpt in state.scan(*keys.entries_range(group, COLLECTION))}
+    return wanted ^ {key + excerpt for key, excerpt in state.scan(*keys.entries_range(group, collection))}

@@ -11,6 +11,7 @@ order is the log's, so nothing has to be searched for.
 from __future__ import annotations
 
 from bisect import bisect_right
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
@@ -32,6 +33,8 @@ from themis_server.statemachine.command import (
     WrongShard,
     decode_entry,
 )
+from themis_server.statemachine.ingest_commands import IngestResult, IngestRun
+from themis_server.statemachine.ingestion import load_ticket
 from themis_server.statemachine.move_commands import AdoptRanges, Fenced, MoveCommand, MoveResult, ReleaseRanges
 
 if TYPE_CHECKING:
@@ -160,8 +163,10 @@ class Checks:
         entry = decode_entry(payload)
         model = chronicle.model
         assert model is not None
-        for command, result in zip(entry.commands, results, strict=True):
-            if _is_for_bank(command):
+        for command, result in in_effective_order(entry.commands, results):
+            if isinstance(result, IngestResult):  # `ingesting.py` judges it
+                model.last_version = max(model.last_version, result.version)
+            elif _is_for_bank(command):
                 if isinstance(result, MutateResult | StepResult):
                     model.last_version = max(model.last_version, result.version)
             elif isinstance(command, MoveCommand):
@@ -234,7 +239,8 @@ class Checks:
             promised = group.hard_state
             self._promises[node.id, group.id] = (promised.term, promised.vote, group.last_logged)
             applied = group.machine.state.applied_index
-            if applied > GENESIS_INDEX and not group.view.installs & 1:
+            # The rows of a run precede its entry, also in a snapshot.
+            if applied > GENESIS_INDEX and not group.view.installs & 1 and not load_ticket(node.state, group.id):
                 digest = node.state.digest(group.id)
                 if digest != self.chronicles[group.id].digests.setdefault(applied, digest):
                     where = f"n{node.id} g{group.id} at entry {applied} differs from another replica"
@@ -405,6 +411,15 @@ def _compare_logs(
                 f"g{group} entry {index} differs on n{one} and n{other}, and a later one is of one term"
             ),
         )
+
+
+def in_effective_order(commands: Sequence[Command], results: list[Result]) -> list[tuple[Command, Result]]:
+    """Pair the commands of an entry with their results; one that ingested a run comes first."""
+
+    def has_ingested(command: Command, result: Result) -> bool:
+        return isinstance(command, IngestRun) and isinstance(result, IngestResult) and result.ticket is not None
+
+    return sorted(zip(commands, results, strict=True), key=lambda pair: not has_ingested(*pair))
 
 
 def _is_for_bank(command: Command) -> bool:

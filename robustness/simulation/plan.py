@@ -60,6 +60,12 @@ MOVE_FAULTS = ("rivals", "slow_movers", "lost_steps", "late_steps", "cancels", "
 """Drawn in the runs with moves; `movers.py` says what each does."""
 _MOVE_FAULT_SHARE = 0.5
 
+RUN_FAULTS = ("crash_in_ingest", "damaged_runs", "full_disks")
+"""Drawn in the runs that ingest sorted runs; `ingesting.py` says what each does."""
+_RUN_FAULT_SHARE = 0.6
+_SORTED_RUNS_SHARE = 0.3
+"""Of the runs with one shard."""
+
 PLACEMENTS = ("hashed", "prefix", "colocated")
 
 _INDEXES_SHARE = 0.3
@@ -147,6 +153,8 @@ class Plan:
     """Whether nodes read all their replicas strongly, as queries do."""
     range_reads: bool = False
     """Whether the bank's transactions validate what they have read as ranges, instead of by preconditions."""
+    sorted_runs: bool = False
+    run_faults: tuple[str, ...] = ()
 
     @property
     def traits(self) -> set[str]:
@@ -157,6 +165,7 @@ class Plan:
                 ("transactions", self.accounts),
                 ("moves", self.moves),
                 ("queries", self.queries),
+                ("sorted_runs", self.sorted_runs),
                 ("range_reads", self.range_reads),
             )
             if has
@@ -165,11 +174,17 @@ class Plan:
 
 
 def draw(
-    seed: int, *, transactions: bool = True, moves: bool = True, range_reads: bool = True, placement: str = ""
+    seed: int,
+    *,
+    transactions: bool = True,
+    moves: bool = True,
+    range_reads: bool = True,
+    placement: str = "",
+    sorted_runs: bool | None = None,
 ) -> Plan:
     """Return the plan of a seed. It may have `transactions` if it has several shards, and `moves` if it has those.
 
-    With a `placement` it has both, on five nodes.
+    With a `placement` it has both, on five nodes. With `sorted_runs` it has neither; None leaves that to the seed.
     """
     random = Random(f"plan {seed}")
     nodes = random.choice((3, 3, 3, 4, 5, 5, 7))
@@ -217,6 +232,11 @@ def draw(
     if placement:
         plan = replace(plan, nodes=5, voters=5, shards=2, placement=placement)
         return _with_moves(_with_transactions(plan, range_reads), share=1.0)
+    luck = Random(f"sorted runs {seed}")
+    is_drawn = luck.random() < _SORTED_RUNS_SHARE and plan.shards == 1
+    if is_drawn if sorted_runs is None else sorted_runs:
+        run_faults = tuple(kind for kind in RUN_FAULTS if luck.random() < _RUN_FAULT_SHARE)
+        return replace(plan, sorted_runs=True, run_faults=run_faults)
     if not transactions or plan.shards == 1:
         return plan
     plan = _with_transactions(plan, range_reads)

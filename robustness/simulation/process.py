@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from robustness.simulation.agent import Agent
 from robustness.simulation.disk import PowerLoss
 from robustness.simulation.gateway import SimulatedGateway
+from robustness.simulation.ingesting import make_ingestion
 from robustness.simulation.loop import SimulatedLoop
 from robustness.simulation.plan import TICK_MS
 from robustness.simulation.rpc import Call, Response, SimulatedCalls
@@ -23,10 +24,12 @@ from themis_server.peer.identity import Identity
 from themis_server.replication.driver import Driver
 from themis_server.replication.envelope import NODE_HEARTBEAT
 from themis_server.replication.group import Group, RaftTiming
+from themis_server.replication.ingestion import Ingestions
 from themis_server.replication.log import Log
 from themis_server.replication.outcome import Busy, Completion, Proposal
 from themis_server.replication.snapshot.recover import recover
 from themis_server.replication.work import DriverLimits, Work
+from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.pending import PendingRequests
 from themis_server.shard.read_guard import Level
 from themis_server.shard.replica import Replica
@@ -128,6 +131,11 @@ class Process:
         self.pending: PendingRequests = self.loop.inside(self._make_pending)
         self.transfers = self.loop.inside(lambda: make_transfers(self))
         self.calls.handlers.update(self.transfers.handlers())
+        self._ingestions = Ingestions(
+            node.log, node.state, self._machine, self.transfers, lambda *held: self.ingestion.on_hold(*held)
+        )
+        self.ingestion: IngestionService = self.loop.inside(lambda: make_ingestion(self, self._ingestions))
+        self.calls.handlers.update(self.ingestion.handlers())
         self.driver: Driver
         self.agent: Agent
         self.gateway: SimulatedGateway | None = None
@@ -160,6 +168,7 @@ class Process:
             snapshots=self.transfers,
             machine=self._machine,
             on_removed=self._removed,
+            ingestions=self._ingestions,
             incarnation=self._random.getrandbits(48),
         )
         for group in groups:
@@ -172,6 +181,8 @@ class Process:
         node.has_begun = self._has_begun = True
         self.loop.inside(self.agent.start)
         self.loop.inside(self.transfers.start)
+        if world.plan.sorted_runs or world.plan.moves:
+            self.loop.inside(self.ingestion.start)
         if world.plan.accounts:
             self.gateway = self.loop.inside(lambda: SimulatedGateway(self))
         world.after(self._random.randrange(TICK_MS * 1000), self._tick)
@@ -280,6 +291,8 @@ class Process:
     # -- the driver's thread ------------------------------------------------------------------------------------
     def propose(self, group: int, command: bytes, handle: object) -> None:
         """Queue a proposal for the next turn."""
+        if self.world.plan.sorted_runs:
+            self.world.ingesting.proposing(self, command)
         self._work.proposals.setdefault(group, []).append(Proposal(command, handle))
         self.wake()
 

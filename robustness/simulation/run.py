@@ -47,6 +47,8 @@ class Outcome:
     """Those whose commit was acknowledged."""
     moves: int
     canceled_moves: int
+    ingestions: dict[str, int]
+    """What came of sorted runs, and which of their faults struck."""
 
 
 @dataclass
@@ -89,6 +91,7 @@ def run(
     moves: bool = True,
     range_reads: bool = True,
     placement: str = "",
+    sorted_runs: bool | None = None,
 ) -> Outcome:
     """Run one seed.
 
@@ -100,8 +103,18 @@ def run(
         moves: whether a run with transactions may also move ranges.
         range_reads: whether transactions may validate ranges.
         placement: move ranges on five nodes, with accounts that are placed by this rule.
+        sorted_runs: whether sorted runs are ingested; None leaves it to the seed.
     """
-    world = World(draw(seed, transactions=transactions, moves=moves, range_reads=range_reads, placement=placement))
+    world = World(
+        draw(
+            seed,
+            transactions=transactions,
+            moves=moves,
+            range_reads=range_reads,
+            placement=placement,
+            sorted_runs=sorted_runs,
+        )
+    )
     broken = detail = ""
     try:
         world.run()
@@ -133,6 +146,7 @@ def run(
         world.bank.commits,
         world.moving.count("done"),
         world.moving.count("canceled"),
+        dict(world.ingesting.counts),
     )
 
 

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from robustness.simulation.disk import PowerLoss
 from themis_server.peer.identity import PeerAddress
+from themis_server.replication.ports import DONATED
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.snapshot.transfer import SnapshotTransfers, TransferLimits
 from themis_server.replication.work import ReceivedSnapshot
@@ -64,6 +65,7 @@ def make_transfers(process: Process) -> SnapshotTransfers:
 
     def deliver(group: int, sender: int, message: bytes, staged: StagedSnapshot) -> None:
         process.world.note(process.id, "received", f"snapshot of g{group} at entry {staged.manifest.index}")
+        process.world.ingesting.counts["donated"] += message == DONATED
         process.work.snapshots.append(ReceivedSnapshot(group, sender, message, staged))
         process.wake()
 

@@ -19,6 +19,7 @@ from robustness.simulation.bank import Bank
 from robustness.simulation.clients import Client
 from robustness.simulation.faults import Faults
 from robustness.simulation.indexing import IndexWorkload
+from robustness.simulation.ingesting import IngestWorkload
 from robustness.simulation.invariants import Checks, Violation
 from robustness.simulation.moving import MoveWorkload, keys_of_shards
 from robustness.simulation.network import Network
@@ -63,6 +64,7 @@ class World:
         self.keys = keys_of_shards(table, plan.shards, plan.keys)
         """The keys that clients write to, by the shard that has them at first."""
         self.indexing = IndexWorkload(self, self._random("indexing"))
+        self.ingesting = IngestWorkload(self, self._random("ingesting"))
         self.moving = MoveWorkload(self, self._random("moving"))
         self.bank = Bank(self, self._random("bank"), table)
         self.upgraded = not plan.upgrade_us
@@ -160,6 +162,8 @@ class World:
             self.after(_WARM_UP_US, self.moving.look)
         if self.plan.queries:
             self.after(_WARM_UP_US, QueryWorkload(self, self._random("queries")).begin)
+        if self.plan.sorted_runs:
+            self.after(_WARM_UP_US, self.ingesting.look)
         if self.plan.indexes:
             self.after(_WARM_UP_US, self.indexing.look)
         if self.plan.accounts:
@@ -182,6 +186,9 @@ class World:
             self.moving.check_ended()
             self.bank.check()
             self.moving.check_replicas()
+        if self.plan.sorted_runs:
+            self._run_until(self.now_us + _RECOVERY_US, lambda: self._whole() and not self.ingesting.leftovers())
+            self.ingesting.check()
         self._look_back()
 
     def close(self) -> None:

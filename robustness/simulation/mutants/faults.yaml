@@ -644,3 +644,66 @@
   caught_by: [no update is lost, the history is strictly serializable, the bank keeps its total]
   needs: [range_reads]
   seeds: 30
+
+- name: run confirmed but not ingested
+  about: A replica applies the entry of a run before all its rows are in.
+  changes:
+    - function: themis_server.replication.ingestion:Ingestions._ingest
+      old: yield from slices
+      new: yield from zip(range(2), slices)
+  caught_by: [replicas hold what was written, equal states at equal indexes, no step fails]
+  needs: [sorted_runs]
+
+- name: run proposed without a majority
+  about: The entry of a run is proposed when only the leader has it.
+  changes:
+    - function: themis_server.shard.ingestion.proposer:Proposer._stage_everywhere
+      old: 2 * len(staged & members.voters) > len(members.voters)
+      new: staged
+  caught_by: [a majority has a proposed run, the cluster becomes whole again]
+  needs: [sorted_runs]
+
+- name: run ingested over its keys
+  about: A run replaces entities, whose index entries and counts stay.
+  changes:
+    - function: themis_server.replication.run_tasks:overlaps_state
+      old: return True
+      new: return False
+  caught_by: [counts match the data]
+  needs: [sorted_runs]
+
+- name: write during a ticket overlooked
+  about: A run is ingested although one of its keys was written after the leader had looked.
+  changes:
+    - function: themis_server.statemachine.ingestion:IngestParticipant._admits_entities
+      old: overlay.get(keys.count(self._shard, collection)) == ticket.statistics
+      new: "True"
+  caught_by: [counts match the data]
+  needs: [sorted_runs]
+
+- name: run with the entries of old indexes
+  about: A run is ingested although the indexes have changed since its load was built.
+  changes:
+    - function: themis_server.statemachine.ingestion:IngestParticipant._admits
+      old: overlay.get(keys.indexes(self._shard, collection)) != ticket.layout
+      new: "False"
+  caught_by: [indexes match the documents]
+  needs: [sorted_runs]
+
+- name: run of an open ticket removed
+  about: Replicas remove a run that a committed entry may still need.
+  changes:
+    - function: themis_server.shard.ingestion.sweeper:Sweeper.closed_through
+      old: version if ticket is None else ticket.number - 1
+      new: version
+  caught_by: [a majority has a proposed run, the cluster becomes whole again, no step fails]
+  needs: [sorted_runs]
+
+- name: no snapshot for a lost run
+  about: A replica waits forever for a run that the others have removed.
+  changes:
+    - function: themis_server.shard.ingestion.service:IngestionService._supply
+      old: await self._request_snapshot(view)
+      new: pass
+  caught_by: [the cluster becomes whole again]
+  needs: [sorted_runs]

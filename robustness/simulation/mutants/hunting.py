@@ -37,7 +37,9 @@ def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
     moves = not {"moves", *MOVE_FAULTS}.isdisjoint(mutant.needs)
     range_reads = "range_reads" in mutant.needs
     transactions = moves or range_reads or not {"transactions", *TRANSACTION_FAULTS}.isdisjoint(mutant.needs)
-    run_seed = partial(run, transactions=transactions, moves=moves, range_reads=range_reads)
+    run_seed = partial(
+        run, transactions=transactions, moves=moves, range_reads=range_reads, sorted_runs="sorted_runs" in mutant.needs
+    )
     for count in range(1, mutant.seeds + 1):
         seed += 1
         while mutant.needs and not set(mutant.needs) & draw(seed).traits:

@@ -8,6 +8,7 @@ proposed together, as on a node under load, and a race can be brought about on p
 from __future__ import annotations
 
 import asyncio
+import secrets
 from collections.abc import Callable, Coroutine, Mapping
 from types import TracebackType
 from typing import Self
@@ -38,11 +39,15 @@ from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection
 from themis_server.metadata.catalog_records import NamespaceOptions, NamespaceRecord
 from themis_server.metadata.embedded import EmbeddedStore
 from themis_server.metadata.topology_manager import load_or_create
+from themis_server.peer import PeerAddress
 from themis_server.replication.driver import Driver, DriverLimits, Work
 from themis_server.replication.group import Completion, Group, Proposal, RaftTiming
+from themis_server.replication.ingestion import Ingestions
 from themis_server.replication.log import Log
 from themis_server.replication.ports import Transport
 from themis_server.shard import rules
+from themis_server.shard.ingestion.context import IngestionContext, IngestionLimits
+from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.local import LocalHost
 from themis_server.shard.pending import PendingRequests
 from themis_server.shard.read_guard import STRONG, Consistency
@@ -57,6 +62,7 @@ from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.indexes import BackfillProgress
 from themis_server.statemachine.machine import Machine
 from themis_server.storage.memory import MemoryEngine
+from themis_server.worker.bulk import InlineTasks
 
 SHARDS = 4
 VIRTUAL_NODES = 8
@@ -198,7 +204,16 @@ class InProcess:
         groups = [
             Group(n, raft_id, self._voters, machine, log.recover(n), self._timing) for n, machine in machines.items()
         ]
-        self.driver = Driver(log, self.state, groups, clock, _Nothing(), self._limits, self._transport)
+        ingestions = Ingestions(
+            self.log,
+            self.state,
+            lambda group: DataMachine(group, self.state),
+            None,
+            lambda *held: self._loop.call_soon(lambda: self.ingestion.on_hold(*held)),
+        )
+        self.driver = Driver(
+            log, self.state, groups, clock, _Nothing(), self._limits, self._transport, ingestions=ingestions
+        )
         self.pending = PendingRequests(
             self._loop,
             proposals_max=self._proposals_max,
@@ -230,7 +245,20 @@ class InProcess:
             command_bytes_max=1 << 20,
             idempotency_retention_ms=RETENTION_MS,
         )
-        self.handlers: Mapping[str, Handler] = handlers(self.host)
+        context = IngestionContext(
+            raft_id,
+            self.state,
+            InlineTasks(self.state),
+            self.replicas,
+            lambda: self.driver.views,
+            self._calls,
+            lambda number: PeerAddress(f"node-{number}", number, "in-process", 1),
+            lambda: self.topology.current,
+            limits=IngestionLimits(retry_s=0.01, sweep_s=0.01),
+        )
+        self.ingestion = IngestionService(context, ingestions, self._on_driver, secrets.token_hex(4))
+        """It removes no files until a test starts it."""
+        self.handlers: Mapping[str, Handler] = {**handlers(self.host), **self.ingestion.handlers()}
         self.routing_changes = RoutingChanges()
         self.routing = Routing(
             self.me.node_id,
@@ -272,6 +300,7 @@ class InProcess:
             self._time,
             limits,
             jobs=JobRegistry(self.store, self.catalog, membership, self.routing.pacer, self._time),
+            ingestion=self.ingestion,
             response_bytes_max=response_bytes_max,
             request_timeout_s=self._timeout_s,
         )
@@ -298,6 +327,7 @@ class InProcess:
         self._watch.cancel()
         await self.gateway.jobs.stop()
         await self.gateway.snapshots.close()
+        await self.ingestion.close()
         await asyncio.gather(self._watch, return_exceptions=True)
 
     async def crash(self) -> None:
@@ -306,6 +336,10 @@ class InProcess:
         self.log.crash()
         self.state.crash()
         await self._start()
+
+    async def _on_driver(self, call: Callable[[Driver], object]) -> object:
+        self.schedule()
+        return call(self.driver)
 
     def _leader_of(self, group: int) -> int | None:
         known = self.driver.known_leaders().get(group)

@@ -43,6 +43,11 @@ def decode_chunk(data: bytes) -> Chunk:
         raise BackupError(f"not a chunk of a backup: {error}") from None
 
 
+def content_bytes(data: bytes) -> int:
+    """Return the uncompressed size that a file declares."""
+    return int.from_bytes(data[:_SIZE_BYTES])
+
+
 def encode_json(value: msgspec.Struct) -> bytes:
     """Return JSON that is compressed like a chunk."""
     return _compress(msgspec.json.encode(value))
@@ -63,7 +68,7 @@ def _compress(content: bytes) -> bytes:
 
 
 def _decompress(data: bytes) -> bytearray:
-    size = int.from_bytes(data[:_SIZE_BYTES])
+    size = content_bytes(data)
     if size > CONTENT_BYTES_MAX:
         raise BackupError(f"not in the backup format: it declares {size} bytes (limit {CONTENT_BYTES_MAX})")
     content = bytearray(size)

@@ -102,7 +102,7 @@ class Restorer:
             (plan, progress), chunks = remaining(plan, inventory, restore), expected
         else:
             progress = await self._staging.stage(plan, inventory, {} if restore is None else restore.fence)
-            chunks = [one.chunks for one in progress]
+            chunks = self._staging.next_chunks(restore_id, progress)
         job = None if restore is None else restore.state.job_id
         notes: list[str] = []
         indexed = await self._staging.index(plan, progress, notes) if chunks == expected else 0.0

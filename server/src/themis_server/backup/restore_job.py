@@ -14,13 +14,14 @@ from weakref import WeakKeyDictionary
 
 from msgspec.structs import replace
 
+from themis_server.backup.chunk_loader import Progress
 from themis_server.backup.encryption import configured_keys
 from themis_server.backup.errors import BackupError, StorageUnavailableError
 from themis_server.backup.plan import Plan, find_chunks
 from themis_server.backup.publication import conflict
 from themis_server.backup.repository import open_repository
 from themis_server.backup.restore_state import Phase, RestoreStates, StoredRestore
-from themis_server.backup.staging import Progress, Staging, StagingInventory
+from themis_server.backup.staging import Staging, StagingInventory
 from themis_server.clock import Clock
 from themis_server.config import Backup
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready

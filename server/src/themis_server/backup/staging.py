@@ -9,25 +9,21 @@ are ready do they get their names (see `publication`). The progress is in the me
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple
 
 import msgspec
-from msgspec.structs import replace
 
 from themis_server._generated.urn import UrnPrefix
 from themis_server.backup import drops, namespaces, publication
 from themis_server.backup.access import AccessRestore
-from themis_server.backup.chunks import decode_chunk
+from themis_server.backup.chunk_loader import ChunkLoader, Progress, decode_progress
 from themis_server.backup.definitions import CollectionDefinition
-from themis_server.backup.errors import BackupError
 from themis_server.backup.plan import Plan, check_definitions, check_release
 from themis_server.backup.publication import conflict
 from themis_server.backup.restore_state import changed_meanwhile
 from themis_server.clock import Clock
 from themis_server.errors import not_ready
-from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
@@ -44,16 +40,6 @@ _NEW: Final = "new"
 _NAME_MAX: Final = 63
 
 
-class Progress(msgspec.Struct, frozen=True):
-    """The progress of one collection. Stored."""
-
-    collection: int
-    chunks: int
-
-
-_decode: Final = msgspec.json.Decoder(Progress).decode
-
-
 class StagingInventory(NamedTuple):
     """What the cluster has of a restore."""
 
@@ -68,7 +54,9 @@ class StagingInventory(NamedTuple):
     def progress(self, position: int) -> Progress | None:
         """Return the progress of a collection; None if it needs a staging collection."""
         known = self.known[position]
-        return progress if known is not None and (progress := _decode(known.data)).collection in self.own else None
+        return (
+            progress if known is not None and (progress := decode_progress(known.data)).collection in self.own else None
+        )
 
 
 class Staging:
@@ -80,7 +68,7 @@ class Staging:
         self._changes = changes
         self._store = store
         self._clock = clock
-        self._loader = BulkLoader(gateway)
+        self._loader = ChunkLoader(gateway, store, self._staging_handle)
 
     def check(self, plan: Plan) -> None:
         """Raise `ThemisServerError` if the cluster cannot restore a plan now, or `BackupError` if that is invalid."""
@@ -100,7 +88,7 @@ class Staging:
         stored = (await self._store.list(prefix)).values
         await self._gateway.catalog_sync.confirm_all()
         known = [stored.get(f"{prefix}{position}") for position in range(len(plan.definitions.collections))]
-        own = {_decode(value.data).collection for value in known if value is not None}
+        own = {decode_progress(value.data).collection for value in known if value is not None}
         own &= self._catalog.by_id.keys()
         was_begun = bool(own)
         if is_first and overwrite:  # what is published may have been written to since, so it is replaced again
@@ -145,7 +133,7 @@ class Staging:
     async def progress(self, restore_id: str) -> list[Progress]:
         """Return the progress of the collections of a restore, in no order."""
         stored = (await self._store.list(f"{_ROOT}{restore_id}/")).values
-        return [_decode(value.data) for key, value in stored.items() if not key.endswith(_NEW)]
+        return [decode_progress(value.data) for key, value in stored.items() if not key.endswith(_NEW)]
 
     async def forget(self, restore_id: str, fence: dict[str, int]) -> None:
         """Remove the progress of a restore, unless the comparisons show that it has begun again."""
@@ -161,29 +149,20 @@ class Staging:
                 await self._changes.remove_dropped(stored_ids([collection]))
 
     async def load(self, restore_id: str, position: int, number: int, data: bytes) -> None:
-        """Load the chunk with a number, counted from 0, unless it was loaded before."""
-        chunk = await asyncio.to_thread(decode_chunk, data)
-        key = f"{_ROOT}{restore_id}/{position}"
-        value = await self._store.get(key)
-        if value is None:
-            raise conflict(f"restore {restore_id} is not loading a collection {position}; begin the restore again")
-        progress = _decode(value.data)
-        if number < progress.chunks:
-            return
-        if number > progress.chunks:
-            raise conflict(f"the next chunk of the collection is {progress.chunks}, not {number}")
-        if progress.collection not in self._catalog.by_id:
+        """Take the chunk with a number, counted from 0, unless it was loaded before; see `chunk_loader`."""
+        await self._loader.load(f"{_ROOT}{restore_id}/{position}", number, data)
+
+    def next_chunks(self, restore_id: str, progress: Sequence[Progress]) -> list[int]:
+        """Return the chunk of each collection that this node wants next."""
+        return [self._loader.next_chunk(f"{_ROOT}{restore_id}/{at}", one) for at, one in enumerate(progress)]
+
+    async def _staging_handle(self, number: int) -> CollectionHandle:
+        if number not in self._catalog.by_id:
             await self._gateway.catalog_sync.confirm_all()
-        handle = await self._handle(progress.collection)
+        handle = await self._handle(number)
         if not handle.collection.record.staged_for:
             raise conflict(f"{handle.collection.name!r} is restored already, and takes no more chunks")
-        try:
-            await self._loader.load(handle, f"restore {number}", chunk.deleted, chunk.entities, chunk.points)
-        except ValueError as error:
-            raise BackupError(f"not a chunk of a backup: {error}") from None
-        # A conflict means that another request has loaded the same chunk.
-        loaded = Put(key, msgspec.json.encode(replace(progress, chunks=number + 1)))
-        await self._store.transaction({key: value.revision}, [loaded])
+        return handle
 
     def _is_new_cluster(self, plan: Plan) -> bool:
         """Whether the cluster has no collection and none of the backup's users, so that no client depends on it."""
@@ -220,9 +199,10 @@ class Staging:
         self, plan: Plan, prefix: str, position: int, known: Value | None, fence: dict[str, int]
     ) -> Progress:
         definition, key = plan.definitions.collections[position], f"{prefix}{position}"
+        batching = self._loader.batching(definition, plan.expectations[position])
 
         def record_progress(record: CollectionRecord) -> TransactionExtras:
-            put = Put(key, msgspec.json.encode(Progress(record.id, 0)))
+            put = Put(key, msgspec.json.encode(Progress(record.id, 0, batching)))
             return TransactionExtras(fence | {key: 0 if known is None else known.revision}, (put,))
 
         name = f"restoring_{prefix[len(_ROOT) :][:8]}_{position}_{definition.name}"[:_NAME_MAX]
@@ -231,7 +211,7 @@ class Staging:
         created = await self._catalog.create_collection(
             urn_prefix, options, self._clock.unix_ms(), record_progress, staged_for=definition.name
         )
-        return Progress(created.id, 0)
+        return Progress(created.id, 0, batching)
 
     async def _check_count(self, number: int, definition: CollectionDefinition, expected: int) -> None:
         handle = await self._handle(number)

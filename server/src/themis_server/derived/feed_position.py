@@ -114,6 +114,8 @@ async def _keys_in_events(state: Reader, shard: int, collection: int, versions: 
             if event.collection == collection:
                 if isinstance(event, events.DropEvent):
                     raise StaleFileError("the collection was dropped")
+                if isinstance(event, events.IngestEvent):
+                    raise StaleFileError("the collection was loaded in bulk")
                 found.add(prefix + event.uuid)
         if len(found) > keys_max:
             break

@@ -1,4 +1,7 @@
-"""Writes rows from a backup exactly as they were stored, without validating them or maintaining constraints."""
+"""Writes rows by commands, exactly as they were stored, without validating them or maintaining constraints.
+
+It is for what `run_loader` cannot ingest: deletes, points, entities that may exist, and small amounts.
+"""
 
 from __future__ import annotations
 
@@ -9,11 +12,10 @@ from itertools import zip_longest
 from typing import Final
 
 import msgspec
-import orjson
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import outcome_error
+from themis_server.gateway.entity_runs import check_entity
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.idempotency_keys import SERVER_POOL
 from themis_server.gateway.resolve import CollectionHandle
@@ -21,7 +23,6 @@ from themis_server.gateway.series.writer import MODEL, raw_points
 from themis_server.gateway.validation import revision_of
 from themis_server.statemachine.command import SUCCEEDED, Mutate, PointRow, Status, Write, WriteOp
 from themis_server.storage.placement import placement_key
-from themis_server.storage.values import NAME_BYTES_MAX
 from themis_server.timeseries import rows
 from themis_server.timeseries.blocks import decode_block
 from themis_server.timeseries.merging import take_points
@@ -126,7 +127,7 @@ class BulkLoader:
         for count, (uuid, name, document) in enumerate(entities, 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
-            _check_entity(uuid, name, document)
+            check_entity(uuid, name, document)
             write = Write(WriteOp.PUT, collection, uuid, document, self._expect, has_events, name)
             partition.room(partition.owner(uuid), len(document) + len(name) + _WRITE_BYTES).writes.append(write)
         if points:
@@ -189,14 +190,9 @@ class BulkLoader:
 def check_rows(entities: Sequence[tuple[bytes, str, bytes]], points: Sequence[tuple[int, bytes, bytes]]) -> None:
     """Raise the `ValueError` that loading would for rows that cannot be decoded."""
     for entity in entities:
-        _check_entity(*entity)
+        check_entity(*entity)
     for row in points:
         _decode_points(*row)
-
-
-def _check_entity(uuid: bytes, name: str, document: bytes) -> None:
-    if type(orjson.loads(document)) is not dict or len(name.encode()) > NAME_BYTES_MAX:
-        raise ValueError(f"{uuid_from_bytes(uuid)} has no JSON object, or too long a name")
 
 
 def _decode_points(bucket: int, series: bytes, stored: bytes) -> Points | None:

@@ -63,6 +63,7 @@ from themis_server.jobs.registry import JobRegistry
 from themis_server.metadata.cascades import CascadeRecords
 from themis_server.metadata.catalog import Collection
 from themis_server.security.rights import NOBODY, Principal
+from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.read_guard import STRONG, Consistency, Level, is_strong
 
 
@@ -77,6 +78,7 @@ class Gateway:
         limits: WriteLimits,
         *,
         jobs: JobRegistry,
+        ingestion: IngestionService,
         response_bytes_max: int,
         request_timeout_s: float,
         default_placement: PlacementMode = "hashed",
@@ -86,6 +88,7 @@ class Gateway:
         self._request_timeout_s = request_timeout_s
         self.catalog_sync = catalog_sync
         self.jobs = jobs
+        self.ingestion = ingestion
         self.routing = shards.routing
         self.router = router = Router(shards.routing.topology)
         self.placement = NamespacePlacement(catalog_sync.catalog, shards.routing.topology, default_placement)

@@ -46,6 +46,7 @@ class Feature(Enum):
     SCRIPTS = "scripts", "0.6"
     DOCUMENT_OPERATIONS = "find, update, delete_where and sequences", "0.5"
     ARRAY_OPERATORS = "projection mappings, and update_where with pull conditions or push modifiers", "0.6"
+    SORTED_RUNS = "bulk loads by sorted runs", "0.6"
     JOBS = "jobs", "0.6"
     DETACHED_QUERIES = "detached queries", "0.5"
     GLOBAL_INDEXES = "global indexes", "0.5"

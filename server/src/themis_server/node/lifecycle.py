@@ -202,6 +202,7 @@ class Node:
         await self._monitors.stop()
         if self._port is not None:
             await self._port.close_calls(self.config.peer.call_timeout_s)
+        await self._replication.ingestion.close()
         await self._watchdog.stop()
         await asyncio.to_thread(thread.stop)
         if self._replication.snapshots is not None:
@@ -254,6 +255,7 @@ class Node:
         self._replication.start()
         self._watchdog = EventLoopWatchdog(self._replication.thread)
         self._cleanups.append(lambda: asyncio.to_thread(self._replication.thread.stop))
+        self._cleanups.append(self._replication.ingestion.close)
         if self._port is not None:
             self._replication.thread.on_stop(self._port.close_streams)
 
@@ -351,6 +353,7 @@ class Node:
             metadata_seen=MetadataSeen if self._etcd is None else self._etcd.seen,
         )
         self._replication.serve_replicas()
+        self._replication.topology = lambda: self._view.current
         if self._port is not None:
             self._port.on_connected, self._port.on_disconnected = (
                 self._node_calls.mark_reachable,
@@ -365,7 +368,7 @@ class Node:
             self._port.handlers |= {**service.handlers(host), **self._metadata.handlers, **self._enrollment.handlers}
             if self._replication.snapshots is not None:
                 self._port.handlers |= self._replication.snapshots.handlers()
-                self._port.handlers |= self._repair.handlers
+                self._port.handlers |= {**self._repair.handlers, **self._replication.ingestion.handlers()}
                 self._replication.address = lambda node: addresses_of(self._view.current).get(node)
             await self._port.open(thread)
             if self._is_new and config.cluster.contacts:
@@ -468,6 +471,7 @@ class Node:
                 hold=self._replication.pending.hold,
                 raft_probe=LoopProbe(self._replication.thread.loop, lambda: self._groups.writes),
                 step_sizes=self._groups.step_sizes,
+                ingestion=self._replication.ingestion,
             )
         )
         self._operations: ClusterOperations = services.operations

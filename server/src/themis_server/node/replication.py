@@ -9,13 +9,14 @@ import asyncio
 import os
 import secrets
 from collections.abc import Callable, Iterable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Final, Protocol
 
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.gateway.routing.replica_selection import METADATA
-from themis_server.metadata.topology import shard_id
+from themis_server.metadata.topology import Topology, shard_id
 from themis_server.node.driver_observer import DriverObserver
 from themis_server.node.peer_port import PeerPort
 from themis_server.node.replica_manager import GroupFactory
@@ -25,6 +26,7 @@ from themis_server.observability.log import get_logger, write_final_message
 from themis_server.peer import PeerAddress
 from themis_server.replication.driver import Driver
 from themis_server.replication.group import Group
+from themis_server.replication.ingestion import Ingestions
 from themis_server.replication.log import Log
 from themis_server.replication.outcome import Completion
 from themis_server.replication.snapshot.destroy import destroy
@@ -32,6 +34,8 @@ from themis_server.replication.snapshot.transfer import SnapshotTransfers, Trans
 from themis_server.replication.thread import DriverThread
 from themis_server.replication.views import GroupStatus
 from themis_server.replication.work import DriverLimits
+from themis_server.shard.ingestion.context import IngestionContext
+from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.pending import PendingRequests
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
@@ -91,6 +95,7 @@ class ReplicationService:
         self._metadata: MetadataListener | None = None
         self.address: Callable[[int], PeerAddress | None] = lambda node: None
         """Returns the address of a node by raft id; set once the topology is known."""
+        self.topology: Callable[[], Topology | None] = lambda: None
         self.pending = PendingRequests(
             self._loop,
             proposals_max=limits.proposals_max,
@@ -118,6 +123,10 @@ class ReplicationService:
                 wanted=lambda group: group in self.thread.views,
                 room=lambda: not stores.space.is_low(),
             )
+        ingestions = Ingestions(
+            stores.log, stores.coherent, groups.machine, self.snapshots, lambda *held: self.ingestion.on_hold(*held)
+        )
+        self.ingestion: IngestionService = self._ingestion_service(ingestions, port)
         driver_limits = DriverLimits(
             entry_bytes_max=raft.entry_bytes_max,
             compact_entries=raft.log_compact_entries,
@@ -142,6 +151,7 @@ class ReplicationService:
                 timing=groups.timing,
                 destroy=partial(destroy, stores.log, stores.coherent),
                 quarantined=groups.damaged,
+                ingestions=ingestions,
             ),
             stores.state,
             tick_ms=raft.tick_ms,
@@ -152,11 +162,29 @@ class ReplicationService:
         self._observer = observer
         self.pending.connect(self.thread)
 
+    def _ingestion_service(self, ingestions: Ingestions, port: PeerPort | None) -> IngestionService:
+        context = IngestionContext(
+            self._me,
+            self._stores.state,
+            self._stores.bulk,
+            self._replicas,
+            views=lambda: {**self.thread.views, **self.thread.driver.quarantined},
+            calls=None if port is None else port.calls,
+            address=lambda node: self.address(node),
+            topology=lambda: self.topology(),
+            executor=ThreadPoolExecutor(2, "run-files"),
+            has_room=lambda: not self._stores.space.is_low(),
+        )
+        return IngestionService(
+            context, ingestions, lambda call: asyncio.wrap_future(self.thread.call(call)), secrets.token_hex(8)
+        )
+
     def start(self) -> None:
         """Start the driver; on return, this node leads every group in which it is the only voter."""
         if self.snapshots is not None:
             self.snapshots.start()
         self.thread.start()
+        self.ingestion.start()
 
     def serve_replicas(self) -> None:
         """Update the registry of served replicas to match the driver's groups."""

@@ -124,6 +124,7 @@ from themis_server.security.data_keys import DataKeys
 from themis_server.security.keyring import Keyring
 from themis_server.security.pem import TlsFilesError
 from themis_server.security.rights import Principal
+from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.step_sizes import StepSizes
 from themis_server.shard.write_hold import WriteHold
 from themis_server.storage.engine import ReadView
@@ -167,6 +168,7 @@ class Components:
     hold: WriteHold
     raft_probe: LoopProbe
     step_sizes: StepSizes
+    ingestion: IngestionService
 
 
 @dataclass(frozen=True)
@@ -222,6 +224,7 @@ def build_services(components: Components) -> Services:
         clock,
         write_limits,
         jobs=build_registry(components),
+        ingestion=components.ingestion,
         response_bytes_max=limits.batch_response_bytes_max,
         request_timeout_s=limits.request_timeout_s,
         default_placement=config.catalog.default_placement,

@@ -2,12 +2,36 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Generator, Iterator
 
 from themis_server.clock import Clock
 from themis_server.replication.log import Log
 from themis_server.replication.ports import Observer
 from themis_server.storage.engine import DiskFull, Engine, Overlay
+
+_END = object()
+
+
+class Task:
+    """Work in short steps. After a full disk it restarts with the steps that `begin` returns."""
+
+    def __init__(self, begin: Callable[[], Iterator[None]], steps: Iterator[None] | None = None) -> None:
+        self._begin = begin
+        self.steps = steps or begin()
+        self.ended = False
+
+    def step(self) -> None:
+        """Run the next step."""
+        try:
+            self.ended = next(self.steps, _END) is _END
+        except DiskFull:
+            self.steps = self._begin()
+            raise
+
+    def close(self) -> None:
+        """Abandon the remaining steps; what they run in the background has ended on return."""
+        if isinstance(self.steps, Generator):
+            self.steps.close()
 
 
 class Disk:

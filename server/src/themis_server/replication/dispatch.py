@@ -1,4 +1,4 @@
-"""Routes incoming envelopes and snapshots to their groups.
+"""Routes incoming envelopes and snapshots to their groups, and outgoing messages to their lanes.
 
 A bad message from a peer cannot do harm: the binding validates each Raft message, messages for groups without a local
 replica are counted and dropped, and a control message either only wakes a group or is checked against its state.
@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from themis_server.replication.envelope import ADDRESS_OFFSET, Envelope, Kind, address_fields, kind_of
 from themis_server.replication.group import Group
 from themis_server.replication.peers import Peers
+from themis_server.replication.ports import DONATED
 from themis_server.replication.quiescence import Quiescence
 from themis_server.replication.read_index import ReadIndexTracker
 from themis_server.replication.reconciler import MembershipReconciler
@@ -158,9 +159,20 @@ class MessageDispatcher:
         for response in envelope.read_responses:
             read_index.on_read_response(sender, response)
 
+    def post(self, group: Group, to: int, message: bytes) -> None:
+        """Queue an outgoing Raft message."""
+        if kind_of(message) == Kind.SNAPSHOT:
+            self._tasks.send(group, to, message)
+        else:
+            self._peers.outgoing.to(to).add(group.id, message)
+
     def snapshot(self, received: ReceivedSnapshot) -> None:
         """Step the Raft message of a snapshot whose content has arrived."""
         self._peers.mark_alive(received.sender)
+        if received.message == DONATED:
+            if self._tasks.ingestions.accept(received.group, received.staged):
+                self._dirty[received.group] = self._groups[received.group]
+            return
         self._tasks.stage(received)
         group = self._groups.get(received.group)
         if group is None or self._tasks.is_installing(group.id):

@@ -28,8 +28,8 @@ from themis_server.replication.disk import Disk
 from themis_server.replication.dispatch import Counters, MessageDispatcher
 from themis_server.replication.dry_run import split_applicable
 from themis_server.replication.elections import RaftTiming
-from themis_server.replication.envelope import Kind, kind_of
 from themis_server.replication.group import Busy, Completion, Group, GroupStatus, NotLeader
+from themis_server.replication.ingestion import Ingestions
 from themis_server.replication.log import Log
 from themis_server.replication.membership import Members
 from themis_server.replication.peers import Peers
@@ -71,6 +71,7 @@ class Driver:
         timing: RaftTiming | None = None,
         destroy: Destroy | None = None,
         quarantined: Iterable[int] = (),
+        ingestions: Ingestions | None = None,
     ) -> None:
         """Create a driver for `groups`; call `start` next.
 
@@ -90,6 +91,7 @@ class Driver:
             timing: tick length and timeouts; None uses those of the first group.
             destroy: deletes a replica if there are no `snapshots`.
             quarantined: groups whose replica is too damaged to be loaded.
+            ingestions: ingests sorted runs; None if no entry has one.
         """
         self._log = log
         self._state = state
@@ -114,7 +116,7 @@ class Driver:
         self._peers = Peers(transport, timing.heartbeat_ticks)
         self._quiescence = Quiescence(self.groups, self._peers, timing)
         self._reconciler = MembershipReconciler(self.groups, self._peers, self._quiescence, timing)
-        self._tasks = ReplicaTasks(snapshots, machine, destroy)
+        self._tasks = ReplicaTasks(snapshots, machine, destroy, ingestions)
         self._compaction = Compaction(self.groups, log, self._disk, self._tasks, self._peers, limits)
         self._commits = CommitNotifier(self.groups)
         self._dirty: dict[int, Group] = {}
@@ -201,7 +203,7 @@ class Driver:
         if group.is_relied_on and not is_deleted:
             raise Busy("still_a_member")
         self._unload(group)
-        self._tasks.remove(group_id, group.hard_state)
+        self._tasks.remove(group_id, group.hard_state, self._tasks.drop_held(group))
 
     def quarantine(self, group_id: int) -> None:
         """Stop a replica as a crash would, deleting nothing, until `add_group`. Raises `Busy` unless it is running."""
@@ -220,6 +222,7 @@ class Driver:
     def _isolate(self, group: Group) -> None:
         self.quarantined = {**self.quarantined, group.id: group.view}
         self._unload(group)
+        self._tasks.drop_held(group)
 
     def _end_quarantine(self, group_id: int) -> GroupView | None:
         before = self.quarantined
@@ -368,6 +371,7 @@ class Driver:
             for group in self._commits.notify():
                 self._dirty[group.id] = group
         if self._tasks:
+            self._dirty.update(self._tasks.step_ingestions(self._disk, self._isolate))
             for group, ready, ended in self._tasks.step(self._disk, self._isolate):
                 done += ended
                 self._members_changed(group)
@@ -399,7 +403,7 @@ class Driver:
 
     def _drain_ready(self, done: list[Completion]) -> None:
         while self._dirty:
-            busy = [group for group in self._dirty.values() if group.raft.has_ready()]
+            busy = [group for group in self._dirty.values() if group.raft.has_ready() or group.retries_held]
             self._dirty.clear()
             if busy:
                 self._advance(busy, done)
@@ -456,7 +460,7 @@ class Driver:
             ready = group.raft.ready()
             group.publish_leadership()
             for to, message in ready.messages:
-                self._post(group, to, message)
+                self._dispatcher.post(group, to, message)
             if group.leader == group.node_id != 0 and ready.role != "leader":
                 done += group.lost_leadership()
             if ready.leader != group.leader:
@@ -487,12 +491,12 @@ class Driver:
         started_s = self._clock.monotonic_s()
         for group, ready in readies:
             for to, message in ready.persisted_messages:
-                self._post(group, to, message)
+                self._dispatcher.post(group, to, message)
             advanced = group.raft.advance()
             for to, message in advanced.messages:
-                self._post(group, to, message)
+                self._dispatcher.post(group, to, message)
             committed = ready.committed + advanced.committed
-            if committed:
+            if committed or group.retries_held:
                 applied += len(committed)
                 try:
                     ended, changed = group.apply(committed, overlay)
@@ -525,6 +529,8 @@ class Driver:
                 continue
             view = group.view
             group.publish_applied()
+            if group.needed:
+                self._tasks.ingestions.hold(group, group.needed)
             if ready.leader != view.leader or ready.term != view.term or ready.role != view.role:
                 self._led_changed = True
                 group.is_settled_on_majority = False
@@ -537,12 +543,6 @@ class Driver:
                 self._tasks.serve(group)
         for group in reconfigured:
             group.refresh_view()
-
-    def _post(self, group: Group, to: int, message: bytes) -> None:
-        if kind_of(message) == Kind.SNAPSHOT:
-            self._tasks.send(group, to, message)
-        else:
-            self._peers.outgoing.to(to).add(group.id, message)
 
     def _members_changed(self, group: Group) -> None:
         self._tasks.members_changed(group)

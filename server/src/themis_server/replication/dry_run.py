@@ -9,6 +9,7 @@ from collections.abc import Callable
 
 from themis_server.replication.outcome import Completion, DamagedStateError, Proposal
 from themis_server.statemachine.command import encode_entry
+from themis_server.statemachine.ingestion import RunNeeded
 from themis_server.statemachine.machine import Machine
 from themis_server.storage.engine import CorruptionError, Overlay, Reader
 
@@ -22,7 +23,7 @@ def split_applicable(
         try:
             machine, entry = load_machine(), encode_entry(proposed, [proposal.command])
             machine.apply(machine.state.applied_index + 1, machine.state.applied_term, entry, Overlay(state))
-        except CorruptionError:
+        except (CorruptionError, RunNeeded):  # an ingestion may read any file that it overlaps
             rejected.append(Completion(proposal.handle, DamagedStateError()))
         else:
             applicable.append(proposal)

@@ -27,7 +27,8 @@ from themis_server.replication.outcome import (
 from themis_server.replication.proposals import PendingProposals, split_into_entries
 from themis_server.replication.retention import MARK_BYTES, LogSize, compact_to
 from themis_server.replication.views import GroupStatus, GroupView, LeaderClaim
-from themis_server.statemachine.command import encode_entry
+from themis_server.statemachine.command import Result, encode_entry
+from themis_server.statemachine.ingestion import RunNeeded
 from themis_server.statemachine.machine import Machine
 from themis_server.storage.engine import CorruptionError, Overlay
 from themis_server.storage.keys import METADATA_GROUP
@@ -56,6 +57,7 @@ _MESSAGES_IN_FLIGHT = 64
 """Times `_MESSAGE_BYTES`, this bounds the log in flight to a replica that is catching up."""
 _LEADERLESS_ELECTIONS = 10
 """After this many election timeouts without a leader, a deposed leader abandons its proposals."""
+_Entry = tuple[int, int, int, bytes]
 _NO_LOG = RecoveredLog(LogStart(0, 0, b""), HardState(), [])
 
 
@@ -102,6 +104,10 @@ class Group:
         self.leader = 0
         self.proposals = PendingProposals()
         self.barriers = ReadBarriers()
+        self.held: list[_Entry] = []
+        """Committed entries that are not applied, because the first one has `needed` a run (see `ingestion`)."""
+        self.needed: RunNeeded | None = None
+        self.retries_held = False
         self.is_new = recovered is None and bool(voters)
         """Whether the group is being created and has nothing in the log yet."""
         self.desired: Members | None = None
@@ -233,8 +239,12 @@ class Group:
         It must be durable before other nodes learn of the change: a replica that forgot it after a restart would look
         for members that have been destroyed.
         """
+        self.save_commit(write, self.machine.state.applied_index)
+
+    def save_commit(self, write: Overlay, index: int) -> None:
+        """Add to `write` a commit index of at least `index`."""
         state = self.hard_state
-        self.hard_state = HardState(state.term, state.vote, max(state.commit, self.machine.state.applied_index))
+        self.hard_state = HardState(state.term, state.vote, max(state.commit, index))
         Log.save_hard_state(write, self.id, self.hard_state)
 
     @property
@@ -322,12 +332,15 @@ class Group:
             self._hard_state_saved = True
         return size
 
-    def apply(self, committed: list[tuple[int, int, int, bytes]], overlay: Overlay) -> tuple[list[Completion], bool]:
+    def apply(self, committed: list[_Entry], overlay: Overlay) -> tuple[list[Completion], bool]:
         """Apply committed entries; return their completions, and whether the membership changed.
 
         After `CorruptionError` all their proposals are still pending, and the replica is unusable.
         """
-        applied = []
+        if self.held:
+            self.held += committed
+            return self._retry_held(overlay) if self.retries_held else ([], False)
+        applied: list[tuple[int, int, list[Result]]] = []
         changed = False
         leader = self.raft.leader
         for index, term, kind, data in committed:
@@ -335,14 +348,36 @@ class Group:
                 changed = self._change_membership(index, kind, data) or changed
                 results = self.machine.apply(index, term, b"", overlay)
             else:
-                results = self.machine.apply(index, term, data, overlay)
+                try:
+                    results = self.machine.apply(index, term, data, overlay)
+                except RunNeeded as needed:
+                    self.set_held(committed[len(applied) :], needed.with_traceback(None))
+                    break
             applied.append((index, term, results))
         completions: list[Completion] = []
         for index, term, results in applied:
             completions += self.proposals.applied(index, term, results, leader)
-        if committed:
-            self.raft.applied_to(committed[-1][0])
+        if applied:
+            self.raft.applied_to(applied[-1][0])
         return completions, changed
+
+    def set_held(self, entries: list[_Entry], needed: RunNeeded | None) -> None:
+        """Replace the entries that wait for a run."""
+        self.held, self.needed, self.retries_held = entries, needed, False
+
+    def _retry_held(self, overlay: Overlay) -> tuple[list[Completion], bool]:
+        """Apply the held entries. Of those that a donated snapshot includes, Raft still needs the memberships."""
+        held, reached = self.held, self.machine.state.applied_index
+        self.set_held([], None)
+        skipped = [entry for entry in held if entry[0] <= reached]
+        changes = [
+            self._change_membership(at, kind, data) for at, _, kind, data in skipped if kind != themis_native.NORMAL
+        ]
+        unknown = self.proposals.skipped_by_snapshot(reached)
+        if skipped:
+            self.raft.applied_to(reached)
+        completions, changed = self.apply(held[len(skipped) :], overlay)
+        return unknown + completions, changed or any(changes)
 
     def _change_membership(self, index: int, kind: int, data: bytes) -> bool:
         try:
@@ -517,11 +552,17 @@ class Group:
         self.view.intents = self.machine.intents
         self.view.ownership, self.view.move_phase = self.machine.ownership, self.machine.move_phase
         self.view.applied, self.view.version, self.view.rules = state.applied_index, state.last_version, state.rules
+        if self.needed or self.view.awaited_ticket:
+            self.view.awaited_ticket = self.needed.ticket.number if self.needed else 0
+            self.refresh_lease()
         self.publish_leadership()
 
     def refresh_lease(self) -> None:
         """Publish the lease expiry."""
-        self.view.lease_until_s = inf if self.is_sole_voter and self.is_leader else self.lease_until_s
+        if self.held and (self.others or self.machine.state.applied_term != self.raft.term):
+            self.view.lease_until_s = 0.0  # clients may have seen the held entries, elsewhere or before a restart
+        else:
+            self.view.lease_until_s = inf if self.is_sole_voter and self.is_leader else self.lease_until_s
 
     def refresh_view(self) -> None:
         """Publish the whole view. Everything applied must already be visible in the state."""

@@ -9,6 +9,8 @@ one replica the only member (`docs/adr/0032`):
 
 A crash before step 2 is durable leaves the state ahead of the log. The caller keeps the node from starting until both
 steps have been repeated, which resumes where it stopped.
+
+A log counts only up to the first entry whose sorted run is missing or damaged on this node.
 """
 
 from __future__ import annotations
@@ -21,10 +23,13 @@ import themis_native
 from themis_server.metadata.recovery import Configuration, ReplicaState
 from themis_server.replication.group import Group, RaftTiming
 from themis_server.replication.log import HardState, Log, LogStart
+from themis_server.replication.run_tasks import build_load
 from themis_server.statemachine import meta
 from themis_server.statemachine.data import DataMachine
+from themis_server.statemachine.ingest_commands import Ticket
 from themis_server.statemachine.machine import Machine, load_state
-from themis_server.storage.engine import CorruptionError, Engine, Overlay, Reader
+from themis_server.storage.engine import CorruptionError, CorruptRun, Engine, Overlay, Reader
+from themis_server.storage.runs.workspace import LocalWorkspace
 
 _SLICE_ENTRIES: Final = 64
 _GENESIS_INDEX: Final = 1
@@ -62,15 +67,20 @@ def read(log: Engine, state: Engine, group: int, me: int) -> tuple[ReplicaState,
     configurations = [_configuration(replica)]
     for entry in _entries(replica):
         _, changed = replica.apply([entry], overlay)
+        if (needed := replica.needed) is not None:
+            if not _has_run(state, needed.ticket):
+                break
+            _resume(replica, overlay)  # without the rows, on which the description does not depend
         if changed:
             configurations.append(_configuration(replica))
+    last_index = replica.held[0][0] - 1 if replica.held else replica.last_logged
     copy = ReplicaState(
         group=group,
         term=hard_state.term,
-        commit=max(hard_state.commit, applied),
+        commit=min(max(hard_state.commit, applied), last_index),
         applied=applied,
-        last_index=replica.last_logged,
-        last_term=replica.raft.term_at(replica.last_logged),
+        last_index=last_index,
+        last_term=replica.raft.term_at(last_index),
         last_version=replica.machine.state.last_version,
         configurations=tuple(configurations),
     )
@@ -93,17 +103,22 @@ def end_state(log: Engine, state: Engine, ending: LogClosure, me: int, closing: 
     if load_state(state, ending.group).applied_index < ending.closing_index:
         machine = _machine(ending.group, state)
         replica, _ = _force_committed(log, ending.group, me, machine)
-        if replica.last_logged != ending.last_index:
+        if (last_index := read(log, state, ending.group, me)[0].last_index) != ending.last_index:
             raise CorruptionError(
-                f"the log of group {ending.group} ends at entry {replica.last_logged}, not {ending.last_index}"
+                f"the log of group {ending.group} ends at entry {last_index}, not {ending.last_index}"
             )
         overlay, pending = Overlay(state), 0
         for entry in _entries(replica):
+            if entry[0] > last_index:
+                break
             replica.apply([entry], overlay)
             pending += 1
-            if pending >= _SLICE_ENTRIES:
+            if pending >= _SLICE_ENTRIES or replica.needed:
                 state.write(overlay)
                 overlay, pending = Overlay(state), 0
+            if replica.needed:
+                _ingest(state, replica.needed.ticket)
+                _resume(replica, overlay)
         state.write(overlay)
         overlay = Overlay(state)
         machine.state.membership = sole_membership(me)
@@ -114,6 +129,7 @@ def end_state(log: Engine, state: Engine, ending: LogClosure, me: int, closing: 
 
 def end_log(write: Overlay, ending: LogClosure, me: int) -> None:
     """Step 2: add the new log start to a batch of the raft/ database."""
+    Log.truncate_from(write, ending.group, ending.closing_index)
     _begin(write, ending.group, ending.closing_index, ending.term, me)
 
 
@@ -130,6 +146,28 @@ def sole_membership(me: int) -> bytes:
 def _begin(write: Overlay, group: int, index: int, term: int, me: int) -> None:
     Log.save_start(write, group, LogStart(index, term, sole_membership(me)))
     Log.save_hard_state(write, group, HardState(term, 0, index))
+
+
+def _has_run(state: Engine, ticket: Ticket) -> bool:
+    try:
+        for _ in state.runs.read(ticket.file_name, ticket.request.run):
+            pass
+    except CorruptRun:
+        return False
+    return True
+
+
+def _ingest(state: Engine, ticket: Ticket) -> None:
+    build_load(ticket, LocalWorkspace(state))
+    for _ in state.ingest(ticket.file_name):
+        pass
+
+
+def _resume(replica: Group, overlay: Overlay) -> None:
+    assert replica.needed is not None
+    replica.needed.confirm()
+    replica.retries_held = True
+    replica.apply([], overlay)
 
 
 def _machine(group: int, reader: Reader) -> Machine:

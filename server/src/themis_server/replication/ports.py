@@ -7,10 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import Protocol
+from typing import Final, Protocol
 
 import themis_native
 from themis_server.replication.log import HardState
+
+DONATED: Final = b"donated"
+"""Stands for the Raft message of a snapshot that a replica has asked for in place of a sorted run."""
 
 
 class Transport(Protocol):

@@ -1,4 +1,4 @@
-"""Driver work that spans several iterations: installing a snapshot and removing a replica.
+"""Driver work that spans several iterations: installing a snapshot, ingesting a run, and removing a replica.
 
 Each task advances by one short step per iteration, so it does not block the node's other groups. While a group installs
 a snapshot, its Ready stays outstanding: the core keeps ticking and accepting messages, but produces no output.
@@ -11,16 +11,14 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 import themis_native
-from themis_server.replication.disk import Disk
+from themis_server.replication.disk import Disk, Task
 from themis_server.replication.group import Completion, Group
+from themis_server.replication.ingestion import Ingestions
 from themis_server.replication.log import HardState
 from themis_server.replication.ports import SnapshotManager, StagedContent
 from themis_server.replication.work import ReceivedSnapshot
 from themis_server.statemachine.machine import Machine
-from themis_server.storage.engine import CorruptionError, DiskFull
-
-_END = object()
-
+from themis_server.storage.engine import CorruptionError
 
 Destroy = Callable[[int, HardState], Iterator[None]]
 """Returns the steps that delete a group's replica (see `snapshot.destroy`)."""
@@ -31,54 +29,62 @@ class UnexpectedSnapshot(Exception):
 
 
 @dataclass
-class _Task:
-    begin: Callable[[], Iterator[None]]
-    """Recreates the steps: after a full disk the task restarts from the beginning."""
-    steps: Iterator[None]
-    ended: bool = False
-
-    def step(self) -> None:
-        """Run the next step."""
-        try:
-            self.ended = next(self.steps, _END) is _END
-        except DiskFull:
-            self.steps = self.begin()
-            raise
-
-
-@dataclass
 class _Installation:
     group: Group
     ready: themis_native.Ready
     snapshot: themis_native.Snapshot
     staged: StagedContent
-    task: _Task
+    task: Task
 
 
 class ReplicaTasks:
     """The driver's snapshot installations, snapshot offers and replica removals."""
 
     def __init__(
-        self, snapshots: SnapshotManager | None, machine: Callable[[int], Machine] | None, destroy: Destroy | None
+        self,
+        snapshots: SnapshotManager | None,
+        machine: Callable[[int], Machine] | None,
+        destroy: Destroy | None,
+        ingestions: Ingestions | None,
     ) -> None:
+        self._ingestions = ingestions
+        self._holds = {} if ingestions is None else ingestions.holds
         self._destroy = destroy if snapshots is None else snapshots.destroy
         self._snapshots = snapshots
         self._machine = machine
         self._staged: dict[int, ReceivedSnapshot] = {}
         self._installing: dict[int, _Installation] = {}
-        self._removing: dict[int, _Task] = {}
+        self._removing: dict[int, Task] = {}
         self._provided: dict[int, bytes] = {}
 
     def __bool__(self) -> bool:
-        return bool(self._installing or self._removing)
+        return bool(self._installing or self._removing or (self._holds and self.ingestions.has_tasks))
 
     def is_installing(self, group_id: int) -> bool:
         """Whether a snapshot is replacing the group's state."""
-        return group_id in self._installing
+        return group_id in self._installing or (group_id in self._holds and self.ingestions.is_installing(group_id))
 
     def is_removing(self, group_id: int) -> bool:
         """Whether an earlier replica of a group is being removed."""
         return group_id in self._removing
+
+    # Sorted runs
+
+    @property
+    def ingestions(self) -> Ingestions:
+        """The groups that wait for a run."""
+        assert self._ingestions is not None, "this driver cannot ingest runs"
+        return self._ingestions
+
+    def step_ingestions(self, disk: Disk, on_damage: Callable[[Group], None]) -> dict[int, Group]:
+        """Like `step`; return the groups that can apply entries again."""
+        return {group.id: group for group in self.ingestions.step(disk, on_damage)} if self._holds else {}
+
+    def drop_held(self, group: Group) -> StagedContent | None:
+        """Forget the held entries of a group whose state is given up; see `Ingestions.forget`."""
+        group.set_held([], None)
+        group.view.awaited_ticket = 0
+        return self.ingestions.forget(group.id) if group.id in self._holds else None
 
     # Incoming snapshots
 
@@ -105,12 +111,13 @@ class ReplicaTasks:
         if ready.hard_state is not None:
             group.hard_state = HardState(*ready.hard_state)
         group.view.installs += 1
+        self.drop_held(group)
         snapshots, staged, hard_state = self._snapshots, received.staged, group.hard_state
 
         def begin() -> Iterator[None]:
             return snapshots.install(group.id, staged, snapshot, hard_state)
 
-        self._installing[group.id] = _Installation(group, ready, snapshot, staged, _Task(begin, begin()))
+        self._installing[group.id] = _Installation(group, ready, snapshot, staged, Task(begin))
 
     def step(
         self, disk: Disk, on_damage: Callable[[Group], None]
@@ -150,7 +157,7 @@ class ReplicaTasks:
         """Provide a snapshot if any replica needs one; the core sends it to all of them."""
         assert self._snapshots is not None
         wanted = group.raft.snapshot_requests()
-        if not wanted:
+        if not wanted or self.is_installing(group.id):
             return
         # A snapshot from before the last membership change may not list its receiver, which would then reject it.
         lowest = max(group.members_since, *(index for _, index in wanted))
@@ -184,17 +191,18 @@ class ReplicaTasks:
 
     # Removal
 
-    def remove(self, group_id: int, hard_state: HardState) -> None:
-        """Begin to destroy a replica."""
+    def remove(self, group_id: int, hard_state: HardState, staged: StagedContent | None = None) -> None:
+        """Begin to destroy a replica, and after it the `staged` snapshot that it was installing."""
         if (destroy := self._destroy) is None:
             raise ValueError("cannot destroy a replica: the driver has neither a snapshot manager nor `destroy`")
         self._provided.pop(group_id, None)
         snapshots, installation = self._snapshots, self._installing.pop(group_id, None)
+        unused = staged if installation is None else installation.staged
 
         def begin() -> Iterator[None]:
             yield from destroy(group_id, hard_state)
-            if snapshots is not None and installation is not None:  # a full disk skips the installation's last steps
-                snapshots.discard(installation.staged)
+            if snapshots is not None and unused is not None:  # a full disk skips the installation's last steps
+                snapshots.discard(unused)
 
         def after_installation(steps: Iterator[None]) -> Iterator[None]:
             with suppress(CorruptionError):  # what it could not write would be deleted anyway
@@ -202,4 +210,4 @@ class ReplicaTasks:
             yield from begin()
 
         steps = begin() if installation is None else after_installation(installation.task.steps)
-        self._removing[group_id] = _Task(begin, steps)
+        self._removing[group_id] = Task(begin, steps)

@@ -31,6 +31,7 @@ class GroupView:
 
     __slots__ = (
         "applied",
+        "awaited_ticket",
         "claim",
         "config_epoch",
         "fresh_at_s",
@@ -74,6 +75,8 @@ class GroupView:
         self.is_leader = False
         self.applied = 0
         """Index of the last log entry whose effects are visible in the state."""
+        self.awaited_ticket = 0
+        """The ticket of the run that the next entry waits for, some of whose rows may be visible; 0 if none."""
         self.version = 0
         """The machine's last version; everything up to it is visible in the state."""
         self.version_ahead = 0

@@ -27,11 +27,12 @@ from themis_server.statemachine.command import (
     Write,
     WriteOp,
 )
+from themis_server.statemachine.ingest_commands import CancelIngest
 from themis_server.statemachine.move_commands import PurgeRows
 
 _BACKUPS: Final = "/backups/"
 """The state of the backup schedule, for whose next backup a drop may wait."""
-_REMOVALS: Final = (DropCollection, ExpirePoints, ExpireTransactions, SetIndexes, TrimEvents)
+_REMOVALS: Final = (CancelIngest, DropCollection, ExpirePoints, ExpireTransactions, SetIndexes, TrimEvents)
 _PREREQUISITES: Final = (Push, Resolve, SetSchema, SetWriteFence)
 
 _decode: Final = msgspec.msgpack.Decoder(Command).decode

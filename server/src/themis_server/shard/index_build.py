@@ -42,7 +42,8 @@ class IndexBuilder:
         pairs = {(replica.group, one.id) for replica, one in due}
         self._unfinished = {pair: numbers for pair, numbers in self._unfinished.items() if pair in pairs}
         is_idle = True
-        for replica, collection, revision in [(replica, one, indexes[one.id].revision) for replica, one in due]:
+        revisions = [indexes[one.id].revision if one.id in indexes else 0 for _, one in due]
+        for (replica, collection), revision in zip(due, revisions, strict=True):
             try:
                 has_worked = await self._step(replica, collection, revision)
             except ThemisServerError:
@@ -57,13 +58,16 @@ class IndexBuilder:
             self._sizes.forget()
 
     def _arriving(self, replica: Replica) -> list[Collection]:
-        """Return the colocated collections that a move's target does not own yet: the cutover awaits their indexes."""
+        """Return the collections whose indexes only a move's cutover awaits.
+
+        They are colocated and not owned yet, or a bulk load has set indexes that the catalog still lacks.
+        """
         if replica.view.move_phase != Phase.IMPORTING:
             return []
         catalog, owned = self._catalog, replica.ownership.ranges
         stored = [int.from_bytes(key[-4:]) for key, _ in replica.engine.scan(*keys.indexes_range(replica.group))]
         return [
-            catalog.by_id[n] for n in stored if n in catalog.by_id and n in catalog.indexes and not owned.may_hold(n)
+            catalog.by_id[n] for n in stored if n in catalog.by_id and not (n in catalog.indexes and owned.may_hold(n))
         ]
 
     async def _step(self, replica: Replica, collection: Collection, revision: int) -> bool:

@@ -201,6 +201,11 @@ class View(Protocol):
         ...
 
     @property
+    def awaited_ticket(self) -> int:
+        """The ticket of the sorted run that the next entry waits for; 0 if none."""
+        ...
+
+    @property
     def installs(self) -> int:
         """Incremented when a snapshot installation starts and when it ends; odd means that the state is partial."""
         ...

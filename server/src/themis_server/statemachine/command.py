@@ -16,6 +16,7 @@ import msgspec
 
 from themis_server.admission.background import in_background
 from themis_server.indexes.secondary.entries import Index
+from themis_server.statemachine.ingest_commands import IngestCommand, IngestResult
 from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveResult
 from themis_server.statemachine.read_checks import ReadChecks
 from themis_server.statemachine.record_pools import Pool, PoolFull
@@ -399,6 +400,7 @@ Command = (
     | ActivateRules
     | TransactionCommand
     | MoveCommand
+    | IngestCommand
     | MetadataTransaction
     | LeaseGrant
     | LeaseEnd
@@ -568,4 +570,4 @@ class TransactionResult(NamedTuple):
 
 
 Rejection = KeyReused | PoolFull | WrongShard | StaleSchema | Locked | Fenced
-Result = MutateResult | StepResult | MoveResult | TransactionResult | Rejection
+Result = MutateResult | StepResult | MoveResult | IngestResult | TransactionResult | Rejection

@@ -60,6 +60,8 @@ from themis_server.statemachine.events import EventWriter
 from themis_server.statemachine.idempotency import Record
 from themis_server.statemachine.index_dependencies import IndexDependencies, VersionVector
 from themis_server.statemachine.indexes import BackfillProgress, IndexMaintainer
+from themis_server.statemachine.ingest_commands import IngestCommand, IngestRun
+from themis_server.statemachine.ingestion import IngestParticipant
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import load_state, save_state
 from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveResult, Phase
@@ -141,6 +143,7 @@ class DataMachine:
             self._import_record,
         )
         self._moves = MoveParticipant(shard, reader, parts)
+        self._ingestion = IngestParticipant(shard, reader, parts, self._moves, lambda: self.intents)
 
     @property
     def index_dependencies(self) -> Mapping[int, VersionVector]:
@@ -170,19 +173,26 @@ class DataMachine:
         return self._statistics, events, self._indexes, self._points
 
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
-        """Apply one committed entry and return the result of each of its commands, in order."""
+        """Apply one committed entry and return the result of each of its commands, in order; raises `RunNeeded`."""
         results: list[Result] = []
         if payload:
             entry = decode_entry(payload)
             now_ms = version.to_unix_ms(entry.proposed)
             proposed = self._sanitize_clock(entry.proposed, overlay) if self.state.rules else entry.proposed
-            for command in entry.commands:
+            commands, ticket, ingested = entry.commands, self._ingestion.ticket, None
+            if ticket is not None and IngestRun(ticket.number) in commands:
+                # First, because the entry must be untouched if it has to wait for the run.
+                at = commands.index(IngestRun(ticket.number))
+                ingested = self._ingestion.ingest(ticket, proposed, overlay)
+            for command in commands:
                 if self._moves.is_source:
                     results.append(self._apply_as_source(command, proposed, now_ms, overlay))
                 elif isinstance(command, Mutate):
                     results.append(self._mutate(command, proposed, now_ms, overlay))
                 else:
                     results.append(self._apply_command(command, proposed, now_ms, overlay))
+            if ingested is not None:
+                results[at] = ingested
         self.state.applied_index, self.state.applied_term = index, term
         save_state(overlay, self.shard, self.state)
         return results
@@ -209,6 +219,8 @@ class DataMachine:
             if self.state.rules < rules.MOVES:
                 return MoveResult(self._moves.record)
             return self._moves.apply(command, proposed, overlay)
+        if isinstance(command, IngestCommand):
+            return self._ingestion.apply(command, proposed, overlay)
         match command:
             case DropCollection():
                 return self._drop(command.collection, proposed, overlay)

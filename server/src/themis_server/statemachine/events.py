@@ -3,6 +3,7 @@
     0x01  flags:1  previous:8  kind:1  collection:4  uuid:16  name...   the row with that key changed
     0x02  collection:4                                                  a collection was dropped
     0x03  is_incoming:1  shard:2  version:8  epoch:8                    hash ranges came from or went to that shard
+    0x04  collection:4                                                  a sorted run added entities to a collection
     0x94  ...                                                           a change under rules version 0 (MessagePack)
 
 `flags` holds the operation (put, patch, delete) and whether the collection's change feed was on. An event does not
@@ -24,10 +25,11 @@ from themis_server.storage.engine import Overlay
 _CHANGED: Final = 1
 _DROPPED: Final = 2
 _MOVED: Final = 3
+_INGESTED: Final = 4
 _IN_FEED: Final = 0x80
 _ENTITY: Final = b"E"
 _CHANGE = struct.Struct(">BBQcI16s")
-_DROP = struct.Struct(">BI")
+_DROP = _INGEST = struct.Struct(">BI")
 _MOVE = struct.Struct(">B?HQQ")
 
 
@@ -64,7 +66,13 @@ class MoveEvent(NamedTuple):
     epoch: int
 
 
-Event = ChangeEvent | DropEvent | MoveEvent
+class IngestEvent(NamedTuple):
+    """A collection got the entities of a sorted run, which have no events."""
+
+    collection: int
+
+
+Event = ChangeEvent | DropEvent | MoveEvent | IngestEvent
 
 
 class LegacyEvent(msgspec.Struct, array_like=True, frozen=True):
@@ -116,6 +124,11 @@ def encode_move(event: MoveEvent) -> bytes:
     return _MOVE.pack(_MOVED, *event)
 
 
+def encode_ingest(event: IngestEvent) -> bytes:
+    """Return the stored form of the event of an ingestion."""
+    return _INGEST.pack(_INGESTED, *event)
+
+
 def decode(event: bytes) -> Event:
     """Decode a stored event; raises `UnreadableEvent`."""
     try:
@@ -127,6 +140,8 @@ def decode(event: bytes) -> Event:
             return DropEvent(_DROP.unpack(event)[1])
         if event[0] == _MOVED:
             return MoveEvent(*_MOVE.unpack(event)[1:])
+        if event[0] == _INGESTED:
+            return IngestEvent(_INGEST.unpack(event)[1])
         legacy = _legacy_decoder.decode(event)
     except (IndexError, struct.error, UnicodeDecodeError, msgspec.MsgspecError) as error:
         raise UnreadableEvent(f"cannot decode a change event: {error}") from error

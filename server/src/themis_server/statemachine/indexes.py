@@ -24,6 +24,8 @@ from themis_server.statemachine.command import BackfillIndex, SetIndexes
 from themis_server.storage import attributes, keys
 from themis_server.storage.engine import Overlay, Reader
 
+PROVISIONAL: Final = 1
+"""The revision of indexes that a bulk load sets before the catalog has them; any of the catalog is greater."""
 _UUID_BYTES: Final = 16
 _BACKFILL_BYTES: Final = 4 << 20
 """A `BackfillIndex` step ends early once it has read this many bytes."""
@@ -120,19 +122,28 @@ class IndexMaintainer:
     """Maintains the secondary indexes of a shard."""
 
     def __init__(
-        self, shard: int, reader: Reader, *, legacy_geo: bool, collections: Iterable[int] | None = None
+        self, shard: int, reader: Reader | None, *, legacy_geo: bool, collections: Iterable[int] | None = None
     ) -> None:
         """With `collections`, it knows only their indexes."""
         self._shard = shard
         self._legacy_geo = legacy_geo
         self._layouts: dict[int, IndexLayout] = {}
         self._indexed: dict[int, _CollectionIndexes] = {}
+        if reader is None:
+            return
         if collections is None:
             for key, stored in reader.scan(*keys.indexes_range(shard)):
                 self._load_layout(int.from_bytes(key[-4:]), layouts.decode(stored))
         for collection in collections or ():
             if (layout := reader.get(keys.indexes(shard, collection))) is not None:
                 self._load_layout(collection, layouts.decode(layout))
+
+    @classmethod
+    def of_layout(cls, shard: int, collection: int, stored: bytes | None) -> IndexMaintainer:
+        """Return one that knows only a stored layout, for `entries_of`."""
+        maintainer = cls(shard, None, legacy_geo=False)
+        maintainer._load_layout(collection, layouts.decode(stored))
+        return maintainer
 
     def _load_layout(self, collection: int, layout: IndexLayout) -> None:
         self._layouts[collection] = layout
@@ -180,6 +191,17 @@ class IndexMaintainer:
                 return active.extractor
         return None
 
+    def entries_of(self, collection: int, entities: Sequence[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes | None]]:
+        """Return the rows of all indexes, which must be complete, for some keys and stored forms; in no order."""
+        indexed, unusual = self._indexed.get(collection, _NO_INDEXES), entities
+        rows: dict[bytes, bytes | None] = {}
+        if (write := indexed.write_plain) is not None:
+            unusual = [(key, stored) for key, stored in entities if not write(key[-_UUID_BYTES:], None, stored, rows)]
+        for active in indexed.indexes:
+            if left := entities if active in indexed.others else unusual:
+                rows.update(active.rows_of(left))
+        return list(rows.items())
+
     # Commands
 
     def rebuild_geo(self, overlay: Overlay) -> None:
@@ -207,7 +229,10 @@ class IndexMaintainer:
             return
         known = {built.index.number: built for built in layout.built}
         wanted = {index.number for index in command.indexes}
+        if layout.revision == PROVISIONAL:  # the catalog may have given a number to another index
+            wanted = {built.index.number for built in layout.built if built.index in command.indexes}
         for number in known.keys() - wanted:
+            del known[number]
             self._clear(collection, number, overlay)
         new = self._first_cursor(collection, overlay)
         built = tuple([known.get(index.number, IndexState(index, new)) for index in command.indexes])

@@ -11,6 +11,7 @@
       'G' shard:2                             the hash ranges that the shard owns, and since which epoch
       'G' shard:2 'F'                         the version of the oldest retained event
       'G' shard:2 'M'                         the progress of the shard's latest range move
+      'G' shard:2 'N'                         the ticket of the sorted run that the shard may ingest next
       'G' shard:2 'R'                         the ranges of that move
       'G' shard:2 'K' ...                     the keys of the rows in those ranges (see statemachine/move_manifest.py)
       'G' shard:2 'L' number:8                the move log: a key that changed in the range during the move
@@ -249,6 +250,11 @@ def ownership(shard: int) -> bytes:
 def horizon(shard: int) -> bytes:
     """Key of the version of the oldest retained change feed event."""
     return _GROUP.pack(b"G", shard) + b"F"
+
+
+def ingest_ticket(shard: int) -> bytes:
+    """Key of a shard's open ticket for a sorted run."""
+    return _GROUP.pack(b"G", shard) + b"N"
 
 
 def move_record(shard: int) -> bytes:

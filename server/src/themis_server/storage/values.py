@@ -32,6 +32,7 @@ _PLAIN: Final = 1
 _SECTIONED: Final = 2
 _KNOWN: Final = NAMED | CLEAR | DEFLATED | ENCRYPTED
 HEADER_BYTES: Final = 12
+_VERSION_AT: Final = 4
 _NAME_AT: Final = HEADER_BYTES + 1
 _NO_SECTIONS: Final = bytes([_PLAIN, 0])
 _ONLY_NAMED: Final = bytes([_SECTIONED, NAMED])
@@ -55,6 +56,14 @@ def pack(version: int, document: bytes, name: str = "", replaced: bytes | None =
     if len(encoded) > NAME_BYTES_MAX:
         raise ValueError(f"a name has at most {NAME_BYTES_MAX} bytes, not {len(encoded)}")
     return b"%b%c%b%b" % (_HEADER.pack(_SECTIONED, NAMED, 0, version), len(encoded), encoded, document)
+
+
+def with_versions(rows: Iterable[tuple[bytes, bytes | None]], first: int) -> list[tuple[bytes, bytes | None]]:
+    """Give the stored forms in some rows consecutive versions."""
+    return [
+        (key, value and value[:_VERSION_AT] + version.to_bytes(8) + value[HEADER_BYTES:])
+        for version, (key, value) in enumerate(rows, first)
+    ]
 
 
 def version_of(value: bytes) -> int:

@@ -290,6 +290,7 @@ async def test_searches_in_all_collections_include_one_that_the_node_has_not_hea
         SystemClock(),
         MagicMock(),
         jobs=MagicMock(),
+        ingestion=MagicMock(),
         response_bytes_max=1 << 20,
         request_timeout_s=10.0,
     )

@@ -7,10 +7,12 @@ import heapq
 import re
 import sys
 import time
+from bisect import bisect
 from collections.abc import Sequence
 from contextlib import closing, suppress
 from datetime import UTC, datetime
 from functools import partial
+from itertools import accumulate
 from typing import Any, Final
 
 from msgspec import UNSET
@@ -42,6 +44,8 @@ _CHOOSE_ANOTHER: Final = "`themis-admin backup verify` shows the intact backups,
 _RETRYABLE: Final = (429, 503, 504)
 _RETRY_FOR_S: Final = 60.0
 _RETRY_S: Final = 1.0
+_ROUND_BYTES: Final = 256 << 20
+"""A restore asks for its progress after sending this much."""
 _POLL_S: Final = 0.1
 _POLL_MAX_S: Final = 2.0
 _TIME: Final = re.compile(r"\d{4}-\d\d-\d\d([ T]\d\d:\d\d(:\d\d([.,]\d+)?)? ?(Z|[+-]\d\d(:?\d\d)?)?)?")
@@ -250,6 +254,9 @@ def restore(client: Client, options: argparse.Namespace) -> int:
                 for number in range(loaded, len(files))
             ]
             left = sum([file.size_bytes for _, _, (_, file) in missing])
+            # A node that has restarted ignores chunks until it gets those that it had only collected.
+            sent = accumulate([file.size_bytes for _, _, (_, file) in missing])
+            del missing[bisect(list(sent), _ROUND_BYTES) + 1 :]
             with repository.read_ahead([source for _, _, source in missing]) as reads:
                 for (position, number, (_, file)), read in zip(missing, reads, strict=True):
                     target = f"/api/admin/restores/{status['restore_id']}/chunks?position={position}&number={number}"

@@ -177,8 +177,11 @@ class ReplicaScans:
         if sum([scan.view is not None for scan in self._scans.values()]) >= SCANS_MAX:
             detail = f"a node already runs {SCANS_MAX} verifications, which is the limit; wait for them to end"
             raise ThemisServerError(ErrorCode.TOO_MANY_REQUESTS, detail, limit=SCANS_MAX, retry_after_s=1)
-        installs = state.installs
+        installs, awaited = state.installs, state.awaited_ticket
         view = self._take_view()
+        if awaited or state.awaited_ticket:
+            view.release()
+            raise not_ready("it is ingesting a bulk load")
         if not is_state_intact(state, installs):
             view.release()
             raise not_ready("it is installing a snapshot")

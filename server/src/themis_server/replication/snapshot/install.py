@@ -36,7 +36,8 @@ class _InstallIntent(msgspec.Struct, array_like=True, frozen=True):
     index: int
     term: int
     membership: bytes
-    hard_state: tuple[int, int, int]
+    hard_state: tuple[int, int, int] | None
+    """None if the log stays as it is."""
 
 
 _encoder = msgspec.msgpack.Encoder()
@@ -81,6 +82,13 @@ def install(
     return _run(log, state, group, intent, slices)
 
 
+def install_state(log: Engine, state: Engine, staged: StagedSnapshot) -> Iterator[None]:
+    """Like `install`, for a snapshot at an entry that the log has durably committed. The log stays, and may grow."""
+    manifest = staged.manifest
+    intent = _InstallIntent(staged.load, manifest.index, manifest.term, b"", None)
+    return _run(log, state, manifest.group, intent, state.replace(keys.group_ranges(manifest.group), intent.load))
+
+
 def _run(log: Engine, state: Engine, group: int, intent: _InstallIntent, slices: Iterator[None]) -> Iterator[None]:
     begun = Overlay(log)
     begun.put(keys.pending_install(group), _encoder.encode(intent))
@@ -98,9 +106,10 @@ def _finish(log: Engine, state: Engine, group: int, intent: _InstallIntent, slic
             f"the snapshot of group {group} was installed at entry {intent.index}, but its state is at entry {applied}"
         )
     ended = Overlay(log)
-    ended.delete_range(*keys.log_range(group, 0, (1 << 64) - 2))
-    Log.save_start(ended, group, LogStart(intent.index, intent.term, intent.membership))
-    Log.save_hard_state(ended, group, HardState(*intent.hard_state))
+    if intent.hard_state is not None:
+        ended.delete_range(*keys.log_range(group, 0, (1 << 64) - 2))
+        Log.save_start(ended, group, LogStart(intent.index, intent.term, intent.membership))
+        Log.save_hard_state(ended, group, HardState(*intent.hard_state))
     ended.delete(keys.pending_install(group))
     log.write(ended)
     log.sync()

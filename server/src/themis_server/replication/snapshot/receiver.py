@@ -11,6 +11,7 @@ from dataclasses import dataclass
 
 from themis_server.clock import Clock
 from themis_server.observability.log import get_logger
+from themis_server.replication.ports import DONATED
 from themis_server.replication.snapshot.announcement import announces
 from themis_server.replication.snapshot.manifest import (
     FORMAT_MAX,
@@ -131,7 +132,7 @@ class Receiver:
             if isinstance(request, Chunk):
                 staging.add(request)
                 return Response(staging.totals.chunks)
-            if not announces(request.message, staging.manifest):
+            if request.message != DONATED and not announces(request.message, staging.manifest):
                 return self._reject_mismatch(incoming)
             staged = staging.end(request.totals)
         except CorruptSnapshot:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from themis_server.replication.snapshot import adoption, destroy, install
+from themis_server.statemachine.ingest_commands import FILE_PREFIX
 from themis_server.storage.engine import Engine
 
 
@@ -35,7 +36,8 @@ def recover(log: Engine, state: Engine, *, can_repair: bool = False, is_state_lo
     removed = destroy.redo(log, state)
     installed = install.redo(log, state, can_repair=can_repair)
     needed = install.pending(log).values()
-    discarded = tuple([name for name in state.bulk_loads() if name not in needed])
+    # The load of a run may be needed for a committed entry; `shard.ingestion.sweeper` removes it.
+    discarded = tuple([name for name in state.bulk_loads() if name not in needed and not name.startswith(FILE_PREFIX)])
     for name in discarded:
         state.discard_load(name)
     return Recovery(tuple(installed), tuple(removed), discarded)

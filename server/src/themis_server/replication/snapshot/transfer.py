@@ -25,7 +25,7 @@ from themis_server.observability.log import get_logger
 from themis_server.peer.errors import PeerFailed, PeerRefused
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.log import HardState
-from themis_server.replication.ports import SnapshotOffer, StagedContent
+from themis_server.replication.ports import DONATED, SnapshotOffer, StagedContent
 from themis_server.replication.snapshot.destroy import destroy, reclaim
 from themis_server.replication.snapshot.install import install
 from themis_server.replication.snapshot.manifest import MalformedMessage
@@ -262,10 +262,10 @@ class SnapshotTransfers:
         self._deliver(group, sender, message, staged)
 
     def _start(self, to: int, message: bytes, pin: Pin) -> None:
-        if self._closed:
+        key = pin.manifest.group, to
+        if self._closed or (message == DONATED and key in self._tasks):  # its replica asks until it has one
             self._pins.done(pin)
             return
-        key = pin.manifest.group, to
         older = self._tasks.pop(key, None)
         if older is not None:
             older.cancel()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import os
+import shutil
 from collections.abc import Callable
 from itertools import count
 from pathlib import Path
@@ -62,6 +63,10 @@ class RunFiles(Protocol):
         """Return the names of the sealed files, sorted."""
         ...
 
+    def link(self, name: str, new_name: str) -> None:
+        """Durably give a sealed file a second name."""
+        ...
+
     def remove(self, name: str) -> None:
         """Remove a sealed file. Idempotent."""
         ...
@@ -89,6 +94,21 @@ class RunDirectory:
     def names(self) -> list[str]:
         """Return the names of the sealed files, sorted."""
         return sorted([file.stem for file in self.path.glob(f"*{SEALED_SUFFIX}")])
+
+    def link(self, name: str, new_name: str) -> None:
+        """Durably give a sealed file a second name."""
+        unsealed = self.path / f"{temporary_name()}.open"
+        try:
+            try:
+                os.link(self._file(name), unsealed)
+            except OSError:  # a file system without hard links
+                shutil.copy(self._file(name), unsealed)
+            with unsealed.open("rb") as file:
+                os.fsync(file.fileno())
+            sync_directory(self.path.parent)
+            rename_durably(unsealed, self._file(new_name))
+        finally:
+            unsealed.unlink(missing_ok=True)
 
     def remove(self, name: str) -> None:
         """Remove a sealed file."""
@@ -150,6 +170,11 @@ class MemoryRunFiles:
     def names(self) -> list[str]:
         """Return the names of the sealed files, sorted."""
         return sorted(self.sealed)
+
+    def link(self, name: str, new_name: str) -> None:
+        """Durably give a sealed file a second name."""
+        self.before_write()
+        self.sealed[new_name] = self.open(name).read()
 
     def remove(self, name: str) -> None:
         """Remove a sealed file."""

@@ -155,6 +155,11 @@ class RunStore:
         """Return the names of the sealed runs, sorted."""
         return self._files.names()
 
+    def link(self, name: str, new_name: str) -> None:
+        """Durably give a sealed run a second name, without copying it."""
+        with _writing(new_name):
+            self._files.link(_checked(name), _checked(new_name))
+
     def remove(self, name: str) -> None:
         """Remove a run. Idempotent; reads in progress continue."""
         with _writing(name):

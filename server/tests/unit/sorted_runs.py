@@ -1,0 +1,23 @@
+"""Makes small collections take the path of large ones."""
+
+import pytest
+
+from themis_server.gateway import run_loader
+from themis_server.shard.ingestion.service import IngestionService
+
+
+@pytest.fixture
+def ingested(monkeypatch):
+    """The number of rows of each run that is ingested, with batches of about 20 entities."""
+    rows, ingest = [], IngestionService.ingest
+
+    async def counted(service, group, name, request, *rest):
+        if is_applied := await ingest(service, group, name, request, *rest):
+            rows.append(request.run.rows)
+        return is_applied
+
+    monkeypatch.setattr(IngestionService, "ingest", counted)
+    monkeypatch.setattr(run_loader, "COLLECTION_ENTITIES_MIN", 1)
+    monkeypatch.setattr(run_loader, "RUN_BYTES_MIN", 0)
+    monkeypatch.setattr(run_loader, "BATCH_BYTES", 5000)
+    return rows
