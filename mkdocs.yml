@@ -131,6 +131,7 @@ nav:
       - operate/configure.md
       - operate/cluster.md
       - operate/seeds.md
+      - operate/kubernetes.md
       - operate/processes.md
       - operate/sizing.md
       - operate/tls.md
