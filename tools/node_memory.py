@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from themis_server.config.memory import machine_memory_bytes
+from themis_server.portability import machine_memory_bytes
 
 _BYTES_MIN: Final = 256 << 20
 _BYTES_MAX: Final = 2 << 30

@@ -21,7 +21,7 @@ from benchmarks.load.paced import quantile
 from benchmarks.peers.peer import PeerMissingError
 from benchmarks.servers import ServerError
 from themis import ThemisError
-from themis_server.config.memory import machine_memory_bytes
+from themis_server.portability import machine_memory_bytes
 from tools.cluster import usage
 from tools.cluster.state import ClusterError
 

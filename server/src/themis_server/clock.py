@@ -12,14 +12,14 @@ from __future__ import annotations
 
 import time
 from functools import partial
-from typing import Final, Protocol
+from typing import Protocol
+
+from themis_server.portability import ELAPSED_CLOCK
 
 __all__ = ["Clock", "ManualClock", "SystemClock"]
 
 _NS_PER_MS = 1_000_000
 _NS_PER_S = 1_000_000_000
-_ELAPSED_CLOCK: Final = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
-"""Without CLOCK_BOOTTIME (macOS), fall back to a clock that stops during suspend."""
 
 
 class Clock(Protocol):
@@ -40,7 +40,7 @@ class SystemClock:
     __slots__ = ("monotonic_s",)
 
     def __init__(self) -> None:
-        self.monotonic_s = partial(time.clock_gettime, _ELAPSED_CLOCK)
+        self.monotonic_s = partial(time.clock_gettime, ELAPSED_CLOCK)
         """Returns the seconds since boot, including time suspended. Every request calls it several times."""
 
     def unix_ms(self) -> int:

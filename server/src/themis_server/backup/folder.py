@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.backup.errors import AccessDeniedError, StorageError
+from themis_server.portability import sync_file
 
 _FOLDER_MODE: Final = 0o700
 _FILE_MODE: Final = 0o600
@@ -31,7 +32,7 @@ class FolderStorage:
                 with open(partial, "wb", opener=lambda name, flags: os.open(name, flags, _FILE_MODE)) as file:
                     file.write(data)
                     file.flush()
-                    os.fsync(file.fileno())
+                    sync_file(file.fileno())
                 partial.replace(target)
             finally:
                 partial.unlink(missing_ok=True)
@@ -70,7 +71,7 @@ def _make_folder(folder: Path) -> None:
 def _sync(folder: Path) -> None:
     descriptor = os.open(folder, os.O_RDONLY)
     try:
-        os.fsync(descriptor)
+        sync_file(descriptor)
     finally:
         os.close(descriptor)
 

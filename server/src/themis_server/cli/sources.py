@@ -7,8 +7,8 @@ import os
 
 from themis_server.cli import systemd
 from themis_server.config import Config, ConfigError, LoadedConfig, load_with_origins
-from themis_server.config.memory import machine_memory_bytes
 from themis_server.config.processes import process_settings, stored_processes
+from themis_server.portability import machine_memory_bytes
 
 __all__ = ["load_config", "load_node_config", "load_process_configs", "overrides_of"]
 

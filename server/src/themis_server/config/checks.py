@@ -15,6 +15,7 @@ from themis_server.config.processes import check_processes
 from themis_server.config.sections import Config, Http, Limits, Query, Raft, is_loopback
 from themis_server.config.settings import SETTINGS
 from themis_server.config.values import strip_quotes
+from themis_server.portability import HAS_PROC
 
 __all__ = ["check", "warnings"]
 
@@ -56,6 +57,8 @@ def warnings(config: Config) -> list[str]:
             f"http.host: {config.http.host} is served without TLS, and to every user of this machine "
             "unless access is enforced (set http.allow_insecure = true to silence this warning)"
         )
+    if not HAS_PROC:
+        found.append("query.memory_bytes_max: this system has no /proc, so a query that exceeds it is not stopped")
     if not config.raft.fsync:
         found.append("raft.fsync: disabled, a power failure loses acknowledged writes")
     if config.storage.disk_reserve_bytes == 0:

@@ -2,10 +2,6 @@
 
 from __future__ import annotations
 
-import os
-import re
-from collections.abc import Iterator
-from pathlib import Path
 from typing import Annotated, Final, NamedTuple
 
 from msgspec import Meta, Struct
@@ -18,8 +14,6 @@ REFERENCE_MACHINE_BYTES: Final = 4 * _GIB
 """The machine on which each share equals the default that its section declares."""
 BUDGET_BYTES_MIN: Final = 128 * _MIB
 _QUERIES: Final = "query.memory_total_bytes_max"
-_LIMIT_FILES: Final = ("memory.max", "memory.high", "memory.limit_in_bytes")
-_CGROUP_MOUNT: Final = re.compile(r"(?:\S+ ){3}(?P<root>\S+) (?P<point>\S+) .* - cgroup(?:(?P<v2>2) | .*\bmemory\b)")
 
 
 class Memory(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -91,38 +85,3 @@ def check_memory(memory: Memory) -> list[str]:
         f"{BUDGET}: {memory.budget_bytes} bytes is less than the minimum of {BUDGET_BYTES_MIN // _MIB} MiB; "
         "give a size with a unit, such as 2GiB, or 0 to follow the machine"
     ]
-
-
-def machine_memory_bytes(root: Path = Path("/")) -> int:
-    """Return the machine's memory, or the lowest limit of this process's control groups (v1 or v2) if that is less."""
-    limits = [os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")]
-    for group in _control_groups(root):
-        found = [line for name in _LIMIT_FILES for line in _lines(group / name)]
-        # In v1 this includes the limits of ancestors that a container cannot see.
-        found += [line.removeprefix("hierarchical_memory_limit ") for line in _lines(group / "memory.stat")]
-        limits += [int(text) for text in found if text.isdecimal()]
-    return min(limits)
-
-
-def _control_groups(root: Path) -> Iterator[Path]:
-    """Yield the directories of this process's memory control groups, and of their visible ancestors."""
-    own: dict[str, str] = {}
-    for line in _lines(root / "proc/self/cgroup"):
-        _, controllers, path = line.split(":", 2)
-        own |= dict.fromkeys(controllers.split(","), path)
-    mounts = {"/sys/fs/cgroup": ("", "/"), "/sys/fs/cgroup/memory": ("memory", "/")}
-    for line in _lines(root / "proc/self/mountinfo"):
-        if mount := _CGROUP_MOUNT.match(line):
-            mounts[mount["point"]] = ("" if mount["v2"] else "memory", mount["root"])
-    for point, (controller, mounted) in mounts.items():
-        group = Path(own.get(controller, "/"))
-        below = group.relative_to(mounted) if group.is_relative_to(mounted) else Path()
-        for ancestor in (below, *below.parents):
-            yield root / point.lstrip("/") / ancestor
-
-
-def _lines(path: Path) -> list[str]:
-    try:
-        return os.fsdecode(path.read_bytes()).splitlines()
-    except OSError:  # which files exist depends on the kernel and the container
-        return []

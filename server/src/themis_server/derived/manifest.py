@@ -20,6 +20,7 @@ import msgspec
 
 from themis_server.derived.feed_position import FeedPosition
 from themis_server.indexes.derived_files import DerivedFiles, partial_path
+from themis_server.portability import sync_file
 
 _CHECKSUM_BYTES: Final = 4
 _READ_BYTES: Final = 4 << 20
@@ -153,7 +154,7 @@ def sync(path: Path) -> None:
     """Fsync a file or directory; raises `OSError`."""
     descriptor = os.open(path, os.O_RDONLY)
     try:
-        os.fsync(descriptor)
+        sync_file(descriptor)
     finally:
         os.close(descriptor)
 

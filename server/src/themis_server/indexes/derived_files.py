@@ -18,6 +18,7 @@ from tempfile import TemporaryFile
 from typing import TYPE_CHECKING, BinaryIO, Final, Protocol, TypeVar
 from weakref import WeakKeyDictionary, WeakSet
 
+from themis_server.portability import memory_file
 from themis_server.security.data_files import FileWriter, create_file, open_file
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import HEADER_BYTES, HeaderError
@@ -168,7 +169,7 @@ class EncryptedFiles:
 
     def spool(self, chunks: Iterable[Buffer], folder: Path) -> Buffer:
         """Store the chunks in anonymous memory: they are read at random, so they could not stay encrypted."""
-        with os.fdopen(os.memfd_create("themis-spool"), "w+b") as file:
+        with os.fdopen(memory_file("themis-spool"), "w+b") as file:
             room = 0
             for chunk in chunks:
                 if len(chunk) > room:

@@ -17,6 +17,7 @@ from themis_server.metadata.topology import Topology
 from themis_server.node.encryption import CHECKPOINT_PREFIX
 from themis_server.node.stores import Stores
 from themis_server.observability.log import get_logger
+from themis_server.portability import sync_file
 from themis_server.security.private_files import write_private
 from themis_server.storage.directory import DataDirectoryError
 from themis_server.storage.engine import EngineError
@@ -78,6 +79,6 @@ def remove_checkpoints(data_path: Path) -> None:
 def _sync(path: Path) -> None:
     descriptor = os.open(path, os.O_RDONLY)
     try:
-        os.fsync(descriptor)
+        sync_file(descriptor)
     finally:
         os.close(descriptor)

@@ -52,7 +52,6 @@ from themis_server.backup.schedule import BackupSchedule
 from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config, Http
-from themis_server.config.memory import machine_memory_bytes
 from themis_server.coordinator.cluster_queries import ClusterQueries
 from themis_server.coordinator.data_service import DataServices
 from themis_server.coordinator.detached.service import DetachedQueries
@@ -118,6 +117,7 @@ from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.observability.monitors import Monitors
 from themis_server.peer import Handler
+from themis_server.portability import machine_memory_bytes
 from themis_server.replication.views import GroupStatus
 from themis_server.security.client_port import client_port
 from themis_server.security.data_keys import DataKeys

@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import gc
-import os
 import resource
 import time
-from pathlib import Path
 from typing import Final
 
 from msgspec import Struct
 
 from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter, Family, Histogram, Registry
+from themis_server.portability import memory_of, open_descriptors, start_time_s
 
 __all__ = ["GcMonitor", "ProcessStats", "read_process", "watch_process"]
 
-_PROC: Final = Path("/proc/self")
 _UNLIMITED: Final = resource.RLIM_INFINITY
 
 
@@ -34,20 +32,12 @@ def read_process() -> ProcessStats:
     """Read the statistics; takes tens of microseconds, more with thousands of open files."""
     usage = resource.getrusage(resource.RUSAGE_SELF)
     limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
-    rss: int | None = None
-    virtual: int | None = None
-    open_fds: int | None = None
-    if _PROC.is_dir():
-        page_bytes = os.sysconf("SC_PAGE_SIZE")
-        size, resident, *_ = (_PROC / "statm").read_text().split()
-        virtual, rss = int(size) * page_bytes, int(resident) * page_bytes
-        # The listing itself holds one descriptor open.
-        open_fds = len(os.listdir(_PROC / "fd")) - 1
+    memory = memory_of("self")
     return ProcessStats(
         cpu_s=usage.ru_utime + usage.ru_stime,
-        rss_bytes=rss,
-        virtual_bytes=virtual,
-        open_fds=open_fds,
+        rss_bytes=memory.resident or None,
+        virtual_bytes=memory.virtual or None,
+        open_fds=open_descriptors(),
         max_fds=None if limit == _UNLIMITED else limit,
     )
 
@@ -61,7 +51,7 @@ def watch_process(registry: Registry) -> None:
         "open_fds": registry.gauge(definitions.PROCESS_OPEN_FDS),
         "max_fds": registry.gauge(definitions.PROCESS_MAX_FDS),
     }
-    registry.gauge(definitions.PROCESS_START_TIME).labels().set(_start_time_s())
+    registry.gauge(definitions.PROCESS_START_TIME).labels().set(start_time_s())
 
     def refresh() -> None:
         stats = read_process()
@@ -72,15 +62,6 @@ def watch_process(registry: Registry) -> None:
                 family.labels().set(value)
 
     registry.before_scrape(refresh)
-
-
-def _start_time_s() -> float:
-    try:
-        # Field 22 is the start in clock ticks since boot; the name in field 2 may contain anything, so cut behind it.
-        ticks = int((_PROC / "stat").read_text().rpartition(")")[2].split()[19])
-    except OSError:
-        return time.time()
-    return time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + ticks / os.sysconf("SC_CLK_TCK")
 
 
 class GcMonitor:

@@ -25,6 +25,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import pkcs12
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
+from themis_server.portability import sync_file
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.names import CertificateName
 from themis_server.security.private_files import create_encrypted
@@ -350,4 +351,4 @@ def _write(file: Path, content: bytes, data_keys: DataKeys | None = None, *, pri
     with open(descriptor, "wb") as stream:
         stream.write(content)
         stream.flush()
-        os.fsync(stream.fileno())
+        sync_file(stream.fileno())

@@ -11,6 +11,7 @@ import os
 from pathlib import Path
 from typing import Protocol, Self
 
+from themis_server.portability import sync_file
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import EncryptedReader, EncryptedWriter
 
@@ -45,7 +46,7 @@ class _PlaintextWriter:
             rest = rest[self._file.write(rest) :]
 
     def sync(self) -> None:
-        os.fsync(self._file.fileno())
+        sync_file(self._file.fileno())
 
     def close(self) -> None:
         self._file.close()

@@ -26,6 +26,7 @@ from cryptography.hazmat.primitives.ciphers import Cipher, CipherContext, algori
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 
+from themis_server.portability import sync_file
 from themis_server.security.data_keys import KEY_BYTES, DataKeys
 
 if TYPE_CHECKING:
@@ -94,7 +95,7 @@ class EncryptedWriter:
 
     def sync(self) -> None:
         """Make the content durable."""
-        os.fsync(self._file.fileno())
+        sync_file(self._file.fileno())
 
     def close(self) -> None:
         """Close the file without syncing it."""

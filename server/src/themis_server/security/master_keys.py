@@ -13,6 +13,7 @@ from typing import Final
 
 from themis_server.config import Encryption
 from themis_server.config.encryption_sections import is_key
+from themis_server.portability import sync_file
 from themis_server.security.data_keys import KEY_BYTES
 from themis_server.security.private_files import sync_directory
 from themis_server.security.text_files import normalize, read_normalized
@@ -35,7 +36,7 @@ def create_key_file(path: Path) -> bytes:
         with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as stream:
             stream.write(base64.b64encode(key) + b"\n")
             stream.flush()
-            os.fsync(stream.fileno())
+            sync_file(stream.fileno())
         sync_directory(path.parent)
     except FileExistsError as error:
         raise EncryptionKeyError(f"{path} exists, and data may depend on it; choose another name") from error

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import os
 import re
 import ssl
-import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import IO, Final, NamedTuple
+from typing import Final, NamedTuple
 
+from themis_server.portability import anonymous_file
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.text_files import read_normalized
 
@@ -83,15 +82,10 @@ def _as_file(content: bytes, original: PemFile) -> Iterator[str]:
     if content == Path(original.path).read_bytes():
         yield original.path
         return
-    with _anonymous_file() as copy:
+    with anonymous_file("pem") as copy:
         copy.write(content)
         copy.seek(0)
         yield f"/dev/fd/{copy.fileno()}"
-
-
-def _anonymous_file() -> IO[bytes]:
-    # In memory where possible: a key must not be copied to another disk.
-    return os.fdopen(os.memfd_create("pem"), "w+b") if hasattr(os, "memfd_create") else tempfile.TemporaryFile()
 
 
 def _read(file: PemFile, label: str) -> bytes:

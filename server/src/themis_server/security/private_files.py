@@ -6,6 +6,7 @@ import errno
 import os
 from pathlib import Path
 
+from themis_server.portability import sync_file
 from themis_server.security.data_files import create_file, open_file
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import HeaderError, has_header
@@ -56,6 +57,6 @@ def sync_directory(directory: Path) -> None:
     """Make the names in a directory durable; raises `OSError`."""
     descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
     try:
-        os.fsync(descriptor)
+        sync_file(descriptor)
     finally:
         os.close(descriptor)

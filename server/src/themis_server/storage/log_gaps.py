@@ -10,13 +10,13 @@ https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format, https://gi
 
 from __future__ import annotations
 
-import os
 import re
 import struct
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Final, NamedTuple
 
+from themis_server.portability import sync_file
 from themis_server.security.private_files import sync_directory
 from themis_server.storage.binding import Binding
 from themis_server.storage.engine import CorruptionError
@@ -92,7 +92,7 @@ def truncate(gap: Gap, binding: Binding) -> None:
     sync_directory(gap.log.parent)
     with gap.log.open("r+b") as stream:
         stream.truncate(binding.header_bytes + gap.offset)
-        os.fsync(stream.fileno())
+        sync_file(stream.fileno())
 
 
 def _manifest_position(directory: Path, binding: Binding) -> tuple[int, int]:

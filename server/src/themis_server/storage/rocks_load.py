@@ -7,6 +7,7 @@ from bisect import bisect_right
 from collections.abc import Sequence
 from pathlib import Path
 
+from themis_server.portability import sync_data
 from themis_server.storage.binding import SstFileWriter
 from themis_server.storage.bulk_loads import LoadDirectory
 from themis_server.storage.engine import EngineError, Row
@@ -104,7 +105,7 @@ class RocksLoad:
         # RocksDB's bytes_per_sync would do this, but rocksdict 0.3.29 is built without sync_file_range.
         file = os.open(self._file, os.O_RDONLY)
         try:
-            os.fdatasync(file)
+            sync_data(file)
         finally:
             os.close(file)
         self._unsynced_bytes = 0

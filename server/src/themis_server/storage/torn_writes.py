@@ -18,6 +18,7 @@ import os
 from pathlib import Path
 from typing import Final
 
+from themis_server.portability import sync_file
 from themis_server.storage.binding import Binding
 from themis_server.storage.record_types import BLOCK_BYTES, FIRST, FULL, HEADER_BYTES, LAST, MIDDLE, UNWRITTEN
 
@@ -38,7 +39,7 @@ def truncate_torn_tail(directory: Path, binding: Binding) -> int:
     descriptor = os.open(logs[-1], os.O_RDWR)
     try:
         os.ftruncate(descriptor, binding.header_bytes + begins)
-        os.fsync(descriptor)
+        sync_file(descriptor)
     finally:
         os.close(descriptor)
     return len(stored) - begins

@@ -16,6 +16,7 @@ import zlib
 from pathlib import Path
 from typing import Final
 
+from themis_server.portability import sync_file
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.storage.rocks_errors import translate_error
 
@@ -80,7 +81,7 @@ class Watermark:
         """Sync and close the file; raises `EngineError`."""
         descriptor, self._descriptor = self._descriptor, -1
         try:
-            os.fsync(descriptor)
+            sync_file(descriptor)
         except OSError as error:
             self._raise_unless_full(error.errno or errno.EIO)
         finally:

@@ -26,6 +26,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final, NamedTuple, TypeAlias
 
+from themis_server.portability import die_with, lower_priority, raise_oom_score
 from themis_server.security.data_keys import DataKeys
 from themis_server.storage.binding import Binding
 from themis_server.storage.bulk_loads import LoadDirectory
@@ -36,7 +37,6 @@ from themis_server.storage.rocks_load import RocksLoad
 from themis_server.storage.runs.files import RunDirectory
 from themis_server.storage.runs.store import RunStore
 from themis_server.storage.runs.workspace import Workspace
-from themis_server.worker.fork_server import die_with, lower_priority, raise_oom_score
 
 Outcome: TypeAlias = tuple[Any, Exception | None]
 """A result, or an exception."""

@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable, Collection, Mapping
 from typing import Final, TypeAlias, cast
 
 from themis_server.observability.log import get_logger
-from themis_server.worker import memory
+from themis_server.portability import memory_of
 from themis_server.worker.decrypted_copies import DecryptedCopies
 from themis_server.worker.memory_messages import MemoryRequest, UnmapFiles
 from themis_server.worker.messages import (
@@ -84,13 +84,13 @@ class WorkerConnection(asyncio.Protocol):
 
     def on_started(self, pid: int) -> None:
         """Record the id and the initial memory of the process."""
-        self.pid, self._initial_bytes = pid, memory.usage_of(pid).anonymous
+        self.pid, self._initial_bytes = pid, memory_of(pid).anonymous
 
     def memory_bytes(self) -> int:
         """Return the worker's memory growth since it started."""
         if self._outcome is None:
             return self.private_bytes
-        return max(memory.usage_of(self.pid).anonymous - self._initial_bytes, 0) if self.pid else 0
+        return max(memory_of(self.pid).anonymous - self._initial_bytes, 0) if self.pid else 0
 
     # Commands
 

@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import Final, Protocol
 
 from themis_server.indexes.derived_files import PIECE_BYTES, EncryptedFiles
+from themis_server.portability import memory_file, shared_path
 from themis_server.security.data_keys import DataKeys
 from themis_server.worker.memory_messages import LocateCopy, MemoryRefusal, MemoryRequest, ReserveMemory
 
@@ -55,7 +56,7 @@ class _Copy:
 
     @property
     def location(self) -> Path:
-        return Path("/proc/self").resolve() / "fd" / str(self.descriptor)
+        return shared_path(self.descriptor)
 
 
 class DecryptedCopies:
@@ -139,7 +140,7 @@ class DecryptedCopies:
     def _decrypt(self, path: str) -> _Copy:
         size = self.files.size(Path(path))
         self._make_room(size)
-        descriptor, loop = os.memfd_create("themis-decrypted"), asyncio.get_running_loop()
+        descriptor, loop = memory_file("themis-decrypted"), asyncio.get_running_loop()
         copy = _Copy(size, descriptor, loop.run_in_executor(None, self._fill, Path(path), descriptor))
         copy.decryption.add_done_callback(lambda _: self._on_decrypted(path, copy))
         if self._sweep_timer is None:

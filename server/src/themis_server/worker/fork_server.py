@@ -12,7 +12,6 @@ kills its workers.
 
 from __future__ import annotations
 
-import ctypes
 import gc
 import os
 import select
@@ -21,9 +20,9 @@ import socket
 import struct
 import sys
 from collections.abc import Callable
-from contextlib import suppress
-from pathlib import Path
 from typing import Final, NamedTuple, NoReturn
+
+from themis_server.portability import die_with, lower_priority, raise_oom_score
 
 RECORD: Final = struct.Struct(">cIi")
 FORK: Final = b"F"
@@ -33,19 +32,6 @@ EXITED: Final = b"X"
 ENCRYPTED: Final = "--encrypted"
 """The flag that has the fork server load the encrypting binding, which would take each worker milliseconds."""
 
-_NICENESS: Final = 5
-"""Added to the node's niceness, so that point reads and writes do not wait for scans."""
-_TIME_SLICE_NS: Final = 100_000_000
-"""The requested time slice (Linux 6.12). Tasks with a shorter slice, such as the node, preempt a running worker."""
-_SCHED_ATTR: Final = struct.Struct("=IIQiIQQQ")
-"""`struct sched_attr`: size, policy, flags, niceness, priority, and three times, the first being the time slice."""
-_KEEP_POLICY: Final = 0x08
-"""Workers inherit the node's scheduling policy, such as SCHED_BATCH."""
-_SCHED_SETATTR: Final = {"x86_64": 314, "aarch64": 274}
-"""The system call number; the C library has no wrapper for it."""
-_OOM_SCORE_ADJ: Final = 500
-"""Makes the kernel's OOM killer prefer workers (range -1000 to 1000)."""
-_PR_SET_PDEATHSIG: Final = 1
 _IGNORED_SIGNALS: Final = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 """A terminal or service manager sends these to the whole process group; the node decides when workers stop."""
 
@@ -138,27 +124,3 @@ class ForkServer:
             self._control.sendall(RECORD.pack(*record))
         except OSError:
             sys.exit(0)
-
-
-def lower_priority() -> None:
-    """Give this process and its children a lower CPU priority than the node."""
-    os.nice(_NICENESS)
-    call = _SCHED_SETATTR.get(os.uname().machine)
-    if sys.platform == "linux" and call is not None:
-        nice = os.getpriority(os.PRIO_PROCESS, 0)
-        attributes = _SCHED_ATTR.pack(_SCHED_ATTR.size, 0, _KEEP_POLICY, nice, 0, _TIME_SLICE_NS, 0, 0)
-        ctypes.CDLL(None).syscall(call, 0, attributes, 0)  # older kernels reject it, or apply only the niceness
-
-
-def die_with(parent: int) -> None:
-    """Have the kernel kill this process when its parent exits."""
-    if sys.platform == "linux":
-        ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL, 0, 0, 0)
-    if os.getppid() != parent:  # the parent has already exited
-        os._exit(0)
-
-
-def raise_oom_score() -> None:
-    """Have the kernel kill this process before the node if the machine runs out of memory."""
-    with suppress(OSError):
-        Path("/proc/self/oom_score_adj").write_text(f"{_OOM_SCORE_ADJ}")

@@ -12,7 +12,7 @@ import struct
 import sys
 from typing import Final
 
-from themis_server.worker.fork_server import die_with, lower_priority, raise_oom_score
+from themis_server.portability import die_with, lower_priority, raise_oom_score
 from themis_server.worker.memory import MemoryLimit, ProcessMemory
 
 LENGTH: Final = struct.Struct(">I")

@@ -14,8 +14,8 @@ import pytest
 from themis_server import __version__
 from themis_server.cli import main
 from themis_server.config import Config, load_with_origins
-from themis_server.config.memory import machine_memory_bytes
 from themis_server.errors import StartRefusedError
+from themis_server.portability import machine_memory_bytes
 from themis_server.security.certificates import issue_node, make_ca
 
 

@@ -11,6 +11,7 @@ import threading
 from pathlib import Path
 from typing import Final
 
+from themis_server.portability import sync_data
 from themis_server.security.data_files import FileWriter, create_file, open_file
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import HEADER_BYTES, HeaderError
@@ -77,7 +78,7 @@ class AuditFiles:
             is_new = not file.tell()
             file.write(data)
             file.flush()
-            os.fdatasync(file.fileno())
+            sync_data(file.fileno())
         if is_new:
             sync_directory(self._directory)
 

@@ -15,8 +15,8 @@ from themis_server.files.child.listing import list_rows
 from themis_server.files.child.reading import read
 from themis_server.files.messages import ImportStatus, ListRows, Start, WriteCsv
 from themis_server.observability.confidential import hide_user_data
+from themis_server.portability import die_with, lower_priority, raise_oom_score
 from themis_server.security.data_keys import THROWAWAY, DataKeys
-from themis_server.worker.fork_server import die_with, lower_priority, raise_oom_score
 from themis_server.worker.memory import MemoryLimit, ProcessMemory
 
 

@@ -11,6 +11,7 @@ import weakref
 from array import array
 from typing import TYPE_CHECKING, Final
 
+from themis_server.portability import allocate
 from themis_server.query.errors import Number, QueryError
 from themis_server.security.data_keys import KEY_BYTES
 from themis_server.security.encrypted_files import cipher_at
@@ -85,7 +86,7 @@ def map_memory(space: SpillSpace, size: int) -> memoryview:
     space.charge(size)
     try:
         with tempfile.TemporaryFile(dir=space.directory) as file:
-            os.posix_fallocate(file.fileno(), 0, size)  # a full disk would otherwise kill the process at a page fault
+            allocate(file.fileno(), size)  # a full disk would otherwise kill the process at a page fault
             mapped = mmap.mmap(file.fileno(), size)
     except OSError as error:
         raise _failure(error) from None

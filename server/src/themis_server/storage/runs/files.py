@@ -10,6 +10,7 @@ from itertools import count
 from pathlib import Path
 from typing import BinaryIO, Final, Protocol
 
+from themis_server.portability import sync_file
 from themis_server.security.data_files import create_file, open_file
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.private_files import rename_durably, sync_directory
@@ -104,7 +105,7 @@ class RunDirectory:
             except OSError:  # a file system without hard links
                 shutil.copy(self._file(name), unsealed)
             with unsealed.open("rb") as file:
-                os.fsync(file.fileno())
+                sync_file(file.fileno())
             sync_directory(self.path.parent)
             rename_durably(unsealed, self._file(new_name))
         finally:

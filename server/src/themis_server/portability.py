@@ -1,0 +1,273 @@
+"""What the server needs from Linux, each with a fallback for other Unix systems.
+
+No other module reads /proc or /sys, or makes a system call that only Linux has. The fallbacks are tested on Linux with
+those facilities hidden. Encryption at rest has none, because decrypted data must not reach a disk.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import errno
+import fcntl
+import ipaddress
+import os
+import re
+import resource
+import signal
+import socket
+import struct
+import sys
+import tempfile
+import threading
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from typing import IO, Final, Literal, NamedTuple
+
+_SELF: Final = Path("/proc/self")
+_IS_LINUX: Final = os.uname().sysname == "Linux"
+HAS_PROC: Final = _IS_LINUX and (_SELF / "statm").exists()
+ELAPSED_CLOCK: Final = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
+"""A monotonic clock, which includes suspended time where the system has such a one."""
+
+# Files
+
+_ZEROS_BYTES: Final = 1 << 20
+
+
+def sync_file(descriptor: int) -> None:
+    """Make a file or a directory durable; raises `OSError`."""
+    if hasattr(fcntl, "F_FULLFSYNC"):  # on macOS, fsync leaves the data in the drive's cache
+        try:
+            fcntl.fcntl(descriptor, fcntl.F_FULLFSYNC)
+        except OSError as error:
+            if error.errno not in (errno.ENOTSUP, errno.ENOTTY, errno.EINVAL):
+                raise
+        else:
+            return
+    os.fsync(descriptor)
+
+
+def sync_data(descriptor: int) -> None:
+    """Like `sync_file`, but may leave out the file's timestamps."""
+    getattr(os, "fdatasync", sync_file)(descriptor)
+
+
+def allocate(descriptor: int, size: int) -> None:
+    """Give an empty file `size` zero bytes, and the disk space for them; raises `OSError`."""
+    if hasattr(os, "posix_fallocate"):
+        os.posix_fallocate(descriptor, 0, size)
+        return
+    written = 0
+    while written < size:
+        written += os.pwrite(descriptor, bytes(min(size - written, _ZEROS_BYTES)), written)
+
+
+def anonymous_file(name: str) -> IO[bytes]:
+    """Return a file without a path, in memory where possible."""
+    return os.fdopen(os.memfd_create(name), "w+b") if hasattr(os, "memfd_create") else tempfile.TemporaryFile()
+
+
+def memory_file(name: str) -> int:
+    """Return the descriptor of a file that never reaches a disk, and has a `shared_path`; raises `OSError`."""
+    if not HAS_PROC:
+        raise OSError(errno.ENOSYS, "encryption at rest needs Linux, with /proc mounted")
+    return os.memfd_create(name)
+
+
+def shared_path(descriptor: int) -> Path:
+    """Return where other processes can open a `memory_file` of this one."""
+    return _SELF.resolve() / "fd" / str(descriptor)
+
+
+# Processes
+
+_NICENESS: Final = 5
+"""Added to the node's niceness, so that point reads and writes do not wait for scans."""
+_TIME_SLICE_NS: Final = 100_000_000
+"""The requested time slice (Linux 6.12). Tasks with a shorter slice, such as the node, preempt a running worker."""
+_SCHED_ATTR: Final = struct.Struct("=IIQiIQQQ")
+"""`struct sched_attr`: size, policy, flags, niceness, priority, and three times, the first being the time slice."""
+_KEEP_POLICY: Final = 0x08
+"""Workers inherit the node's scheduling policy, such as SCHED_BATCH."""
+_SCHED_SETATTR: Final = {"x86_64": 314, "aarch64": 274}
+"""The system call number; the C library has no wrapper for it."""
+_OOM_SCORE_ADJ: Final = 500
+"""Makes the kernel's OOM killer prefer workers (range -1000 to 1000)."""
+_PR_SET_PDEATHSIG: Final = 1
+_PARENT_POLL_S: Final = 0.5
+
+
+def lower_priority() -> None:
+    """Give this process and its children a lower CPU priority than the node."""
+    os.nice(_NICENESS)
+    call = _SCHED_SETATTR.get(os.uname().machine)
+    if _IS_LINUX and call is not None:
+        nice = os.getpriority(os.PRIO_PROCESS, 0)
+        attributes = _SCHED_ATTR.pack(_SCHED_ATTR.size, 0, _KEEP_POLICY, nice, 0, _TIME_SLICE_NS, 0, 0)
+        ctypes.CDLL(None).syscall(call, 0, attributes, 0)  # older kernels reject it, or apply only the niceness
+
+
+def die_with(parent: int) -> None:
+    """End this process when its parent exits."""
+    if _IS_LINUX:
+        ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL, 0, 0, 0)
+    else:
+        threading.Thread(target=_watch_parent, args=(parent,), name="parent-watch", daemon=True).start()
+    if os.getppid() != parent:  # the parent has already exited
+        os._exit(0)
+
+
+def _watch_parent(parent: int) -> None:
+    while os.getppid() == parent:
+        time.sleep(_PARENT_POLL_S)
+    os._exit(0)
+
+
+def raise_oom_score() -> None:
+    """Have the kernel kill this process before the node if the machine runs out of memory."""
+    with suppress(OSError):
+        (_SELF / "oom_score_adj").write_text(f"{_OOM_SCORE_ADJ}")
+
+
+def open_descriptors() -> int | None:
+    """Return how many files this process has open; None if that is unknown."""
+    try:
+        return len(os.listdir(_SELF / "fd" if HAS_PROC else "/dev/fd")) - 1  # the listing holds one itself
+    except OSError:
+        return None
+
+
+def start_time_s() -> float:
+    """Return when this process started, in seconds since 1970; the current time if that is unknown."""
+    if not HAS_PROC:
+        return time.time()
+    # Field 22 is the start in clock ticks since boot; the name in field 2 may contain anything, so cut behind it.
+    ticks = int((_SELF / "stat").read_text().rpartition(")")[2].split()[19])
+    return time.time() - time.clock_gettime(ELAPSED_CLOCK) + ticks / os.sysconf("SC_CLK_TCK")
+
+
+# Memory
+
+_PAGE_BYTES: Final = resource.getpagesize()
+_KIB: Final = 1024
+_MAXRSS_UNIT_BYTES: Final = 1 if sys.platform == "darwin" else _KIB
+_PROC_READ_BYTES: Final = 4096
+_RESET_PEAK: Final = b"5"
+_LIMIT_FILES: Final = ("memory.max", "memory.high", "memory.limit_in_bytes")
+_CGROUP_MOUNT: Final = re.compile(r"(?:\S+ ){3}(?P<root>\S+) (?P<point>\S+) .* - cgroup(?:(?P<v2>2) | .*\bmemory\b)")
+
+
+class MemoryUsage(NamedTuple):
+    """Memory of a process, in bytes."""
+
+    resident: int
+    anonymous: int
+    """The resident memory that no file backs."""
+    data: int
+    """The private data segment, which is what RLIMIT_DATA limits."""
+    virtual: int
+
+
+def memory_of(pid: int | Literal["self"]) -> MemoryUsage:
+    """Return the memory of a process; zeros if it has exited, or without /proc."""
+    try:
+        return _parse_statm(Path(f"/proc/{pid}/statm").read_bytes())
+    except (OSError, ValueError):
+        return MemoryUsage(0, 0, 0, 0)
+
+
+def _parse_statm(statm: bytes) -> MemoryUsage:
+    virtual, resident, shared, _, _, data, _ = [int(pages) * _PAGE_BYTES for pages in statm.split()]
+    return MemoryUsage(resident, resident - shared, data, virtual)
+
+
+class MemoryMeter:
+    """Measures this process. Without /proc, every figure is the most that it has ever had resident."""
+
+    def __init__(self) -> None:
+        if HAS_PROC:
+            # Kept open: a read takes 1 us, an open 30 us.
+            self._statm = os.open(_SELF / "statm", os.O_RDONLY)
+            self._status = os.open(_SELF / "status", os.O_RDONLY)
+            self._clear = os.open(_SELF / "clear_refs", os.O_WRONLY)
+
+    def usage(self) -> MemoryUsage:
+        """Return the current usage."""
+        if HAS_PROC:
+            return _parse_statm(os.pread(self._statm, _PROC_READ_BYTES, 0))
+        peak = self.peak_bytes()
+        return MemoryUsage(peak, peak, peak, peak)
+
+    def reset_peak(self) -> None:
+        """Start a new peak measurement."""
+        if HAS_PROC:
+            with suppress(OSError):
+                os.write(self._clear, _RESET_PEAK)
+
+    def peak_bytes(self) -> int:
+        """Return the most resident memory since `reset_peak`."""
+        if not HAS_PROC:
+            return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * _MAXRSS_UNIT_BYTES
+        _, found, rest = os.pread(self._status, _PROC_READ_BYTES, 0).partition(b"VmHWM:")
+        return int(rest.split(maxsplit=1)[0]) * _KIB if found else 0
+
+
+def machine_memory_bytes(root: Path = Path("/")) -> int:
+    """Return the machine's memory, or the lowest limit of this process's control groups (v1 or v2) if that is less."""
+    limits = [os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")]
+    for group in _control_groups(root):
+        found = [line for name in _LIMIT_FILES for line in _lines(group / name)]
+        # In v1 this includes the limits of ancestors that a container cannot see.
+        found += [line.removeprefix("hierarchical_memory_limit ") for line in _lines(group / "memory.stat")]
+        limits += [int(text) for text in found if text.isdecimal()]
+    return min(limits)
+
+
+def _control_groups(root: Path) -> Iterator[Path]:
+    """Yield the directories of this process's memory control groups, and of their visible ancestors."""
+    own: dict[str, str] = {}
+    for line in _lines(root / "proc/self/cgroup"):
+        _, controllers, path = line.split(":", 2)
+        own |= dict.fromkeys(controllers.split(","), path)
+    mounts = {"/sys/fs/cgroup": ("", "/"), "/sys/fs/cgroup/memory": ("memory", "/")}
+    for line in _lines(root / "proc/self/mountinfo"):
+        if mount := _CGROUP_MOUNT.match(line):
+            mounts[mount["point"]] = ("" if mount["v2"] else "memory", mount["root"])
+    for point, (controller, mounted) in mounts.items():
+        group = Path(own.get(controller, "/"))
+        below = group.relative_to(mounted) if group.is_relative_to(mounted) else Path()
+        for ancestor in (below, *below.parents):
+            yield root / point.lstrip("/") / ancestor
+
+
+def _lines(path: Path) -> list[str]:
+    try:
+        return os.fsdecode(path.read_bytes()).splitlines()
+    except OSError:  # which files exist depends on the kernel and the container
+        return []
+
+
+# Network
+
+_SIOCGIFADDR: Final = 0x8915 if _IS_LINUX else 0xC0206921
+"""The second is the number on macOS and FreeBSD, whose response has the address at the same offset."""
+_GLOBAL_SCOPE: Final = "00"
+
+
+def interface_addresses() -> list[str]:
+    """Return this machine's addresses, first that of the default route. Without /proc: only IPv4, in any order."""
+    default = next((fields[0] for fields in _network_table("route") if fields[1] == "00000000"), "")
+    found = []
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sock:
+        for name in sorted((name for _, name in socket.if_nameindex()), key=lambda name: name != default):
+            with suppress(OSError):  # no IPv4 address
+                ifreq = fcntl.ioctl(sock, _SIOCGIFADDR, struct.pack("256s", name.encode()[:15]))
+                found.append(socket.inet_ntoa(ifreq[20:24]))
+    ipv6 = [fields[0] for fields in _network_table("if_inet6") if fields[3] == _GLOBAL_SCOPE]
+    return found + [str(ipaddress.IPv6Address(int(digits, 16))) for digits in ipv6]
+
+
+def _network_table(name: str) -> list[list[str]]:
+    return [line.split() for line in _lines(Path("/proc/net") / name)]
