@@ -21,6 +21,7 @@ from themis_server.repair.job import MeteredThrottle, RepairJobs
 from themis_server.repair.scrub import Scrubber, state_ranges
 from themis_server.repair.service import RepairContext, RepairService
 from themis_server.replication.log import Log
+from themis_server.replication.snapshot.pins import pin_group
 from themis_server.statemachine import meta
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.storage.space import DiskSpace
@@ -51,6 +52,7 @@ class RepairComponents:
         context = RepairContext(
             log=stores.log,
             state=state,
+            bulk=stores.bulk,
             cache=stores.cache,
             space=DiskSpace(state.path, config.storage.disk_reserve_bytes, clock.monotonic_s),
             thread=thread,
@@ -63,10 +65,14 @@ class RepairComponents:
             instruments=instruments,
         )
         throttle = MeteredThrottle(config.raft.snapshot_bytes_per_s, clock)
-        self.service = RepairService(context, Downloader(config.node.id, context.topology, calls, throttle), throttle)
+        downloader = Downloader(config.node.id, context.topology, calls, throttle, stores.bulk)
+        self.service = RepairService(context, downloader, throttle)
         self.jobs = RepairJobs(config.node.id, self.service, throttle, routing.pacer("repair"), clock)
         donor = Donor(
-            state, thread, lambda group: group in self.service.damaged_groups, config.raft.snapshot_chunk_bytes
+            partial(pin_group, state, stores.bulk),
+            thread,
+            lambda group: group in self.service.damaged_groups,
+            config.raft.snapshot_chunk_bytes,
         )
         self.handlers = donor.handlers
         self.tasks: dict[str, Callable[[], Awaitable[None]]] = {
@@ -76,7 +82,7 @@ class RepairComponents:
         if config.storage.scrub_interval_s:
             common = config.storage, clock, routing.local_host.admission
             self.tasks["scrub"] = Scrubber(
-                state, lambda: state_ranges(thread.views), *common, instruments.scrub_passes.inc
+                state, lambda: state_ranges(thread.views), *common, instruments.scrub_passes.inc, stores.bulk
             ).run
             self.tasks["log-scrub"] = Scrubber(stores.log, Log(stores.log).live_ranges, *common).run
 

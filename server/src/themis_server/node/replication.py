@@ -122,6 +122,7 @@ class ReplicationService:
                 deliver=lambda group, sender, message, staged: self.thread.snapshot(group, sender, message, staged),
                 wanted=lambda group: group in self.thread.views,
                 room=lambda: not stores.space.is_low(),
+                bulk=stores.bulk,
             )
         ingestions = Ingestions(
             stores.log, stores.coherent, groups.machine, self.snapshots, lambda *held: self.ingestion.on_hold(*held)

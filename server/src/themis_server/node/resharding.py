@@ -66,7 +66,9 @@ def build_resharding(components: Components, gateway: Gateway, workers: WorkerPo
     )
     gateway.jobs.register(RebalanceResumer(operations, records, progress, components.topology, monitor.report))
     reaper = ShardReaper(components.shards, health, calls, components.topology_manager, is_elected)
-    scans = ReplicaScans(gateway.routing, components.catalog, calls, components.take_view, components.hold)
+    scans = ReplicaScans(
+        gateway.routing, components.catalog, calls, partial(components.bulk.pin, "verify"), components.hold
+    )
     verifier = ShardVerifier(scans, records.topology, health, components.catalog)
     sizes = ShardSizes(
         gateway.routing.replicas, components.topology, components.catalog, components.instruments.shard_bytes

@@ -48,6 +48,11 @@ class FrameReader:
         """How many bytes of an incomplete frame are buffered."""
         return len(self._buffer)
 
+    @property
+    def missing_bytes(self) -> int:
+        """How many more bytes are needed at least to complete a frame."""
+        return self._wanted - len(self._buffer)
+
     def feed(self, data: bytes) -> list[bytes]:
         """Add received bytes, and return the payloads that are now complete, in order.
 

@@ -293,6 +293,8 @@ class Link:
         while self._state is not _State.CLOSED:
             try:
                 data = self._sock.recv(wanted)
+                if len(data) == _TLS_RECORD_BYTES and isinstance(self._sock, ssl.SSLSocket):
+                    data = _with_further_records(self._sock, data, min(self._reader.missing_bytes, _READ_BUDGET_BYTES))
             except (ssl.SSLWantReadError, BlockingIOError, InterruptedError):
                 return
             except ssl.SSLWantWriteError:
@@ -529,3 +531,13 @@ class Link:
         if self._read_blocked:
             self._read_blocked = False
             self._continue_reading()
+
+
+def _with_further_records(sock: ssl.SSLSocket, first: bytes, bytes_max: int) -> bytes:
+    """Read what has arrived of a large frame, which TLS returns in records of 16 KiB."""
+    records, missing = [first], bytes_max - len(first)
+    with suppress(ssl.SSLWantReadError, ssl.SSLWantWriteError):  # the caller's next read meets them again
+        while missing > 0 and (record := sock.read(_TLS_RECORD_BYTES)):
+            records.append(record)
+            missing -= len(record)
+    return b"".join(records)

@@ -26,8 +26,9 @@ from themis_server.replication.snapshot.adoption import StatePosition
 from themis_server.replication.snapshot.manifest import Chunk, Manifest, Totals, format_of, kind_of
 from themis_server.replication.snapshot.source import Source
 from themis_server.replication.thread import DriverThread
-from themis_server.storage.engine import Engine, EngineError, ReadView
+from themis_server.storage.engine import EngineError
 from themis_server.threads import finish_in_thread
+from themis_server.worker.pinned_view import PinnedView
 
 PROBE: Final = "repair.probe"
 OPEN: Final = "repair.open"
@@ -51,7 +52,7 @@ class Piece(msgspec.Struct, array_like=True, frozen=True):
 
 @dataclass
 class _Upload:
-    view: ReadView
+    view: PinnedView
     source: Source
     expiry: asyncio.TimerHandle
 
@@ -60,9 +61,13 @@ class Donor:
     """Serves the repair methods, with one pinned view for each peer. Event loop only."""
 
     def __init__(
-        self, state: Engine, thread: DriverThread, is_damaged: Callable[[int], bool], chunk_bytes: int
+        self,
+        pin_group: Callable[[int], PinnedView],
+        thread: DriverThread,
+        is_damaged: Callable[[int], bool],
+        chunk_bytes: int,
     ) -> None:
-        self._state = state
+        self._pin_group = pin_group
         self._thread = thread
         self._is_damaged = is_damaged
         self._chunk_bytes = chunk_bytes
@@ -85,20 +90,20 @@ class Donor:
         # Shielded, so that the view expires even if the caller has gone.
         return await asyncio.shield(self._start(peer.node_id, pin))
 
-    async def _start(self, node_id: str, pin: Callable[[Driver], tuple[ReadView, Offer]]) -> bytes:
+    async def _start(self, node_id: str, pin: Callable[[Driver], tuple[PinnedView, Offer]]) -> bytes:
         view, offer = await asyncio.wrap_future(self._thread.call(pin))
         self._close(node_id)
         source = Source(view, offer.manifest, self._chunk_bytes)
         self._uploads[node_id] = _Upload(view, source, self._close_later(node_id))
         return msgspec.msgpack.encode(offer)
 
-    def _pin(self, number: int, driver: Driver) -> tuple[ReadView, Offer]:
+    def _pin(self, number: int, driver: Driver) -> tuple[PinnedView, Offer]:
         index, group = self._applied(number), driver.groups[number]
         state = group.machine.state
         name = secrets.token_hex(8)
         manifest = Manifest(format_of(state.rules), number, index, state.applied_term, kind_of(number), name)
         position = StatePosition(index, state.applied_term, state.membership or group.start.membership, group.raft.term)
-        return self._state.snapshot(), Offer(manifest, position)
+        return self._pin_group(number), Offer(manifest, position)
 
     async def _read(self, peer: Identity, payload: bytes) -> bytes:
         name, number = msgspec.msgpack.decode(payload, type=tuple[str, int])

@@ -14,12 +14,14 @@ from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.topology import Node, Topology, group_name
 from themis_server.repair.donor import OPEN, PROBE, READ, Offer, Piece
 from themis_server.replication.snapshot.adoption import StatePosition
+from themis_server.replication.snapshot.builder import CorruptSnapshot
 from themis_server.replication.snapshot.manifest import FORMAT_MAX
-from themis_server.replication.snapshot.staging import CorruptSnapshot, Staging
+from themis_server.replication.snapshot.staging import Staging
 from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.storage import keys
 from themis_server.storage.engine import Engine
 from themis_server.threads import finish_in_thread
+from themis_server.worker.bulk import BulkTasks
 
 T = TypeVar("T")
 
@@ -34,11 +36,14 @@ class RepairBlockedError(Exception):
 class Downloader:
     """The client of other nodes' `Donor`. Event loop only; methods raise `RepairBlockedError`."""
 
-    def __init__(self, me: str, topology: Callable[[], Topology], calls: NodeCalls, throttle: Throttle) -> None:
+    def __init__(
+        self, me: str, topology: Callable[[], Topology], calls: NodeCalls, throttle: Throttle, bulk: BulkTasks
+    ) -> None:
         self._me = me
         self._topology = topology
         self._calls = calls
         self._throttle = throttle
+        self._bulk = bulk
 
     def _peers(self, group: int) -> list[Node]:
         topology = self._topology()
@@ -91,7 +96,7 @@ class Downloader:
         raise _no_donor(group, failures)
 
     async def _receive(self, node: Node, offer: Offer, target: Engine, between: Callable[[], None]) -> None:
-        staging = Staging(target, offer.manifest)
+        staging = Staging(target, offer.manifest, bulk=self._bulk)
         try:
             while True:
                 piece = await self._call(node, READ, (offer.manifest.name, staging.totals.chunks), Piece)

@@ -20,16 +20,17 @@ from typing import Final
 from themis_server.admission.controller import AdmissionController
 from themis_server.clock import Clock
 from themis_server.config import Storage
-from themis_server.repair.ranges import Ranges, read_through
+from themis_server.repair.ranges import Ranges, verify
 from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError
 from themis_server.storage.rocks import RocksEngine
+from themis_server.storage.table_files import LIVE_BYTES
 from themis_server.threads import finish_in_thread
+from themis_server.worker.bulk import BulkTasks
 
 _CHECK_S: Final = 10.0
 _PIECE_BYTES: Final = 1 << 20
-_LIVE_BYTES: Final = "rocksdb.live-sst-files-size"
 
 
 def state_ranges(groups: Iterable[int]) -> Ranges:
@@ -50,8 +51,10 @@ class Scrubber:
         clock: Clock,
         admission: AdmissionController,
         on_pass: Callable[[], object] = lambda: None,
+        bulk: BulkTasks | None = None,
     ) -> None:
         self._database = database
+        self._bulk = bulk
         self._ranges = ranges
         self._interval_s = settings.scrub_interval_s
         self._throttle = Throttle(settings.scrub_bytes_per_s, clock)
@@ -74,11 +77,11 @@ class Scrubber:
     def check_sizes(self) -> None:
         """Look for missing or truncated SST files. A deleted one can be read until it is closed, and then never."""
         database = self._database
-        expected, found = database.property(_LIVE_BYTES) or 0, 0
+        expected, found = database.property(LIVE_BYTES) or 0, 0
         for file in database.path.glob("*.sst"):
             with suppress(FileNotFoundError):
                 found += database.binding.size(file)
-        if found < expected == database.property(_LIVE_BYTES):
+        if found < expected == database.property(LIVE_BYTES):
             database.damage.report(
                 f"an SST file in {database.path} is missing or truncated: {found} of {expected} bytes"
             )
@@ -87,7 +90,7 @@ class Scrubber:
         """Run one pass; it ends at the first damage."""
         self._pacer.resume()
         try:
-            await read_through(self._ranges(), self._database.read_slice, self._pace)
+            await verify(self._ranges(), self._database, self._bulk, self._pace)
         except CorruptionError:
             return  # the engine has set off its alarm
         await self._compare_files()

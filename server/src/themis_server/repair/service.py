@@ -29,7 +29,7 @@ from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.repair.download import Downloader, RepairBlockedError
 from themis_server.repair.log_rewrite import rewrite_log
-from themis_server.repair.ranges import Ranges, read_through
+from themis_server.repair.ranges import Ranges, copy, read_through, verify
 from themis_server.repair.switchover import try_swap
 from themis_server.replication.driver import Driver
 from themis_server.replication.group import Busy, Group
@@ -43,7 +43,9 @@ from themis_server.storage.engine import CorruptionError, EngineError, Overlay
 from themis_server.storage.replacement import Replacement
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace
+from themis_server.storage.table_files import LIVE_BYTES
 from themis_server.threads import finish_in_thread
+from themis_server.worker.bulk import BulkTasks
 
 T = TypeVar("T")
 
@@ -57,6 +59,7 @@ class RepairContext:
 
     log: RocksEngine
     state: RocksEngine
+    bulk: BulkTasks
     cache: EntityCache
     space: DiskSpace
     thread: DriverThread
@@ -175,7 +178,7 @@ class RepairService:
         await self._survey()
         damaged = await self._on_driver(self._assess)
         donors = {group: await self._downloader.find_donors(group, self._lowest_index(group)) for group in damaged}
-        self._check_space(self._state.property("rocksdb.live-sst-files-size") or 0)
+        self._check_space(self._state.property(LIVE_BYTES) or 0)
         self.obstacle = ""
         for group in damaged:
             if self._is_dispensable(group, donors[group]):
@@ -197,7 +200,7 @@ class RepairService:
         for group in groups:
             ranges = self._unread.setdefault(group, list(keys.group_ranges(group)))
             try:
-                await read_through(ranges, self._state.read_slice, self._throttle.wait)
+                await verify(ranges, self._state, self._context.bulk, self._throttle.wait)
                 self._unreadable -= {group}
             except CorruptionError:
                 self._unreadable |= {group}
@@ -239,12 +242,12 @@ class RepairService:
             await read_through([keys.LOCAL_RANGE], replacement.copy_slice, self._throttle.wait)
 
     async def _copy(self, replacement: Replacement, ranges: Ranges) -> None:
-        def copy_slice(start: bytes, end: bytes) -> list[tuple[bytes, bytes]]:
+        async def pace(size_bytes: int) -> None:
             self._check_space(0)
-            return replacement.copy_slice(start, end)
+            await self._throttle.wait(size_bytes)
 
         try:
-            await read_through(ranges, copy_slice, self._throttle.wait)
+            await copy(ranges, replacement, self._context.bulk, pace)
         except CorruptionError:
             self._unread.clear()
             raise _MoreDamageError from None

@@ -66,7 +66,15 @@ class BatchReader(Reader, Protocol):
         ...
 
 
-class ReadView(Reader, Protocol):
+class RangeReader(Reader, Protocol):
+    """A reader for long scans."""
+
+    def page(self, start: bytes, end: bytes, limit: int, bytes_max: int) -> list[tuple[bytes, bytes]]:
+        """Return some first pairs of a range, within both positive limits; none only if it is empty."""
+        ...
+
+
+class ReadView(RangeReader, Protocol):
     """A point-in-time snapshot of a store, readable from any thread while writes continue.
 
     It prevents the store from reclaiming overwritten data, so release it promptly. Reads raise `ViewLost` after it is

@@ -16,10 +16,13 @@ from msgspec.structs import replace
 
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, Engine, Overlay, ReadView, Row, ViewLost
+from themis_server.storage.runs.pages import size_of
 
 _MEASURED_BYTES_MAX: Final = 32 << 20
-_MEASURED_ROWS_MAX: Final = 100_000
 """A larger deleted range is estimated by the files that it covers."""
+_READ_BYTES: Final = 1 << 20
+_READ_ROWS: Final = 4096
+"""So much of a deleted range is read, which holds the GIL for a few milliseconds; the rest is extrapolated."""
 _SAMPLE_EVERY: Final = 8
 _SAMPLES_ENOUGH: Final = 16
 """Of one batch and collection. Each may have to decompress a block."""
@@ -129,7 +132,7 @@ class GarbageLedger:
         return new
 
     def measure(self) -> None:
-        """Measure the newly deleted ranges, whose files cannot be freed until then. Slow; raises `EngineError`."""
+        """Measure the newly deleted ranges, whose files cannot be freed until then. Raises `EngineError`."""
         measured = Overlay(self._state)
         for _ in range(len(self._unmeasured)):
             view, ranges = self._unmeasured.pop(0)
@@ -168,11 +171,19 @@ class GarbageLedger:
 
 
 def _measure(view: ReadView, start: bytes, end: bytes) -> int:
-    size = 0
     try:
-        for key, value in view.scan(start, end, _MEASURED_ROWS_MAX):
-            if (size := size + len(key) + len(value)) >= _MEASURED_BYTES_MAX:
-                break
+        rows = view.page(start, end, _READ_ROWS, _READ_BYTES)
+        if len(rows) < _READ_ROWS and size_of(rows) < _READ_BYTES:
+            return size_of(rows)
+        unread = view.last_keys(rows[-1][0] + b"\0", end, 1)
     except ViewLost:
         return _MEASURED_BYTES_MAX
-    return size
+    return min(size_of(rows) + (_extrapolate(rows, unread[0]) if unread else 0), _MEASURED_BYTES_MAX)
+
+
+def _extrapolate(rows: list[tuple[bytes, bytes]], last_key: bytes) -> int:
+    """Estimate the bytes from `rows` up to a key. Only their later half counts, since first keys are often outliers."""
+    half = rows[(len(rows) - 1) // 2 :]
+    marks = half[0][0], half[-1][0], last_key
+    first, reached, last = [int.from_bytes(key.ljust(max(map(len, marks)), b"\0")) for key in marks]
+    return size_of(half[1:]) * (last - reached) // (reached - first) if first < reached else _MEASURED_BYTES_MAX

@@ -13,6 +13,8 @@ logs. Four things can go wrong, and RocksDB reports none of them:
 So the set of logs is compared before and after, and the writer ensures that the newest is not empty
 (`RocksEngine.sequence_number`). Reopening starts a new manifest, upon which this instance reopens too. It also reopens
 when a log that it has read is gone, so its memtables never outlive their logs.
+
+If an SST file is missing or truncated, RocksDB silently shows the files of an earlier time. `has_tables` notices that.
 """
 
 from __future__ import annotations
@@ -29,6 +31,8 @@ from themis_server.storage.binding import PLAINTEXT, Binding, RdictIter, ReadOpt
 from themis_server.storage.engine import EngineError
 from themis_server.storage.pages import PAGE_KEYS, STEP, PagedReader, paged, paged_values
 from themis_server.storage.rocks_errors import translate_error
+from themis_server.storage.rocks_view import RocksView
+from themis_server.storage.table_files import LIVE_BYTES
 from themis_server.storage.tuning import Role, options_for
 
 _CACHE_BYTES: Final = 8 << 20
@@ -103,6 +107,12 @@ class ReadOnlyInstance(PagedReader):
                 break
         return self._is_consistent and self.sequence >= sequence_number
 
+    def has_tables(self, table_bytes: int) -> bool:
+        """Whether it has the SST files of the writer, given their size. If not, the next catch-up looks again."""
+        is_equal = bool(self._db.property_int_value(LIVE_BYTES) == table_bytes)
+        self._is_consistent &= is_equal
+        return is_equal
+
     def _logs(self) -> dict[int, int]:
         """Return the sizes of the write-ahead logs by their numbers."""
         found = {}
@@ -110,6 +120,14 @@ class ReadOnlyInstance(PagedReader):
             with suppress(FileNotFoundError):
                 found[int(file.stem)] = self._binding.size(file)
         return found
+
+    def view(self) -> RocksView:
+        """Return a view of the present state, which keeps the instance open."""
+        cursor = self._db.iter(_options(self._binding, None))
+        return RocksView(cursor, self._check_status, lambda _: None)
+
+    def _check_status(self, cursor: RdictIter) -> None:
+        _check(cursor, reached_end=True)
 
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
         """Return the values at `keys`, in that order; None where there is none."""
@@ -190,9 +208,10 @@ def _is_running(pid: int) -> bool:
     return True
 
 
-def _options(binding: Binding, end: bytes, *, is_bulk: bool = True) -> ReadOptions:
+def _options(binding: Binding, end: bytes | None, *, is_bulk: bool = True) -> ReadOptions:
     options: ReadOptions = binding.api.ReadOptions()
-    options.set_iterate_upper_bound(end)
+    if end is not None:
+        options.set_iterate_upper_bound(end)
     options.set_total_order_seek(True)
     if is_bulk:  # an index range is usually short, and RocksDB starts to read ahead by itself in a long one
         options.set_readahead_size(_READAHEAD_BYTES)

@@ -22,14 +22,14 @@ class Replacement:
     def __init__(self, original: RocksEngine) -> None:
         """Create an empty database, and start journaling."""
         file_swap.delete_leftovers(original.path)
-        self._original = original
+        self.original = original
         self.engine = original.create_similar(file_swap.building_path(original.path))
         self._journal = original.journal = Journal(deque(), deque())
 
     def copy_slice(self, start: bytes, end: bytes) -> list[tuple[bytes, bytes]]:
         """Copy and return the first pairs of a range; none at its end."""
         self.catch_up()
-        pairs = self._original.read_slice(start, end)
+        pairs = self.original.read_slice(start, end)
         self.put(pairs)
         return pairs
 
@@ -62,11 +62,11 @@ class Replacement:
             self.engine.sync()
             self.engine.close()
 
-        return not self.stale_ranges and self._original.swap_files(complete, changed)
+        return not self.stale_ranges and self.original.swap_files(complete, changed)
 
     def close(self) -> None:
         """Stop journaling, and delete the files of whichever database is not in use."""
-        self._original.journal = None
+        self.original.journal = None
         with suppress(EngineError):  # it need not be flushed
             self.engine.close()
-        file_swap.delete_leftovers(self._original.path)
+        file_swap.delete_leftovers(self.original.path)

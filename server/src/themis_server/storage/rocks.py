@@ -15,7 +15,7 @@ import time
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
-from itertools import chain, count
+from itertools import count
 from pathlib import Path
 from typing import NamedTuple
 
@@ -107,7 +107,7 @@ class RocksEngine:
         self._views: set[RocksView] = set()
         self._settings = (role, block_cache_bytes, write_buffer_bytes, max_open_files)
         self._reopening = threading.Lock()
-        self._watches = WriteWatches()
+        self.watches = WriteWatches()
         self._closed = False
         self._in_total_order = self._api.ReadOptions()
         self._in_total_order.set_total_order_seek(True)
@@ -289,21 +289,21 @@ class RocksEngine:
                 put(key, value)
         for key, value in garbage_records.items():
             put(key, value)
-        self._watches.begin(overlay)
+        self.watches.begin(overlay)
         try:
             self._db.write(batch)
             if (journal := self.journal) is not None:
                 journal.writes.append(overlay)
         finally:
-            self._watches.end(overlay)
+            self.watches.end(overlay)
 
     def watch(self, watch: WriteWatch) -> None:
         """Report all subsequent writes to `watch`."""
-        self._watches.add(watch)
+        self.watches.add(watch)
 
     def unwatch(self, watch: WriteWatch) -> None:
         """Stop reporting writes to `watch`."""
-        self._watches.remove(watch)
+        self.watches.remove(watch)
 
     def sync(self) -> None:
         """Sync the write-ahead log. Releases the GIL."""
@@ -360,21 +360,15 @@ class RocksEngine:
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
         """Delete `ranges`, then ingest the SST files of the load `name`, one per slice."""
         directory = LoadDirectory(self.loads_path / name, self.binding)
-        return self._replace(ranges, rocks_ingestion.replace(self, ranges, directory, directory.files(verify=verify)))
-
-    def _replace(self, ranges: Sequence[tuple[bytes, bytes]], slices: Iterator[None]) -> Iterator[None]:
-        self._watches.invalidate()
-        yield from slices
-        if (journal := self.journal) is not None:
-            journal.ingested.extend(ranges)
-        yield from self._finish_ingestion()
+        return self._finished(rocks_ingestion.replace(self, ranges, directory, directory.files(verify=verify)))
 
     def ingest(self, name: str, *, verify: bool = False) -> Iterator[None]:
         """Ingest the SST files of the load `name` over the present rows, one per slice."""
         directory = LoadDirectory(self.loads_path / name, self.binding)
-        return chain(rocks_ingestion.ingest(self, directory, directory.files(verify=verify)), self._finish_ingestion())
+        return self._finished(rocks_ingestion.ingest(self, directory, directory.files(verify=verify)))
 
-    def _finish_ingestion(self) -> Iterator[None]:
+    def _finished(self, ingestion: Iterator[None]) -> Iterator[None]:
+        yield from ingestion
         # Read-only instances (the workers) see ingested files only after a later write. Once that is flushed, a
         # manifest that has lost them also lacks a sequence number, which the next start notices.
         self._write_noop()
@@ -393,7 +387,7 @@ class RocksEngine:
                 journal.writes.append(changed)  # copying the ranges again would not apply the file's tombstones
                 journal.ingested.extend(ranges)
 
-        self._watches.begin(changed)
+        self.watches.begin(changed)
         try:
             self._modify(move_in, f"cannot ingest {file}", retries=False)
         except EngineError as error:
@@ -401,7 +395,7 @@ class RocksEngine:
                 raise
             return False
         finally:
-            self._watches.end(changed)
+            self.watches.end(changed)
         return True
 
     def flush(self) -> None:
@@ -526,8 +520,8 @@ class RocksEngine:
             if self._has_watermark:
                 self._close_watermark()
                 self._watermark = Watermark(self.path)
-            self._watches.begin(changed)
-            self._watches.end(changed)
+            self.watches.begin(changed)
+            self.watches.end(changed)
             self._compacts, self.journal, self.damage.cause = True, None, None
             self.swaps += 1
             self._open()

@@ -33,9 +33,10 @@ def replace(
     engine: RocksEngine, ranges: Sequence[tuple[bytes, bytes]], directory: LoadDirectory, files: list[LoadFile]
 ) -> Iterator[None]:
     """Delete `ranges`, and ingest the files."""
+    engine.watches.invalidate()
     yield from _delete_ranges(engine, ranges, compact=len(files) > _UNCOMPACTED_FILES_MAX)
-    for link in _links(directory, files):
-        yield from _ingest_file(engine, link, ranges=())
+    for file, link in zip(files, _links(directory, files), strict=True):
+        yield from _ingest_file(engine, link, [(file.first, file.last + b"\0")] if file.last else ranges)
 
 
 def ingest(engine: RocksEngine, directory: LoadDirectory, files: list[LoadFile]) -> Iterator[None]:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor, wait
+from concurrent.futures import ThreadPoolExecutor
 from typing import Final
 
 WAIT_S: Final = 0.0002
@@ -14,7 +15,10 @@ def run_in_background(*calls: Callable[[], None]) -> Iterator[None]:
     """Run GIL-releasing calls in order on a background thread; yield until they have finished."""
     with ThreadPoolExecutor(1, "storage-aside") as thread:
         futures = [thread.submit(call) for call in calls]
-        while wait(futures, WAIT_S).not_done:
+        running = threading.Lock()  # far cheaper to poll than a future
+        running.acquire()
+        thread.submit(running.release)
+        while not running.acquire(timeout=WAIT_S):
             yield
         for call in futures:
             call.result()

@@ -6,7 +6,10 @@ from bisect import bisect_left
 from collections.abc import Iterable
 from itertools import groupby
 from operator import attrgetter
-from typing import NamedTuple
+from typing import Final, NamedTuple
+
+LIVE_BYTES: Final = "rocksdb.live-sst-files-size"
+"""The property that sums the sizes of the current files."""
 
 
 class TableFile(NamedTuple):

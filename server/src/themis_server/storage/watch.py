@@ -7,6 +7,7 @@ from collections.abc import Collection
 from typing import Final
 
 from themis_server.storage.engine import Overlay
+from themis_server.storage.rewinding import ChangeLog
 
 KEYS_MAX: Final = 100_000
 """Beyond this many changed keys, rebuilding is cheaper than catching up."""
@@ -109,8 +110,21 @@ class WriteWatches:
         self._all: set[WriteWatch] = set()
         self._by_prefix: dict[int, dict[bytes, set[WriteWatch]]] = {}
         """By the length of the prefix."""
-        self._writes: dict[int, set[WriteWatch]] = {}
-        """The watches that await the end of each write in flight, by the `id()` of its overlay."""
+        self._writes: dict[Overlay, set[WriteWatch]] = {}
+        """The watches that await the end of each write in flight."""
+        self._logs: set[ChangeLog] = set()
+
+    def add_log(self, log: ChangeLog) -> None:
+        """Report the writes in flight and all subsequent ones to a log."""
+        with self._lock:
+            self._logs.add(log)
+            for overlay in self._writes:
+                log.record(overlay)
+
+    def remove_log(self, log: ChangeLog) -> None:
+        """Stop reporting to a log."""
+        with self._lock:
+            self._logs.discard(log)
 
     def add(self, watch: WriteWatch) -> None:
         """Report all subsequent writes to a watch."""
@@ -134,17 +148,19 @@ class WriteWatches:
     def begin(self, overlay: Overlay) -> None:
         """Report a write that is about to be applied."""
         with self._lock:
-            affected = self._writes[id(overlay)] = set(self._all if overlay.ranges else ())
+            affected = self._writes[overlay] = set(self._all if overlay.ranges else ())
             for size, by_prefix in self._by_prefix.items() if self._all else ():
                 for prefix in {key[:size] for key in overlay.pending}:
                     affected.update(by_prefix.get(prefix, ()))
             for watch in affected:
                 watch.begin(overlay)
+            for log in self._logs:
+                log.record(overlay)
 
     def end(self, overlay: Overlay) -> None:
         """Report that a write has finished or failed."""
         with self._lock:
-            for watch in self._writes.pop(id(overlay)):
+            for watch in self._writes.pop(overlay):
                 watch.end()
 
     def invalidate(self) -> None:

@@ -25,5 +25,6 @@ not know: HTTP, replication, authorization.
     language              the AQL reference for editors
     offload               helper processes for other work that may take long; `offload_process` is their main loop
     bulk, bulk_pool       other processes, which produce sorted runs and SST files; `bulk_process` is their main loop
+    pinned_view           has one of those read a view that the node has pinned; `view_host` is its side
     memory, backoff       memory limits and accounting; delays after write conflicts
 """

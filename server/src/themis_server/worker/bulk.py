@@ -25,14 +25,14 @@ class WorkerLost(EngineError):
 
 
 class Session(Protocol[T_co]):
-    """An object that stays in a worker between calls, so that pages can stream from or to it. Methods block."""
+    """An object that stays in a worker between calls, so that pages can stream from or to it."""
 
     def call(self, method: Callable[[T_co], R]) -> R:
-        """Return a function of the object; raises what that raises, `WorkerLost`, or `ViewLost` once closed."""
+        """Wait for a function of the object; raises what that raises, `WorkerLost`, or `ViewLost` once closed."""
         ...
 
     def close(self) -> None:
-        """Drop the object. Idempotent."""
+        """Have the object dropped, without waiting. Idempotent."""
         ...
 
 

@@ -9,12 +9,13 @@ from __future__ import annotations
 import asyncio
 import os
 import pickle
+import shutil
 import socket
 import subprocess
 import sys
 import threading
-from collections.abc import Callable
-from concurrent.futures import Future, ThreadPoolExecutor
+from collections.abc import Callable, Sequence
+from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
@@ -24,9 +25,11 @@ from typing import Final, Generic, TypeVar, cast
 from themis_server.storage.engine import CorruptionError, ViewLost
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.runs.workspace import LocalWorkspace, Workspace
+from themis_server.storage.table_files import LIVE_BYTES
 from themis_server.worker import bulk_process
 from themis_server.worker.bulk import SMALL_BYTES, Session, WorkerLost
 from themis_server.worker.bulk_process import Setup, WorkerWorkspace, outcome_of, receive, result_of, send
+from themis_server.worker.pinned_view import WorkerView
 from themis_server.worker.pool import IDLE_TIMEOUT_S, child_environment
 
 T = TypeVar("T")
@@ -34,6 +37,8 @@ R = TypeVar("R")
 
 TASKS_MAX: Final = min(max((os.cpu_count() or 1) // 2, 2), 8)
 """Further tasks wait, which leaves cores for requests and queries."""
+_REPLAYED_BYTES_MAX: Final = 16 << 20
+"""Each view replays the write-ahead log into its own memory, so a longer one is flushed first."""
 _POLL_S: Final = 0.1
 
 
@@ -74,8 +79,8 @@ class _Worker:
         with self._calling:
             try:
                 send(self._socket, request)
-                while (outcome := pickle.loads(receive(self._socket))) is None:
-                    send(self._socket, outcome_of(self._sequence_number))
+                while isinstance(outcome := pickle.loads(receive(self._socket)), str):
+                    send(self._socket, outcome_of(partial(self._answer, outcome)))
             except OSError:
                 self.process.kill()
                 raise WorkerLost(f"a bulk worker exited with status {self.process.wait()}") from None
@@ -85,9 +90,13 @@ class _Worker:
             raise WorkerLost("a bulk worker failed during a key rotation, without the new key") from outcome[1]
         return cast(T, result_of(outcome))
 
-    def _sequence_number(self) -> int:
+    def _answer(self, question: str) -> int:
+        if question == "table_bytes":
+            return self._state.property(LIVE_BYTES) or 0
         if self._state.is_lost:
             raise ViewLost("the node's state is being rebuilt")
+        if _REPLAYED_BYTES_MAX < self._state.unflushed_bytes < shutil.disk_usage(self._state.path).free // 4:
+            self._state.flush()
         return self._state.sequence_number()
 
     def end(self) -> None:
@@ -105,25 +114,30 @@ def _data_keys(state: RocksEngine) -> dict[int, bytes] | None:
 
 
 class _WorkerSession(Generic[T]):
-    def __init__(self, worker: _Worker, number: int, release: Callable[[_Worker], None]) -> None:
-        self._worker: _Worker | None = worker
+    def __init__(self, worker: _Worker, number: int, release: Callable[[_Worker], None], closer: Executor) -> None:
+        self._worker = worker
         self._number = number
         self._release = release
-        self._lock = threading.Lock()
+        self._closer = closer
+        self._calling = threading.Lock()
+        self._closed = threading.Lock()
+        """Acquired once, by the first to close."""
 
     def call(self, method: Callable[[T], R]) -> R:
-        with self._lock:
-            if self._worker is None:
+        with self._calling:
+            if self._closed.locked():
                 raise ViewLost("the session was closed")
             return cast(R, self._worker.call(partial(bulk_process.call_session, self._number, method)))
 
     def close(self) -> None:
-        with self._lock:
-            worker, self._worker = self._worker, None
-        if worker is not None:
-            with suppress(WorkerLost):  # the object has gone with it
-                worker.call(partial(bulk_process.close_session, self._number))
-            self._release(worker)
+        if self._closed.acquire(blocking=False):
+            with suppress(RuntimeError):  # the pool is closed, and has ended the worker
+                self._closer.submit(self._drop)
+
+    def _drop(self) -> None:
+        with self._calling, suppress(WorkerLost):  # the object has gone with it
+            self._worker.call(partial(bulk_process.close_session, self._number))
+        self._release(self._worker)
 
 
 @dataclass
@@ -144,6 +158,7 @@ class BulkPool:
         self._sessions = count()
         self._waiters = ThreadPoolExecutor(TASKS_MAX, "bulk-task")
         self._small_tasks = ThreadPoolExecutor(1, "bulk-small")
+        self._closer = ThreadPoolExecutor(1, "bulk-close")
         self._parent = ThreadPoolExecutor(1, "bulk-parent")
         """The kernel kills a worker when the thread ends that has started it."""
 
@@ -205,7 +220,11 @@ class BulkPool:
         except BaseException:
             self._release(worker)
             raise
-        return _WorkerSession(worker, number, self._release)
+        return _WorkerSession(worker, number, self._release, self._closer)
+
+    def pin(self, lane: str, ranges: Sequence[tuple[bytes, bytes]]) -> WorkerView:
+        """Pin the present state of some sorted ranges, at once."""
+        return WorkerView(self._state, ranges, self, lane)
 
     def _check_open(self) -> None:
         if self._is_closed:
@@ -265,5 +284,5 @@ class BulkPool:
         self._is_closed = True
         for worker in self._retire_all():
             worker.end()
-        for threads in (self._waiters, self._small_tasks, self._parent):
+        for threads in (self._waiters, self._small_tasks, self._closer, self._parent):
             threads.shutdown(cancel_futures=True)

@@ -3,8 +3,8 @@
     node                                     worker
     `Setup` ------------------------------->
     a function of the `WorkerWorkspace` ---> calls it
-                                        <--- None, whenever it opens a view
-    the `Outcome` of `sequence_number` ---->
+                                        <--- a `Question`, while it opens a view
+    the `Outcome` of the answer ----------->
                                         <--- the `Outcome` of the function
 
 Each message is pickled, and follows its length.
@@ -24,25 +24,25 @@ import traceback
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, Literal, NamedTuple, TypeAlias
 
 from themis_server.portability import die_with, lower_priority, raise_oom_score
 from themis_server.security.data_keys import DataKeys
 from themis_server.storage.binding import Binding
 from themis_server.storage.bulk_loads import LoadDirectory
-from themis_server.storage.engine import BulkLoad, EngineError, ViewLost
-from themis_server.storage.pages import PagedReader
+from themis_server.storage.engine import BulkLoad, EngineError, RangeReader, ViewLost
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks_load import RocksLoad
 from themis_server.storage.runs.files import RunDirectory
 from themis_server.storage.runs.store import RunStore
 from themis_server.storage.runs.workspace import Workspace
 
+Question: TypeAlias = Literal["sequence_number", "table_bytes"]
 Outcome: TypeAlias = tuple[Any, Exception | None]
 """A result, or an exception."""
 
 _LENGTH: Final = struct.Struct(">Q")
-_VIEW_ATTEMPTS: Final = 6
+_VIEW_ATTEMPTS: Final = 10
 _VIEW_BACKOFF_S: Final = 0.02
 _ALLOCATIONS_PER_COLLECTION: Final = 100_000
 """Rows are tuples, which would start the garbage collector for every page."""
@@ -109,22 +109,27 @@ class WorkerWorkspace(Workspace):
         self.sessions: dict[int, Any] = {}
         """The objects that stay here between calls."""
 
-    def state(self) -> PagedReader:
+    def state(self) -> ReadOnlyInstance:
         """Open a read-only instance, which never catches up again."""
-        path, why = self._setup.state, "its files change too fast"
+        path, instance, why = self._setup.state, None, ""
         for attempt in range(_VIEW_ATTEMPTS):
             time.sleep(attempt * _VIEW_BACKOFF_S)
-            sequence_number = self._sequence_number()
+            sequence_number = self._ask("sequence_number")
             try:
-                instance = ReadOnlyInstance(path, path.with_name("queries"), binding=self._binding)
-                if instance.catch_up(sequence_number):
+                instance = instance or ReadOnlyInstance(path, path.with_name("queries"), binding=self._binding)
+                if instance.catch_up(sequence_number) and instance.has_tables(self._ask("table_bytes")):
                     return instance
+                why = "its files change too fast, or one is missing or truncated"
             except EngineError as error:  # also if a compaction has just deleted a file
-                why = str(error)
+                instance, why = None, str(error)
         raise ViewLost(f"a bulk worker cannot open a view of {path}: {why}")
 
-    def _sequence_number(self) -> int:
-        send(self._node, pickle.dumps(None))
+    def view(self) -> RangeReader:
+        """Return the view of a new read-only instance."""
+        return self.state().view()
+
+    def _ask(self, question: Question) -> int:
+        send(self._node, pickle.dumps(question))
         return int(result_of(pickle.loads(receive(self._node))))
 
     def bulk_load(self, name: str) -> BulkLoad:
@@ -145,6 +150,7 @@ def call_session(number: int, method: Callable[[Any], object], workspace: Worker
 def close_session(number: int, workspace: WorkerWorkspace) -> None:
     """Drop the object of a session."""
     del workspace.sessions[number]
+    gc.collect()  # a reference cycle would keep its files open
 
 
 def main() -> None:
@@ -154,6 +160,7 @@ def main() -> None:
     raise_oom_score()
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     signal.signal(signal.SIGTERM, signal.SIG_IGN)  # the node decides when its workers stop
+    gc.freeze()
     gc.set_threshold(_ALLOCATIONS_PER_COLLECTION)
     with socket.socket(fileno=sys.stdin.fileno()) as node, suppress(ConnectionError):
         workspace = WorkerWorkspace(pickle.loads(receive(node)), node)

@@ -94,3 +94,11 @@ async def test_a_session_keeps_its_view_and_a_key_rotation_waits_for_it(state, p
     await replaced
     with pytest.raises(ViewLost):
         earlier.call(read)
+
+
+async def test_a_view_is_refused_rather_than_lacking_the_rows_of_a_truncated_table(state, pool):
+    state.flush()
+    (table,) = state.path.glob("*.sst")
+    os.truncate(table, table.stat().st_size - 1)
+    with pytest.raises(ViewLost):
+        await pool.run(bulk_tasks.export)

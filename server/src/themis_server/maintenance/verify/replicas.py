@@ -12,6 +12,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any, Final, TypeVar
 
 import msgspec
@@ -30,8 +31,12 @@ from themis_server.shard.read_guard import is_state_intact
 from themis_server.shard.replica import Replica
 from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.machine import load_state
-from themis_server.storage.engine import CorruptionError, ReadView, ViewLost
+from themis_server.storage import keys
+from themis_server.storage.engine import CorruptionError, Reader, ViewLost
 from themis_server.storage.hash_ranges import HashRanges, Ranges
+from themis_server.threads import finish_in_thread
+from themis_server.worker.bulk import WorkerLost
+from themis_server.worker.pinned_view import PinnedView, PinRanges
 
 T = TypeVar("T")
 
@@ -69,23 +74,37 @@ class Opened(msgspec.Struct, frozen=True):
 
 @dataclass
 class _OpenScan:
-    view: ReadView | None
-    scan: Scan
+    view: PinnedView
+    create_scan: Callable[[Reader], Scan]
     expiry: asyncio.TimerHandle
     pacer: JobPacer
     lock: asyncio.Lock = field(default_factory=asyncio.Lock)
+    report: ScanReport = field(default_factory=lambda: ScanReport(0, 0, is_complete=False))
+    started: asyncio.Future[None] | None = None
+
+    async def advance(self) -> None:
+        """Scan for about `_SCAN_S`. A worker may take longer than a call to open the view."""
+        loop = asyncio.get_running_loop()
+        if self.started is None:
+            self.started = loop.run_in_executor(None, self.view.keep, self.create_scan)
+        await asyncio.wait([self.started], timeout=_SCAN_S)
+        if self.started.done():
+            self.started.result()
+            self.pacer.resume()
+            until_s = loop.time() + _SCAN_S
+            while loop.time() < until_s and not self.report.is_complete:
+                self.report = await finish_in_thread(partial(self.view.step, Scan.step))
+                await self.pacer.pause()
 
 
 class ReplicaScans:
     """The views that this node keeps for verifications, and the calls to those of other nodes. Event loop only."""
 
-    def __init__(
-        self, routing: Routing, catalog: Catalog, calls: NodeCalls, take_view: Callable[[], ReadView], hold: WriteHold
-    ) -> None:
+    def __init__(self, routing: Routing, catalog: Catalog, calls: NodeCalls, pin: PinRanges, hold: WriteHold) -> None:
         self._routing = routing
         self._catalog = catalog
         self._calls = calls
-        self._take_view = take_view
+        self._pin = pin
         self._hold = hold
         self._scans: dict[str, _OpenScan] = {}
         self._methods: dict[str, tuple[type, Callable[[Any], Awaitable[object]]]] = {
@@ -174,18 +193,19 @@ class ReplicaScans:
         if not await replica.applied.watch(lambda: _applied(replica) >= request.position, _CATCH_UP_S):
             raise not_ready(f"it is {request.position - _applied(replica):,} log entries behind")
         self._close(request.id)
-        if sum([scan.view is not None for scan in self._scans.values()]) >= SCANS_MAX:
+        if sum([not scan.report.is_complete for scan in self._scans.values()]) >= SCANS_MAX:
             detail = f"a node already runs {SCANS_MAX} verifications, which is the limit; wait for them to end"
             raise ThemisServerError(ErrorCode.TOO_MANY_REQUESTS, detail, limit=SCANS_MAX, retry_after_s=1)
         installs, awaited = state.installs, state.awaited_ticket
-        view = self._take_view()
+        view = self._pin(keys.group_ranges(request.group))
         if awaited or state.awaited_ticket:
             view.release()
             raise not_ready("it is ingesting a bulk load")
         if not is_state_intact(state, installs):
             view.release()
             raise not_ready("it is installing a snapshot")
-        scan = Scan(view, request.group, HashRanges(request.owned), HashRanges(request.moving), self._catalog.by_id)
+        owned, moving, collections = HashRanges(request.owned), HashRanges(request.moving), set(self._catalog.by_id)
+        scan = partial(Scan, group=request.group, owned=owned, moving=moving, collections=collections)
         pacer = self._routing.pacer("verification", ())
         self._scans[request.id] = _OpenScan(view, scan, self._close_later(request.id), pacer)
         return load_state(view, request.group).applied_index
@@ -196,24 +216,21 @@ class ReplicaScans:
             raise snapshot_lost(f"the verification was idle for {_IDLE_S:g} s, or its node restarted")
         opened.expiry.cancel()
         opened.expiry = self._close_later(scan_id)
-        now_s = asyncio.get_running_loop().time
         async with opened.lock:
-            opened.pacer.resume()
-            until_s = now_s() + _SCAN_S
             try:
-                while now_s() < until_s and opened.scan.advance():
-                    await opened.pacer.pause()
+                await opened.advance()
+            except WorkerLost as error:
+                self._close(scan_id)
+                raise snapshot_lost(str(error)) from None
             except ViewLost:
                 self._close(scan_id)
                 raise snapshot_lost("the storage of a replica was reopened") from None
             except CorruptionError as error:
                 self._close(scan_id)
                 return ScanReport(0, 0, is_complete=True, findings=[Finding(0, f"its files are damaged: {error}")])
-        report = opened.scan.report()
-        if report.is_complete and opened.view is not None:
+        if opened.report.is_complete:
             opened.view.release()
-            opened.view = None
-        return report
+        return opened.report
 
     def _close_later(self, scan_id: str) -> asyncio.TimerHandle:
         return asyncio.get_running_loop().call_later(_IDLE_S, self._close, scan_id)
@@ -222,8 +239,7 @@ class ReplicaScans:
         opened = self._scans.pop(scan_id, None)
         if opened is not None:
             opened.expiry.cancel()
-            if opened.view is not None:
-                opened.view.release()
+            opened.view.release()
 
 
 def _applied(replica: Replica) -> int:

@@ -19,6 +19,7 @@ from themis_server.storage.placement import placement_key, row_placement
 from themis_server.timeseries.rows import MULTI_SERIES, series_of
 
 _SLICE_ROWS: Final = 256
+_SLICES_PER_STEP: Final = 8
 _SLICE_BYTES: Final = 1 << 20
 _OF_COLLECTION: Final = {b"E": "entities", b"A": "index entries", b"W": "points", b"C": "statistics"}
 _OF_SHARD: Final = {b"F": "change events", b"I": "idempotency records", b"Q": "transaction records"}
@@ -74,6 +75,12 @@ class Scan:
     def advance(self) -> bool:
         """Scan for about a millisecond; return whether there is more. Raises the errors of the view."""
         return next(self._slices, False)
+
+    def step(self) -> ScanReport:
+        """Scan for some milliseconds, which is worth a call to a worker, and report."""
+        for _ in range(_SLICES_PER_STEP):
+            self.advance()
+        return self.report()
 
     def report(self) -> ScanReport:
         """Return the progress, or the result."""

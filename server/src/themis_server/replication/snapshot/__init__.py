@@ -8,7 +8,8 @@ index) and does not implement Raft's rules.
     pins      a storage snapshot at a log entry
     source    reads it as checksummed chunks
     sender    begin, chunk, chunk ... end      ->      receiver   admission and concurrency limits
-                                                       staging    verifies chunks, writes them beside the store
+                                                       staging    verifies chunks
+                                                       builder    writes their rows beside the store, in a worker
                                                        install    atomically replaces the group's state
                                                        destroy    deletes a replica's state and log
                                                        recover    completes interrupted work at startup

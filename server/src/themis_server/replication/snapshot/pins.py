@@ -13,10 +13,18 @@ from themis_server.clock import Clock
 from themis_server.replication.ports import SnapshotOffer
 from themis_server.replication.snapshot.manifest import Manifest, encode, format_of, kind_of
 from themis_server.statemachine.machine import load_state
-from themis_server.storage.engine import Engine, ReadView
+from themis_server.storage import keys
+from themis_server.storage.engine import Engine
+from themis_server.worker.bulk_pool import BulkPool
+from themis_server.worker.pinned_view import PinnedView
 
 _UNUSED_S = 1.0
 """How long a new, still unused pin is safe from eviction; its Raft message follows in the same iteration."""
+
+
+def pin_group(engine: Engine, bulk: BulkPool | None, group: int) -> PinnedView:
+    """Pin a group's state, to send it."""
+    return PinnedView(engine.snapshot()) if bulk is None else bulk.pin("send", keys.group_ranges(group))
 
 
 @dataclass(eq=False, slots=True)
@@ -25,7 +33,7 @@ class Pin:
 
     manifest: Manifest
     provided: SnapshotOffer
-    view: ReadView
+    view: PinnedView
     uses: int
     idle_since_s: float
     used: bool = False
@@ -34,7 +42,16 @@ class Pin:
 class Pins:
     """The pinned states of a node, one per group. Thread-safe: the driver pins, transfers acquire and release."""
 
-    def __init__(self, engine: Engine, clock: Clock, *, prefix: str, pins_max: int, linger_s: float = 10.0) -> None:
+    def __init__(
+        self,
+        engine: Engine,
+        clock: Clock,
+        *,
+        prefix: str,
+        pins_max: int,
+        linger_s: float = 10.0,
+        bulk: BulkPool | None = None,
+    ) -> None:
         """Create an empty set of pins.
 
         Args:
@@ -43,8 +60,10 @@ class Pins:
             prefix: the prefix of snapshot names, unique to this node and run; must be valid in `Manifest.name`.
             pins_max: how many groups can be pinned at once.
             linger_s: how long an idle pin is retained for another replica, unless its slot is needed.
+            bulk: reads large states; None to read all in this process.
         """
         self._engine = engine
+        self._bulk = bulk
         self._clock = clock
         self._prefix = prefix
         self._pins_max = pins_max
@@ -69,11 +88,10 @@ class Pins:
                 return pin.provided
             if pin is None and not self._make_room():
                 return None
-            view = self._engine.snapshot()
-            state = load_state(view, group)
+            state = load_state(self._engine, group)  # only the caller's thread changes it
             if not state.applied_index or state.applied_index < lowest_index:
-                view.release()
                 return None
+            view = pin_group(self._engine, self._bulk, group)
             if pin is not None:
                 self._retire(self._pins.pop(group))
             self._made += 1

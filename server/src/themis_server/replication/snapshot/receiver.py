@@ -13,6 +13,7 @@ from themis_server.clock import Clock
 from themis_server.observability.log import get_logger
 from themis_server.replication.ports import DONATED
 from themis_server.replication.snapshot.announcement import announces
+from themis_server.replication.snapshot.builder import CorruptSnapshot
 from themis_server.replication.snapshot.manifest import (
     FORMAT_MAX,
     Begin,
@@ -27,8 +28,9 @@ from themis_server.replication.snapshot.manifest import (
     encode,
     kind_of,
 )
-from themis_server.replication.snapshot.staging import CorruptSnapshot, StagedSnapshot, Staging
+from themis_server.replication.snapshot.staging import StagedSnapshot, Staging
 from themis_server.storage.engine import DiskFull, Engine, EngineError
+from themis_server.worker.bulk import BulkTasks, WorkerLost
 
 _log = get_logger(__name__).limited()
 
@@ -56,6 +58,7 @@ class Receiver:
         idle_s: float = 60.0,
         wanted: Callable[[int], bool] = lambda group: True,
         room: Callable[[], bool] = lambda: True,
+        bulk: BulkTasks | None = None,
     ) -> None:
         """Create the receiver.
 
@@ -67,6 +70,7 @@ class Receiver:
             idle_s: a transfer that is idle for this long is removed.
             wanted: whether this node has a replica of a group.
             room: whether the disk has space for more.
+            bulk: builds the files of large snapshots.
         """
         self._engine = engine
         self._clock = clock
@@ -75,6 +79,7 @@ class Receiver:
         self._idle_s = idle_s
         self._wanted = wanted
         self._room = room
+        self._bulk = bulk
         self._incoming: dict[int, _Incoming] = {}
         self._attempts = 0
         self.mismatched = 0
@@ -116,7 +121,7 @@ class Receiver:
             return _rejected("no_space")
         try:
             self._attempts += 1
-            staging = Staging(self._engine, manifest, self._attempts)
+            staging = Staging(self._engine, manifest, self._attempts, self._bulk)
         except DiskFull:
             return _rejected("no_space")
         self._incoming[manifest.group] = _Incoming(sender, staging, now_s)
@@ -143,6 +148,10 @@ class Receiver:
         except DiskFull:
             self._drop(group)
             return _rejected("no_space")
+        except WorkerLost as error:
+            _log.warning("snapshot.failed", group=group, index=staging.manifest.index, why=str(error))
+            self._drop(group)
+            return _rejected("unknown")  # the sender starts over
         except EngineError:
             self._drop(group)
             raise

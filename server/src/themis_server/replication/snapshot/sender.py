@@ -45,6 +45,7 @@ class Sender:
     def request(self) -> tuple[str, bytes]:
         """Return the next request: `begin`, `chunk` or `end`, and its payload. Raises `ViewLost`."""
         if self._next is None:
+            self._source.prepare()
             self._verb = "begin"
             return "begin", encode(Begin(encode(self._source.manifest)))
         chunk = self._source.chunk(self._next)

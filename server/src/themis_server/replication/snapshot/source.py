@@ -1,13 +1,14 @@
-"""A pinned view of a group's state, as numbered chunks with checksums."""
+"""A pinned view of a group's state, as numbered chunks with checksums. Each has one undecoded page of a sorted run."""
 
 from __future__ import annotations
 
 import zlib
-from collections.abc import Iterator
+from functools import partial
 
-from themis_server.replication.snapshot.manifest import Chunk, Manifest, Totals, encode
+from themis_server.replication.snapshot.manifest import Chunk, Manifest, Totals
 from themis_server.storage import keys
-from themis_server.storage.engine import ReadView
+from themis_server.storage.runs.export import Ranges, export_page
+from themis_server.worker.pinned_view import PinnedView
 
 
 class Source:
@@ -16,7 +17,7 @@ class Source:
     Supports one consumer at a time. The caller that pinned the view releases it.
     """
 
-    def __init__(self, view: ReadView, manifest: Manifest, chunk_bytes: int) -> None:
+    def __init__(self, view: PinnedView, manifest: Manifest, chunk_bytes: int) -> None:
         """Prepare to read.
 
         Args:
@@ -30,14 +31,14 @@ class Source:
         self._rewind()
 
     def _rewind(self) -> None:
-        self._pairs = self._all_pairs()
+        self._unread: Ranges = keys.group_ranges(self.manifest.group)
         self._current: Chunk | None = None
         self.totals = Totals()
         """The totals read so far; final once `chunk` has returned None."""
 
-    def _all_pairs(self) -> Iterator[tuple[bytes, bytes]]:
-        for start, end in keys.group_ranges(self.manifest.group):
-            yield from self._view.scan(start, end)
+    def prepare(self) -> None:
+        """Get ready to read, however long the receiver lets the first chunk wait. Raises `ViewLost`."""
+        self._view.prepare()
 
     def chunk(self, number: int) -> Chunk | None:
         """Return chunk `number`, or None past the end. The same number always gives the same chunk.
@@ -54,21 +55,14 @@ class Source:
         return chunk
 
     def _next(self) -> Chunk | None:
-        pairs: list[tuple[bytes, bytes]] = []
-        size = 0
-        for pair in self._pairs:
-            pairs.append(pair)
-            size += len(pair[0]) + len(pair[1])
-            if size >= self._chunk_bytes:
-                break
+        encoded, pairs, self._unread = self._view.read(partial(export_page, self._unread, self._chunk_bytes))
         if not pairs:
             return None
-        encoded = encode(pairs)
         before = self.totals
         self._current = Chunk(self.manifest.name, before.chunks, zlib.crc32(encoded), encoded)
         self.totals = Totals(
             chunks=before.chunks + 1,
-            pairs=before.pairs + len(pairs),
+            pairs=before.pairs + pairs,
             size_bytes=before.size_bytes + len(encoded),
             checksum=zlib.crc32(encoded, before.checksum),
         )

@@ -1,26 +1,27 @@
 """Stages one incoming snapshot: verifies each chunk and writes it beside the store.
 
-Pairs go straight into the files that the store will ingest, so every byte is written once and installation is nearly
-free at any size. Nothing is visible before then.
+Pages go straight to the `builder` of the files that the store will ingest, so every byte is written once and
+installation is nearly free at any size. Nothing is visible before then.
 """
 
 from __future__ import annotations
 
 import zlib
 from dataclasses import dataclass
+from functools import partial
 
 import msgspec
 
-from themis_server.replication.snapshot.manifest import Chunk, MalformedMessage, Manifest, Totals, decode_pairs
+from themis_server.observability.log import get_logger
+from themis_server.replication.snapshot.builder import CorruptSnapshot, SnapshotBuilder
+from themis_server.replication.snapshot.manifest import Chunk, Manifest, Totals
 from themis_server.statemachine.machine import MachineState
-from themis_server.storage import keys
 from themis_server.storage.engine import Engine
+from themis_server.storage.runs.workspace import LocalWorkspace
+from themis_server.worker.bulk import SMALL_BYTES, BulkTasks, LocalSession, Session, WorkerLost
 
 _state_decoder = msgspec.msgpack.Decoder(MachineState)
-
-
-class CorruptSnapshot(Exception):
-    """The received data differs from what was sent or announced, and is not used."""
+_log = get_logger(__name__).limited()
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,64 +36,64 @@ class StagedSnapshot:
 class Staging:
     """Accepts the chunks of one snapshot in order. One thread at a time."""
 
-    def __init__(self, engine: Engine, manifest: Manifest, attempt: int = 0) -> None:
+    def __init__(self, engine: Engine, manifest: Manifest, attempt: int = 0, bulk: BulkTasks | None = None) -> None:
         """Start staging. Like every method here, may raise `DiskFull` or `EngineError`.
 
         Args:
             engine: the state engine that will ingest the snapshot.
             manifest: identifies the snapshot.
             attempt: a number unique within this process. The same snapshot may arrive again while the first copy is
-                being
-                installed, and must not overwrite it on disk.
+                being installed, and must not overwrite it on disk.
+            bulk: builds the files of a large snapshot; None to build all in this process.
         """
         self.manifest = manifest
         self.totals = Totals()
         """The totals received so far; `totals.chunks` is the number of the next chunk."""
         self._name = f"{manifest.group}-{manifest.index}-{manifest.name}-{attempt}"
-        self._load = engine.bulk_load(self._name)
-        self._ranges = keys.group_ranges(manifest.group)
-        self._last_key = b""
-        self._machine_key = keys.machine_state(manifest.group)
+        self._engine = engine
+        self._bulk = bulk
+        self._create_builder = partial(SnapshotBuilder, manifest.group, self._name)
+        self._builder = self._local_builder()
+        self._first_pages: list[bytes] = []
+        """No sender announces the size, so a snapshot begins here, and starts over in a worker if it proves large."""
         self._machine_seen = False
 
+    def _local_builder(self) -> Session[SnapshotBuilder]:
+        return LocalSession(self._create_builder(LocalWorkspace(self._engine)))
+
     def add(self, chunk: Chunk) -> None:
-        """Add the next chunk; a duplicate is ignored. After `CorruptSnapshot` the chunk can be retried."""
+        """Add the next chunk; a duplicate is ignored. One that was damaged on its way can be added again."""
         if chunk.number < self.totals.chunks:
             return
         if chunk.number > self.totals.chunks:
             raise CorruptSnapshot(f"received chunk {chunk.number}, expected chunk {self.totals.chunks}")
         if zlib.crc32(chunk.pairs) != chunk.checksum:
             raise CorruptSnapshot(f"chunk {chunk.number} fails its checksum")
-        try:
-            pairs = decode_pairs(chunk.pairs)
-        except MalformedMessage as error:
-            raise CorruptSnapshot(f"cannot decode chunk {chunk.number}: {error}") from error
-        self._check(pairs)
-        self._load.add(pairs)
+        if self._bulk is not None and self.totals.size_bytes + len(chunk.pairs) > SMALL_BYTES:
+            self._move_to_worker(self._bulk)
+        pairs, machine = self._builder.call(partial(SnapshotBuilder.add, page=chunk.pairs))
+        if machine is not None:
+            self._check_machine(machine)
+        if self._bulk is not None:
+            self._first_pages.append(chunk.pairs)
         before = self.totals
         self.totals = Totals(
             chunks=before.chunks + 1,
-            pairs=before.pairs + len(pairs),
+            pairs=before.pairs + pairs,
             size_bytes=before.size_bytes + len(chunk.pairs),
             checksum=zlib.crc32(chunk.pairs, before.checksum),
         )
-        self._last_key = pairs[-1][0]
 
-    def _check(self, pairs: list[tuple[bytes, bytes]]) -> None:
-        """Reject keys that belong to other groups or are out of order."""
-        if not pairs:
-            raise CorruptSnapshot("a chunk is empty")
-        last, ranges, at = self._last_key, self._ranges, 0
-        for key, value in pairs:
-            if key <= last:
-                raise CorruptSnapshot("keys are out of order")
-            while at < len(ranges) and key >= ranges[at][1]:
-                at += 1
-            if at == len(ranges) or key < ranges[at][0]:
-                raise CorruptSnapshot(f"a key does not belong to group {self.manifest.group}")
-            if key == self._machine_key:
-                self._check_machine(value)
-            last = key
+    def _move_to_worker(self, bulk: BulkTasks) -> None:
+        pages, self._first_pages, self._bulk = self._first_pages, [], None
+        self._builder.close()
+        try:
+            self._builder = bulk.open("receive", self._create_builder)
+        except WorkerLost as error:
+            _log.warning("bulk.in_process", why=str(error))
+            self._builder = self._local_builder()
+        for page in pages:
+            self._builder.call(partial(SnapshotBuilder.add, page=page))
 
     def _check_machine(self, value: bytes) -> None:
         try:
@@ -112,9 +113,11 @@ class Staging:
             raise CorruptSnapshot(f"received {self.totals}, expected {totals}")
         if not self._machine_seen:
             raise CorruptSnapshot("the state machine record is missing")
-        self._load.seal()
+        self._builder.call(SnapshotBuilder.seal)
+        self._builder.close()
         return StagedSnapshot(self.manifest, self._name, self.totals)
 
     def discard(self) -> None:
         """Delete the staged data."""
-        self._load.discard()
+        self._builder.close()
+        self._engine.discard_load(self._name)

@@ -6,7 +6,8 @@
                           handlers  <-  PeerCalls                     stages chunks (one thread)
     install, destroy      <- deliver                                  reclaims space (one thread)
 
-This is the only module of the package with an event loop. The protocol itself is in `sender` and `receiver`.
+The first two threads mostly wait for a bulk worker each. This is the only module of the package with an event loop. The
+protocol itself is in `sender` and `receiver`.
 """
 
 from __future__ import annotations
@@ -36,6 +37,7 @@ from themis_server.replication.snapshot.source import Source
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.storage.engine import CorruptionError, Engine, ViewLost
+from themis_server.worker.bulk_pool import BulkPool
 
 _METHOD: Final = "snap."
 _EXPIRE_EVERY_S: Final = 1.0
@@ -106,6 +108,7 @@ class SnapshotTransfers:
         deliver: Deliver,
         wanted: Callable[[int], bool] = lambda group: True,
         room: Callable[[], bool] = lambda: True,
+        bulk: BulkPool | None = None,
     ) -> None:
         """Connect the parts.
 
@@ -122,6 +125,7 @@ class SnapshotTransfers:
             deliver: receives each complete snapshot: `DriverThread.snapshot`. Called on a worker thread.
             wanted: whether this node has a replica of a group. Called on a worker thread.
             room: whether the disk has space for more. Likewise.
+            bulk: reads and writes the rows of large snapshots; None to do so in this process.
         """
         self.counts = TransferCounts()
         self._log = log
@@ -133,7 +137,9 @@ class SnapshotTransfers:
         self._released = released
         self._deliver = deliver
         self._loop = asyncio.get_running_loop()
-        self._pins = Pins(state, clock, prefix=name_prefix, pins_max=limits.snapshots_max, linger_s=limits.linger_s)
+        self._pins = Pins(
+            state, clock, prefix=name_prefix, pins_max=limits.snapshots_max, linger_s=limits.linger_s, bulk=bulk
+        )
         self._receiver = Receiver(
             state,
             clock,
@@ -142,6 +148,7 @@ class SnapshotTransfers:
             idle_s=limits.idle_s,
             wanted=wanted,
             room=room,
+            bulk=bulk,
         )
         self._clock = clock
         self._throttle = Throttle(limits.bytes_per_s, clock)

@@ -6,5 +6,6 @@ Invariant: a run is read as it was sealed, or the read fails. Must not know: wha
     files       where runs are kept: in a directory, or in memory
     store       the format of a run, its writer and its readers
     sorting     the k-way merge, and the external sort
+    export      reads key ranges of the state as pages
     workspace   what a bulk task works with, in a worker or in this process
 """

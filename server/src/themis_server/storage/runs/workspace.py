@@ -6,7 +6,7 @@ import weakref
 from collections.abc import Iterable, Sequence
 from typing import Protocol
 
-from themis_server.storage.engine import BulkLoad, Engine, Row
+from themis_server.storage.engine import BulkLoad, Engine, RangeReader, ReadView, Row
 from themis_server.storage.pages import PagedReader
 from themis_server.storage.runs.store import RunStore
 from themis_server.storage.view_pages import ViewPages
@@ -22,6 +22,10 @@ class Workspace(Protocol):
 
         A replica that is being installed or destroyed shows in part, so the caller must rule that out.
         """
+        ...
+
+    def view(self) -> RangeReader:
+        """Like `state`, for a reader that chooses the size of each page."""
         ...
 
     def bulk_load(self, name: str) -> BulkLoad:
@@ -54,6 +58,16 @@ class LocalWorkspace(Workspace):
         weakref.finalize(pages := ViewPages(view), view.release)
         return pages
 
+    def view(self) -> RangeReader:
+        """Return a new point-in-time view."""
+        return _OwnedView(self._engine.snapshot())
+
     def bulk_load(self, name: str) -> BulkLoad:
         """Start a bulk load."""
         return self._engine.bulk_load(name)
+
+
+class _OwnedView:
+    def __init__(self, view: ReadView) -> None:
+        self.get, self.scan, self.page = view.get, view.scan, view.page
+        weakref.finalize(self, view.release)

@@ -9,10 +9,11 @@ import msgspec
 import pytest
 
 from server.tests.unit.replication.snapshot.states import GROUP, INDEX, content, fill, pinned
+from themis_server.replication.snapshot.builder import CorruptSnapshot
 from themis_server.replication.snapshot.manifest import Chunk, Totals, decode_pairs, encode
 from themis_server.replication.snapshot.pins import Pin
 from themis_server.replication.snapshot.source import Source
-from themis_server.replication.snapshot.staging import CorruptSnapshot, Staging
+from themis_server.replication.snapshot.staging import Staging
 from themis_server.storage import keys
 from themis_server.storage.memory import MemoryEngine
 
