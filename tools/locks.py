@@ -49,6 +49,7 @@ def relock(*, upgrade: bool) -> list[Path]:
         _compile("integrations", without_ours, upgrade=upgrade),
         _compile("bench", ["--constraint", str(runtime.relative_to(tree.ROOT))], upgrade=upgrade),
         _compile("dev", [*without_ours, "--constraint", str(runtime.relative_to(tree.ROOT))], upgrade=upgrade),
+        _compile("image", [*without_ours, "--constraint", "requirements/dev.lock"], upgrade=upgrade),
     ]
 
 

@@ -1,21 +1,22 @@
-# Three nodes in containers, on one machine: to try things, not to survive the machine.
-# NOT RUN where this tree is tested: there is no container engine there. Its settings and commands are, without containers.
+# Three nodes in containers on one machine, for evaluation. Tests run these commands and settings, but not in containers.
 #
+#   ./themis package server encryption python
 #   docker compose -f deploy/compose/compose.yml up --build
 #   docker compose -f deploy/compose/compose.yml run --rm admin status
 #
-# Inside the network every node speaks HTTPS and asks for a client certificate; nothing is published to the machine.
+# The nodes serve HTTPS and require a client certificate. No port is published to the host.
 x-image: &image
-  build: {context: ../.., dockerfile: deploy/compose/Dockerfile}
+  build: {context: ../.., dockerfile: deploy/Dockerfile}
   image: themis-server
 
 x-node: &node
   <<: *image
+  depends_on: {certs: {condition: service_completed_successfully}}
   restart: on-failure
   stop_grace_period: 90s
   ulimits: {nofile: 65536}
 
-# Runs a command and ends; nobody asks it for its health.
+# A one-off command needs no health check.
 x-tool: &tool
   <<: *image
   healthcheck: {disable: true}
@@ -23,6 +24,8 @@ x-tool: &tool
 x-settings: &settings
   THEMIS_NODE_CLUSTER: compose
   THEMIS_NODE_DATA_DIR: /var/lib/themis/data
+  THEMIS_CLUSTER_SEEDS: node-1:9080,node-2:9080,node-3:9080
+  THEMIS_CLUSTER_SECRET_FILE: /certs/cluster-secret
   THEMIS_HTTP_HOST: 0.0.0.0
   THEMIS_PEER_HOST: 0.0.0.0
   THEMIS_HTTP_TLS_CLIENT_CA: /certs/ca.pem
@@ -30,7 +33,7 @@ x-settings: &settings
   THEMIS_LIMITS_DRAIN_TIMEOUT_S: 20
 
 services:
-  # Makes the authority, the nodes' certificates and one for whoever administers; once.
+  # Creates the cluster secret, the CA, and certificates for the nodes and an administrator, unless they exist.
   certs:
     <<: *tool
     user: root
@@ -38,15 +41,16 @@ services:
     entrypoint: [sh, -ec]
     command:
       - |
-        test -f /certs/ca.pem && exit 0
-        themis-admin certs ca --dir /certs --cluster compose
-        for node in node-1 node-2 node-3; do themis-admin certs node $$node --dir /certs --host $$node; done
-        themis-admin certs client admin --dir /certs
+        test -f /certs/cluster-secret || themis-server keys new /certs/cluster-secret
+        if ! test -f /certs/ca.pem; then
+          themis-admin certs ca --dir /certs --cluster compose
+          for node in node-1 node-2 node-3; do themis-admin certs node $$node --dir /certs --host $$node --host localhost; done
+          themis-admin certs client admin --dir /certs
+        fi
         chown -R themis /certs
 
   node-1:
     <<: *node
-    depends_on: {certs: {condition: service_completed_successfully}}
     volumes: [certs:/certs:ro, data-1:/var/lib/themis]
     environment:
       <<: *settings
@@ -59,24 +63,8 @@ services:
       THEMIS_PEER_TLS_CERT: /certs/node-1.pem
       THEMIS_PEER_TLS_KEY: /certs/node-1-key.pem
 
-  # A token with which the others join: good for a day, and needed at their first start only. They do not wait for it, for
-  # later on node-1 cannot make one without them; who starts too early for its first one is started again.
-  token:
-    <<: *tool
-    depends_on: {node-1: {condition: service_started}}
-    volumes: [certs:/certs]
-    entrypoint: [sh, -ec]
-    command:
-      - |
-        umask 077
-        until themis-admin join-token create --endpoint https://node-1:8080 --ca /certs/ca.pem --cert /certs/admin.pem --key /certs/admin-key.pem > /certs/join-token.new
-        do sleep 1
-        done
-        mv /certs/join-token.new /certs/join-token
-
   node-2:
     <<: *node
-    depends_on: {token: {condition: service_started}}
     volumes: [certs:/certs:ro, data-2:/var/lib/themis]
     environment:
       <<: *settings
@@ -88,12 +76,9 @@ services:
       THEMIS_PEER_ADVERTISE: node-2:9080
       THEMIS_PEER_TLS_CERT: /certs/node-2.pem
       THEMIS_PEER_TLS_KEY: /certs/node-2-key.pem
-      THEMIS_CLUSTER_JOIN: node-1:9080
-      THEMIS_CLUSTER_JOIN_TOKEN_FILE: /certs/join-token
 
   node-3:
     <<: *node
-    depends_on: {token: {condition: service_started}}
     volumes: [certs:/certs:ro, data-3:/var/lib/themis]
     environment:
       <<: *settings
@@ -105,8 +90,15 @@ services:
       THEMIS_PEER_ADVERTISE: node-3:9080
       THEMIS_PEER_TLS_CERT: /certs/node-3.pem
       THEMIS_PEER_TLS_KEY: /certs/node-3-key.pem
-      THEMIS_CLUSTER_JOIN: node-1:9080
-      THEMIS_CLUSTER_JOIN_TOKEN_FILE: /certs/join-token
+
+  # Founds the cluster, unless it exists.
+  init:
+    <<: *tool
+    depends_on: {node-1: {condition: service_started}}
+    volumes: [certs:/certs:ro]
+    environment: {THEMIS_ENDPOINT: "https://node-1:8080"}
+    entrypoint: [themis-admin, init]
+    command: [--secret-file=/certs/cluster-secret, --ca=/certs/ca.pem, --cert=/certs/admin.pem, --key=/certs/admin-key.pem]
 
   admin:
     <<: *tool

@@ -1,4 +1,4 @@
-# Prometheus for a cluster of ThemisDB. The job must be called "themis": the alerts look for it.
+# Prometheus for a ThemisDB cluster. The job must be called "themis": the alerts look for it.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -6,7 +6,7 @@ global:
 rule_files:
   - themis.rules.yml
 
-# Who is told: without an Alertmanager, alerts are shown on Prometheus' own pages and nowhere else.
+# Without an Alertmanager, alerts appear only in the Prometheus UI.
 alerting:
   alertmanagers:
     - static_configs:
@@ -15,10 +15,10 @@ alerting:
 scrape_configs:
   - job_name: themis
     static_configs:
-      # Every node of the cluster, read replicas too. On one machine (`./themis cluster up`) these are the ports.
+      # List every node and process, including read replicas. These are the ports of `./themis cluster up`.
       - targets: ["127.0.0.1:8080", "127.0.0.1:8081", "127.0.0.1:8082"]
         labels: {cluster: themis}
-    # Nodes on machines of their own speak HTTPS and ask for a client certificate:
+    # For nodes that serve HTTPS and require a client certificate:
     #   themis-admin certs client prometheus --into /etc/prometheus/themis
     #   chown -R prometheus: /etc/prometheus/themis
     # scheme: https

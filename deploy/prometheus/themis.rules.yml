@@ -1,7 +1,7 @@
-# Alerts for a cluster of ThemisDB. What to do about each: the runbook, a heading of the manual.
-# Lengths of time are for scrapes every 15 s. `critical`: somebody should be woken.
+# Alerts for a ThemisDB cluster. Each links to its runbook in the manual.
+# The durations assume a scrape interval of 15 s. `critical` alerts should page someone.
 groups:
-  # What is not served, or soon will not be.
+  # Current and imminent outages.
   - name: themis-availability
     rules:
       - alert: ThemisNodeDown
@@ -9,21 +9,21 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not answer."
+          summary: "{{ $labels.instance }} is not responding."
           runbook: docs/operate/monitoring.md#themisnodedown
       - alert: ThemisNodeNotReady
         expr: themis_ready == 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} runs and takes no requests."
+          summary: "{{ $labels.instance }} is running but not ready."
           runbook: docs/operate/monitoring.md#themisnodenotready
       - alert: ThemisNodeReportedDown
         expr: max by (job) (themis_nodes{health="down"}) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} nodes of the cluster are down, as the others see it."
+          summary: "{{ $value }} nodes are reported down by their peers."
           runbook: docs/operate/monitoring.md#themisnodereporteddown
       - alert: ThemisGroupsWithoutLeader
         expr: themis_groups_without_leader > 0
@@ -44,10 +44,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} groups bear no further failure."
+          summary: "{{ $value }} groups cannot tolerate another failure."
           runbook: docs/operate/monitoring.md#themisquorumatrisk
       - alert: ThemisUnavailable
-        # A failover is over within a minute; a longer window would keep its errors alive. Load balancers ask getReady.
+        # A failover is over within a minute; a longer window would still count its errors. Load balancers poll getReady.
         expr: >-
           sum by (job, instance) (rate(themis_http_requests_total{status="503", operation!="getReady"}[1m]))
           / sum by (job, instance) (rate(themis_http_requests_total[1m])) > 0.05
@@ -56,7 +56,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} answers {{ $value | humanizePercentage }} of all requests with 503."
           runbook: docs/operate/monitoring.md#themisunavailable
-  # Topology and catalogue.
+  # Topology and catalog.
   - name: themis-metadata
     rules:
       - alert: ThemisMetadataRefused
@@ -64,7 +64,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not believe its metadata store: it shows less than the node has seen."
+          summary: "{{ $labels.instance }} rejects its metadata store, which is older than what the node has seen."
           runbook: docs/operate/monitoring.md#themismetadatarefused
       - alert: ThemisNoCoordinator
         expr: sum by (job) (themis_coordinator) < 1
@@ -78,7 +78,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Nodes work with topologies that are {{ $value }} epochs apart."
+          summary: "Nodes use topologies that are {{ $value }} epochs apart."
           runbook: docs/operate/monitoring.md#themistopologydisagrees
       - alert: ThemisNodeDegraded
         expr: themis_node_degraded == 1
@@ -87,7 +87,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports itself degraded."
           runbook: docs/operate/monitoring.md#themisnodedegraded
-  # Replicas that lag, move or keep electing.
+  # Replication lag, membership changes and elections.
   - name: themis-replication
     rules:
       - alert: ThemisReplicaLags
@@ -95,21 +95,21 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The replicas on {{ $labels.peer }} lack up to {{ $value }} entries."
+          summary: "The replicas on {{ $labels.peer }} lag by up to {{ $value }} entries."
           runbook: docs/operate/monitoring.md#themisreplicalags
       - alert: ThemisReplicasUnsettled
         expr: sum by (job) (themis_groups_unsettled) > 0
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} groups have not had the replicas that the topology wants for an hour."
+          summary: "{{ $value }} groups have not reached their desired replicas for an hour."
           runbook: docs/operate/monitoring.md#themisreplicasunsettled
       - alert: ThemisLeadersUnstable
         expr: increase(themis_elections_total[15m]) > 5 * sum without (role) (themis_groups)
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Groups on {{ $labels.instance }} elect again and again."
+          summary: "Groups on {{ $labels.instance }} hold repeated elections."
           runbook: docs/operate/monitoring.md#themisleadersunstable
       - alert: ThemisSnapshotsFailing
         expr: increase(themis_snapshots_total{result="failed"}[30m]) > 3
@@ -118,7 +118,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} fails to send snapshots."
           runbook: docs/operate/monitoring.md#themissnapshotsfailing
-  # Between nodes.
+  # Peer connections.
   - name: themis-peers
     rules:
       - alert: ThemisPeersUnreachable
@@ -133,7 +133,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: greetings between nodes are refused ({{ $labels.code }})."
+          summary: "{{ $labels.instance }}: peer handshakes are rejected ({{ $labels.code }})."
           runbook: docs/operate/monitoring.md#themispeerrefused
       - alert: ThemisStrangersAtPeerPort
         expr: sum by (job, instance, reason) (rate(themis_peer_connections_rejected_total{reason=~"tls_failed|bad_preamble|bad_frame|crowded_out|too_fast"}[5m])) > 0
@@ -147,16 +147,16 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "The peer certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}."
+          summary: "The peer certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
           runbook: docs/operate/monitoring.md#themiscertificateexpires
       - alert: ThemisCertificateExpiresSoon
         expr: themis_certificate_expires_timestamp_seconds - time() < 2 * 86400
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The peer certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}."
+          summary: "The peer certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
           runbook: docs/operate/monitoring.md#themiscertificateexpiressoon
-  # Space and speed.
+  # Disk space and latency.
   - name: themis-disk
     rules:
       - alert: ThemisDataDamaged
@@ -183,14 +183,14 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "The disk of {{ $labels.instance }} will be full within a day at this pace."
+          summary: "The disk of {{ $labels.instance }} will be full within a day at this rate."
           runbook: docs/operate/monitoring.md#themisdiskfillsup
       - alert: ThemisSlowFsync
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(themis_log_fsync_seconds_bucket[5m]))) > 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "One sync in a hundred takes {{ $value | humanizeDuration }} on {{ $labels.instance }}."
+          summary: "The p99 fsync latency is {{ $value | humanizeDuration }} on {{ $labels.instance }}."
           runbook: docs/operate/monitoring.md#themisslowfsync
       - alert: ThemisStorageErrors
         expr: themis_rocksdb_background_errors_total > 0
@@ -203,9 +203,9 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "RocksDB holds writes to {{ $labels.db }} back on {{ $labels.instance }}."
+          summary: "RocksDB stalls writes to {{ $labels.db }} on {{ $labels.instance }}."
           runbook: docs/operate/monitoring.md#themisstoragebehind
-  # What clients get.
+  # Client requests and background work.
   - name: themis-requests
     rules:
       - alert: ThemisServerErrors
@@ -213,13 +213,13 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} answers 500: a fault in the server."
+          summary: "{{ $labels.instance }} returns internal server errors (500)."
           runbook: docs/operate/monitoring.md#themisservererrors
       - alert: ThemisCallsCrash
         expr: increase(themis_peer_handlers_crashed_total[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Calls of other nodes fail with a fault in the server on {{ $labels.instance }}."
+          summary: "Peer calls fail with internal errors on {{ $labels.instance }}."
           runbook: docs/operate/monitoring.md#themiscallscrash
       - alert: ThemisOutcomesUnknown
         expr: sum by (job, instance) (rate(themis_http_requests_total{status="504"}[5m])) > 0
@@ -233,14 +233,14 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} answers 429: more arrives than it takes."
+          summary: "{{ $labels.instance }} is overloaded and returns 429."
           runbook: docs/operate/monitoring.md#themisoverloaded
       - alert: ThemisLoopBlocked
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(themis_event_loop_lag_seconds_bucket[5m]))) > 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Requests wait for one another on {{ $labels.instance }}."
+          summary: "The event loop is blocked on {{ $labels.instance }}."
           runbook: docs/operate/monitoring.md#themisloopblocked
       - alert: ThemisBackupOld
         expr: >-

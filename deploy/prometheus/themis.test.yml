@@ -1,4 +1,4 @@
-# What the alerts do on made-up figures: promtool test rules themis.test.yml
+# Unit tests of the alerts: promtool test rules themis.test.yml
 rule_files: [themis.rules.yml]
 evaluation_interval: 15s
 
@@ -10,7 +10,7 @@ tests:
         values: "1x8 0x40"
       - series: 'up{job="themis", instance="node-2:8080"}'
         values: "1x48"
-      # The others find out when its lease has run out.
+      # The other nodes notice when its lease expires.
       - series: 'themis_nodes{job="themis", instance="node-2:8080", health="down"}'
         values: "0x8 1x40"
       - series: 'themis_groups_at_risk{job="themis", instance="node-2:8080"}'
@@ -24,14 +24,14 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: themis, instance: "node-1:8080"}
             exp_annotations:
-              summary: node-1:8080 does not answer.
+              summary: node-1:8080 is not responding.
               runbook: docs/operate/monitoring.md#themisnodedown
       - eval_time: 5m
         alertname: ThemisNodeReportedDown
         exp_alerts:
           - exp_labels: {severity: warning, job: themis}
             exp_annotations:
-              summary: 1 nodes of the cluster are down, as the others see it.
+              summary: 1 nodes are reported down by their peers.
               runbook: docs/operate/monitoring.md#themisnodereporteddown
       - eval_time: 5m
         alertname: ThemisQuorumAtRisk
@@ -41,10 +41,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: themis}
             exp_annotations:
-              summary: 9 groups bear no further failure.
+              summary: 9 groups cannot tolerate another failure.
               runbook: docs/operate/monitoring.md#themisquorumatrisk
 
-  - name: a failover is no outage
+  - name: a failover is not an outage
     interval: 15s
     input_series:
       - series: 'themis_http_requests_total{job="themis", instance="failover", operation="getEntity", status="200"}'
@@ -84,10 +84,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: themis, instance: a}
             exp_annotations:
-              summary: "a answers 500: a fault in the server."
+              summary: "a returns internal server errors (500)."
               runbook: docs/operate/monitoring.md#themisservererrors
 
-  - name: an election after a failure is no alarm, electing again and again is one
+  - name: one election does not alert, but repeated elections do
     interval: 15s
     input_series:
       - series: 'themis_groups{job="themis", instance="calm", role="leader"}'
@@ -106,7 +106,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: themis, instance: restless}
             exp_annotations:
-              summary: Groups on restless elect again and again.
+              summary: Groups on restless hold repeated elections.
               runbook: docs/operate/monitoring.md#themisleadersunstable
 
   - name: topologies that stay apart
@@ -125,7 +125,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: themis}
             exp_annotations:
-              summary: Nodes work with topologies that are 1 epochs apart.
+              summary: Nodes use topologies that are 1 epochs apart.
               runbook: docs/operate/monitoring.md#themistopologydisagrees
 
   - name: backups that stop after an hour, and a cluster without a schedule
@@ -151,7 +151,7 @@ tests:
               summary: The scheduled backup is more than an hour overdue.
               runbook: docs/operate/monitoring.md#themisbackupold
 
-  - name: a restore that stands still, as two nodes see it, and a long query
+  - name: a stalled restore that two nodes report, and a long query
     interval: 1m
     input_series:
       - series: 'themis_job_stalled_seconds{job="themis", instance="a", kind="restore"}'
@@ -242,7 +242,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: themis, instance: a}
             exp_annotations:
-              summary: The disk of a will be full within a day at this pace.
+              summary: The disk of a will be full within a day at this rate.
               runbook: docs/operate/monitoring.md#themisdiskfillsup
       - eval_time: 8h
         alertname: ThemisDiskFull

@@ -40,19 +40,19 @@ _ROWS: Final[tuple[tuple[str, tuple[Panel, ...]], ...]] = (
     (
         "Cluster",
         (
-            _stat("Nodes that answer", f"sum(up{_ONE})"),
-            _stat("Nodes down, as seen", 'max(themis_nodes{job="$job",health="down"})', bad=1),
+            _stat("Nodes up", f"sum(up{_ONE})"),
+            _stat("Nodes reported down", 'max(themis_nodes{job="$job",health="down"})', bad=1),
             _stat("Groups without a leader", f"max(themis_groups_without_leader{_ONE})", bad=1),
             _stat("Groups at risk", f"max(themis_groups_at_risk{_ONE})", bad=1),
             _stat("Groups without majority", f"min(themis_groups_without_majority{_ONE})", bad=1),
             _stat("Metadata refused", f"sum(themis_metadata_refused{_ONE})", bad=1),
             _stat("Shards", f"max(themis_shards{_ONE})"),
             _stat("Topology epoch", f"max(themis_topology_epoch{_ONE})"),
-            _stat("Epochs apart", f"max(themis_topology_epoch{_ONE}) - min(themis_topology_epoch{_ONE})", bad=1),
+            _stat("Epoch skew", f"max(themis_topology_epoch{_ONE}) - min(themis_topology_epoch{_ONE})", bad=1),
             _stat("Degraded nodes", f"sum(themis_node_degraded{_ONE})", bad=1),
             _stat("Groups being changed", f"sum(themis_groups_unsettled{_ONE})"),
             _stat(
-                "First certificate to end",
+                "Next certificate expiry",
                 f"min(themis_certificate_expires_timestamp_seconds{_ONE}) - time()",
                 unit="s",
             ),
@@ -72,7 +72,7 @@ _ROWS: Final[tuple[tuple[str, tuple[Panel, ...]], ...]] = (
                 "s",
             ),
             Panel(
-                "Sent on to other nodes",
+                "Forwarded requests",
                 (
                     *_rate("themis_requests_forwarded_total"),
                     Query(f"sum(rate(themis_request_parts_repeated_total{_NODES}[$__rate_interval]))", "tried again"),
@@ -87,11 +87,11 @@ _ROWS: Final[tuple[tuple[str, tuple[Panel, ...]], ...]] = (
     (
         "Writes and the log",
         (
-            Panel("Sync of the log, p99", (_quantile("themis_log_fsync_seconds", 0.99),), "s"),
-            Panel("Entries a sync, p50", (_quantile("themis_log_batch_entries", 0.5),)),
+            Panel("Log fsync, p99", (_quantile("themis_log_fsync_seconds", 0.99),), "s"),
+            Panel("Entries per fsync, p50", (_quantile("themis_log_batch_entries", 0.5),)),
             Panel("Writes waiting", _each("themis_proposals_in_flight")),
-            Panel("Applying, p99", (_quantile("themis_apply_seconds", 0.99),), "s"),
-            Panel("Log kept", _each("themis_log_retained_bytes"), "bytes"),
+            Panel("Apply time, p99", (_quantile("themis_apply_seconds", 0.99),), "s"),
+            Panel("Retained log", _each("themis_log_retained_bytes"), "bytes"),
             Panel(
                 "Committed, not applied",
                 (Query(f"max by (instance) (themis_apply_lag_entries{_NODES})", "{{instance}}"),),
@@ -103,22 +103,22 @@ _ROWS: Final[tuple[tuple[str, tuple[Panel, ...]], ...]] = (
         (
             Panel("Groups led", _each("themis_groups", 'role="leader"')),
             Panel(
-                "Replicas here",
+                "Hosted replicas",
                 (Query(f"sum by (role) (themis_groups{_NODES})", "{{role}}"),),
             ),
-            Panel("Asleep", _each("themis_groups_quiesced")),
+            Panel("Quiescent groups", _each("themis_groups_quiesced")),
             Panel(
                 "Lag of the replicas on a node",
                 (Query(f"max by (peer) (themis_replication_lag_entries{_ONE})", "{{peer}}"),),
-                about="Entries, as the leaders know it.",
+                about="In entries, as reported by the leaders.",
             ),
             Panel("Lag of replica reads, p99", (_quantile("themis_replica_read_lag_seconds", 0.99),), "s"),
             Panel("Shard sizes", (Query(f"max by (shard) (themis_shard_bytes{_ONE})", "{{shard}}"),), "bytes"),
             Panel(
-                "Since a replica was proven current",
+                "Replica staleness bound",
                 _each("themis_replica_proven_age_seconds"),
                 "s",
-                about="Only reads have it proven: it grows while nobody reads there.",
+                about="Only reads refresh it, so it grows on an unread replica.",
             ),
             Panel(
                 "Elections and changes of leader",
@@ -141,7 +141,7 @@ _ROWS: Final[tuple[tuple[str, tuple[Panel, ...]], ...]] = (
             Panel("Envelopes dropped", _rate("themis_peer_envelopes_dropped_total"), "pps"),
             Panel("Calls that failed", _rate("themis_peer_calls_failed_total", ("instance", "outcome"))),
             Panel(
-                "Turned away",
+                "Rejected connections",
                 (
                     *_rate("themis_peer_refusals_total", ("instance", "by", "code")),
                     *_rate("themis_peer_connections_rejected_total", ("instance", "reason")),
@@ -154,7 +154,7 @@ _ROWS: Final[tuple[tuple[str, tuple[Panel, ...]], ...]] = (
         (
             Panel("Snapshots", _rate("themis_snapshots_total", ("instance", "result"))),
             Panel("Bytes of snapshots", _rate("themis_snapshot_bytes_total", ("instance", "direction")), "Bps"),
-            Panel("Being sent, or waiting", _each("themis_snapshots_sending")),
+            Panel("Active and queued", _each("themis_snapshots_sending")),
         ),
     ),
     (
@@ -163,7 +163,7 @@ _ROWS: Final[tuple[tuple[str, tuple[Panel, ...]], ...]] = (
             Panel("CPU", _rate("process_cpu_seconds_total"), "percentunit"),
             Panel("Memory", _each("process_resident_memory_bytes"), "bytes"),
             Panel("Disk free", _each("themis_disk_free_bytes"), "bytes"),
-            Panel("Event loop late, p99", (_quantile("themis_event_loop_lag_seconds", 0.99),), "s"),
+            Panel("Event loop lag, p99", (_quantile("themis_event_loop_lag_seconds", 0.99),), "s"),
             Panel(
                 "Entity cache hits",
                 (
@@ -178,11 +178,11 @@ _ROWS: Final[tuple[tuple[str, tuple[Panel, ...]], ...]] = (
             Panel("Open files", _each("process_open_fds")),
             Panel("Tables on disk", _each("themis_rocksdb_sst_bytes", legend="{{instance}} {{db}}"), "bytes"),
             Panel(
-                "Waiting to be compacted",
+                "Pending compaction",
                 _each("themis_rocksdb_pending_compaction_bytes", legend="{{instance}} {{db}}"),
                 "bytes",
             ),
-            Panel("Pauses of the collector, p99", (_quantile("python_gc_pause_seconds", 0.99),), "s"),
+            Panel("GC pauses, p99", (_quantile("python_gc_pause_seconds", 0.99),), "s"),
         ),
     ),
 )

@@ -42,7 +42,7 @@ MACHINES: Final = Dashboard(
                 Panel("Busiest CPU", (Query(f"max({_CPU})", ""),), "percentunit", "stat", 6, 0.9),
                 Panel("Fullest disk", (Query(f"max({_DISK})", ""),), "percentunit", "stat", 6, 0.9),
                 Panel(
-                    "A disk is full in",
+                    "Time until a disk is full",
                     (
                         Query(
                             f"min((node_filesystem_avail_bytes{{{_DISKS}}} / "
@@ -53,7 +53,7 @@ MACHINES: Final = Dashboard(
                     "s",
                     "stat",
                     6,
-                    about="If it goes on as in the last hour; nothing if none fills up.",
+                    about="At the rate of the last hour; empty if no disk is filling up.",
                 ),
             ),
         ),

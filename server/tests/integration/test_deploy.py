@@ -43,7 +43,7 @@ def unit() -> dict[str, list[str]]:
 
 def image() -> dict[str, str]:
     """Return the instructions of the image that runs; of ENV, all of them."""
-    text = (DEPLOY / "compose" / "Dockerfile").read_text().replace("\\\n", " ")
+    text = (DEPLOY / "Dockerfile").read_text().replace("\\\n", " ")
     found: dict[str, str] = {}
     for line in text.rpartition("\nFROM ")[2].splitlines():
         name, _, value = line.partition(" ")
@@ -169,7 +169,10 @@ def test_a_node_of_the_composed_cluster_starts_with_the_certificates_that_are_ma
     services: dict[str, Any] = yaml.safe_load((DEPLOY / "compose" / "compose.yml").read_text())["services"]
     node, made = services["node-1"], image()
     variables = assigned(made["ENV"]) | {name: str(value) for name, value in node["environment"].items()}
-    place = Place(tmp_path, variables | {"THEMIS_PEER_PORT": str(ports.single())}, (HOME, "/certs"))
+    peer_port = ports.single()
+    variables |= {"THEMIS_PEER_PORT": str(peer_port), "THEMIS_CLUSTER_SEEDS": f"127.0.0.1:{peer_port}"}
+    variables |= {"THEMIS_PEER_HOST": "127.0.0.1", "THEMIS_HTTP_HOST": "127.0.0.1"}
+    place = Place(tmp_path, variables, (HOME, "/certs"))
     script = place.inside(services["certs"]["command"][0].replace("$$", "$"))
     subprocess.run(
         ["sh", "-ec", f"chown() {{ :; }}\n{script}"],
@@ -179,7 +182,14 @@ def test_a_node_of_the_composed_cluster_starts_with_the_certificates_that_are_ma
         timeout=60,
     )
 
-    with place.node(json.loads(made["ENTRYPOINT"]) + json.loads(made["CMD"]), made["WORKDIR"]):
+    endpoint = f"--endpoint=https://localhost:{place.variables['THEMIS_HTTP_PORT']}"
+    init = place.command([*services["init"]["entrypoint"], *services["init"]["command"], endpoint, "--timeout=60"])
+
+    with (
+        subprocess.Popen(init) as founding,
+        place.node(json.loads(made["ENTRYPOINT"]) + json.loads(made["CMD"]), made["WORKDIR"]),
+    ):
+        assert founding.wait(60) == 0
         well = place.run([*json.loads(made["HEALTHCHECK"].partition("CMD ")[2]), "--ready"])
 
     assert well.returncode == 0, well.stderr

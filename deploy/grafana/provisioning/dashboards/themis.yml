@@ -1,4 +1,4 @@
-# Goes to /etc/grafana/provisioning/dashboards/, and the files of dashboards/ to the path named here.
+# Copy this file to /etc/grafana/provisioning/dashboards/, and the files of dashboards/ to the path named here.
 apiVersion: 1
 providers:
   - name: ThemisDB
