@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import argparse
+import os
 import sys
 
 from themis_server.cli.sources import load_config
+from themis_server.cli.systemd import SUPERVISOR_FD
 from themis_server.config import ConfigError, Node
 from themis_server.config.processes import stored_processes
 from themis_server.errors import StartRefusedError
@@ -20,6 +22,8 @@ _EXIT_FAILURE = 1
 def run(arguments: argparse.Namespace) -> int:
     """Start a node, or the processes of a machine, and return its exit code when it has stopped."""
     try:
+        if arguments.process is not None and SUPERVISOR_FD not in os.environ:
+            raise StartRefusedError("--process: the processes of a machine start together; use --processes N")
         loaded = load_config(arguments)
         notes = (*loaded.notes, *check_tls_files(loaded.config))
         if arguments.process is None:

@@ -66,3 +66,8 @@ def test_a_certificate_covers_the_processes_of_its_machine_only() -> None:
     assert not CertificateName("c", "node", "a.process-2").covers("c", "a")
     assert not CertificateName("c", "client", "a").covers("c", "a")
     assert not CertificateName("d", "node", "a").covers("c", "a")
+
+
+def test_a_process_does_not_start_alone(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["start", "--processes=2", "--process=2", "--data", str(tmp_path)]) == 1
+    assert "start together" in capsys.readouterr().err

@@ -247,7 +247,7 @@ def replace_node(client: Client, options: argparse.Namespace) -> int:
 def _readmit(client: Client, options: argparse.Namespace) -> int:
     """Remove a node's lost directory from the cluster, which frees its name for the empty one that waits."""
     # A repeated command must not remove the successor.
-    lost = [name for name in _processes(client, options.lost) if _is_gone(client, name)]
+    lost = [name for name in _processes(client, options.lost) if waiting.is_gone(client, name)]
     if not lost:
         raise AdminError(
             f"{options.lost} is running or joining, so its data is not lost; nothing was changed. "
@@ -264,11 +264,6 @@ def _readmit(client: Client, options: argparse.Namespace) -> int:
     waiting.until_replicated(client, options, client.get("/api/admin/status")["replicas"])
     waiting.until_safe_to_restart(client, options)
     return _print_result(response, options, f"{options.lost} has rejoined")
-
-
-def _is_gone(client: Client, name: str) -> bool:
-    described = client.get(_node_path(name))
-    return described.get("details") is None and described["node"]["state"] != "joining"
 
 
 def add_node(client: Client, options: argparse.Namespace) -> int:

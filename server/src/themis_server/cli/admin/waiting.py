@@ -13,6 +13,7 @@ from themis_server.cli.admin.client import AdminError, Client, NotFoundError, Un
 from themis_server.ids import machine_of
 
 _POLL_S = 0.5
+_LEASE_WAIT_S = 30.0
 _ENOUGH_VOTERS = 3
 _NO_SUCCESSOR_HINT = ", and no other node can take over: add a node, or lower the replication factor (set-replicas)"
 
@@ -149,6 +150,22 @@ def until_up(client: Client, options: argparse.Namespace, node: str) -> None:
         return "" if ready else f"{node} is {response['state']}, {response['health']}"
 
     poll(options, pending)
+
+
+def is_gone(client: Client, node: str) -> bool:
+    """Return whether a member has stopped. One that is silent may only be slow, so wait for its lease to expire."""
+    deadline_s = time.monotonic() + _LEASE_WAIT_S
+    while True:
+        described = client.get(f"/api/admin/nodes/{quote(node)}")
+        if described.get("details") is not None or described["node"]["state"] == "joining":
+            return False
+        if described["node"]["health"] == "down":
+            return True
+        if time.monotonic() >= deadline_s:
+            raise AdminError(
+                f"{node} does not respond, but is not reported down yet; nothing was changed, so try again"
+            )
+        time.sleep(_POLL_S)
 
 
 def poll(

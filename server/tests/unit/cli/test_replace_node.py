@@ -1,0 +1,31 @@
+"""`themis-admin replace-node NAME` abandons only the processes that are really gone."""
+
+from __future__ import annotations
+
+import pytest
+
+from themis_server.cli.admin import main, waiting
+from themis_server.cli.admin.client import Client
+
+SILENT = {"node": {"state": "up", "health": "healthy"}}
+RUNNING = SILENT | {"details": {}}
+DOWN = {"node": {"state": "up", "health": "down"}}
+JOINING = {"node": {"state": "joining", "health": "down"}}
+
+
+def test_slow_and_joining_processes_and_other_machines_are_kept(monkeypatch: pytest.MonkeyPatch) -> None:
+    answers = {"a": [SILENT, RUNNING], "a.process-2": [SILENT, DOWN], "a.process-3": [JOINING], "ab": [DOWN]}
+    removed = []
+
+    def request(_client: Client, method: str, path: str) -> object:
+        name = path.rpartition("/")[2]
+        if method == "DELETE":
+            removed.append(name)
+            return {}
+        return {"items": [{"node_id": one} for one in answers]} if name == "nodes" else answers[name].pop(0)
+
+    monkeypatch.setattr(Client, "request", request)
+    monkeypatch.setattr(waiting, "_POLL_S", 0)
+
+    assert main(["replace-node", "a", "--yes"]) == 0
+    assert removed == ["a.process-2?force=true"]
