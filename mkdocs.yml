@@ -122,6 +122,7 @@ nav:
       - develop/changes.md
       - develop/change-images.md
       - develop/import-export.md
+      - develop/copy-database.md
       - develop/bulk-loading.md
       - develop/http.md
       - develop/write-your-own-sdk.md
@@ -162,6 +163,7 @@ nav:
       - HTTP API: reference/http-api.md
       - Errors: reference/errors.md
       - Limits: reference/limits.md
+      - reference/database-copies.md
       - Backup format: reference/backup-format.md
       - Configuration: reference/configuration.md
       - Metrics: reference/metrics.md

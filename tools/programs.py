@@ -11,9 +11,9 @@ import subprocess
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Literal, get_args
 
-Program = Literal["chromium", "etcd", "faketime", "ip", "nft", "promtool", "strace", "wrk"]
+Program = Literal["chromium", "etcd", "faketime", "ip", "nft", "promtool", "psql", "strace", "wrk"]
 PROGRAMS: tuple[Program, ...] = get_args(Program)
-_PACKAGES = {"etcd": "etcd-server", "ip": "iproute2", "nft": "nftables", "promtool": "prometheus"}
+_PACKAGES = {"etcd": "etcd-server", "ip": "iproute2", "nft": "nftables", "promtool": "prometheus", "psql": "postgresql"}
 """Package names that differ from their program's name."""
 _TIMEOUT_S = 600
 

@@ -52,7 +52,7 @@ PARTS = (
         saturates=True,
     ),
     Part("unit", "unit tests", programs=_TOOLS),
-    Part("integration", "real server processes: HTTP, SDK, crashes, fuzzing, the demo", programs=_TOOLS),
+    Part("integration", "real server processes: HTTP, SDK, crashes, fuzzing, the demo", programs=(*_TOOLS, "psql")),
     Part("console-browser", "the web console in headless Chromium against real clusters", programs=("chromium",)),
     Part("mutants", "mutation tests: the conformance suite detects faults in the SDKs and the server", _BOTH),
     Part("compatibility", "the released SDKs' own tests and public signatures, on today's SDKs", _BOTH),

@@ -86,6 +86,11 @@ class Server:
     connect: list[str]
     programs: Path | None
 
+    def url(self, database: str = "postgres") -> str:
+        """Return the connection URL of a database."""
+        host, port, user = self.connect[1::2]
+        return f"postgresql://{user}@{host}:{port}/{database}"
+
     def execute(self, *commands: str) -> None:
         """Run commands, each by itself; raises `PeerMissingError` if one fails."""
         for command in commands:
@@ -113,6 +118,14 @@ class Server:
         """Load the file of `dump`; raises `PeerMissingError` if that fails."""
         *flags, database = self.connect
         install([_program("pg_restore", self.programs), *flags, "-d", database, str(file)], self.home)
+
+    def copy_to(self, database: str) -> None:
+        """Pipe pg_dump into psql; raises `ServerError`."""
+        psql = [_program("psql", self.programs), "-Xq", "-v", "ON_ERROR_STOP=1", self.url(database)]
+        with subprocess.Popen([_program("pg_dump", self.programs), self.url()], stdout=subprocess.PIPE) as dump:
+            loaded = subprocess.run(psql, stdin=dump.stdout, capture_output=True, text=True, check=False)
+        if dump.returncode or loaded.returncode:
+            raise servers.ServerError(f"pg_dump | psql failed: {loaded.stderr.strip()[-500:]}")
 
     def contender(self, text: str, among: int) -> Contender:
         """Return a contender that runs a prepared query in pgbench, with a random `:i` below `among`."""

@@ -27,8 +27,13 @@ def _program() -> Path:
     return conda.installed(_PROGRAMS, "mongodb", ["mongodb=8.3"]) / "mongod"
 
 
+def dump_program() -> Path:
+    """Return mongodump; raises `PeerMissingError`."""
+    return conda.installed(_PROGRAMS, "mongo-tools", ["mongo-tools=100"]) / "mongodump"
+
+
 @contextlib.contextmanager
-def running(directory: Path) -> Iterator[MongoClient[Any]]:
+def running(directory: Path, *flags: str) -> Iterator[MongoClient[Any]]:
     """Run it in an empty directory, and yield a client."""
     try:
         program = _program()
@@ -36,7 +41,7 @@ def running(directory: Path) -> Iterator[MongoClient[Any]]:
         pytest.skip(str(missing))
     port, log = ports.single(), directory / "log"
     command = [str(program), f"--dbpath={directory}", f"--bind_ip={_HOST}", f"--port={port}", "--nounixsocket"]
-    command += ["--wiredTigerCacheSizeGB=0.25", "--setParameter=diagnosticDataCollectionEnabled=false"]
+    command += ["--wiredTigerCacheSizeGB=0.25", "--setParameter=diagnosticDataCollectionEnabled=false", *flags]
     with log.open("wb") as output:
         process = subprocess.Popen(command, stdout=output, stderr=output)
 
@@ -56,3 +61,4 @@ def running(directory: Path) -> Iterator[MongoClient[Any]]:
 if __name__ == "__main__":
     with contextlib.suppress(PeerMissingError):  # the tests that need it say so
         _program()
+        dump_program()

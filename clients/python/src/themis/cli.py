@@ -16,7 +16,7 @@ __all__ = ["main"]
 
 _COMMANDS: Final = {
     "shell": ("themis.shell.command", "run AQL queries at a prompt, from a file or in a script"),
-    "import": ("themis.files.import_command", "import tables, JSON or database dumps into a collection"),
+    "import": ("themis.files.import_command", "import files into a collection, or copy a whole database"),
     "export": ("themis.files.export_command", "export a collection or a query result to a file"),
     "changes": ("themis.changes_command", "follow the changes to a collection"),
     "mcp": ("themis.assistants.command", "serve AI assistants over the Model Context Protocol"),
@@ -37,7 +37,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
             subparser.description = program.DESCRIPTION
             program.add_flags(subparser)
             subparser.set_defaults(run=program.run)
-    options = parser.parse_args(arguments)
+    options, unknown = parser.parse_known_args(arguments)
+    if unknown:  # a URL may have a password
+        parser.error(f"unrecognized arguments: {' '.join(''.join(one.partition('://')[:2]) for one in unknown)}")
     try:
         status: int = options.run(options)
         sys.stdout.flush()

@@ -5,11 +5,12 @@ Import is a pipeline in which each module depends only on earlier ones:
 - `source` opens and decompresses a file, `encoding` decodes it, and `formats` selects a reader.
 - `delimited` and `workbook` (with `spreadsheetml`) produce rows of cells. `layout` detects the header and the footer,
   `cells` (with `numbers` and `dates`) classifies each cell, `columns` infers column types, and `table` builds
-      documents.
+  documents. `declared_types` takes types from a schema, and `common_types` from the other files of a command.
 - `json_values`, `extended_json`, `parquet` (with `arrow`), `arangodump` and `typed_csv` read formats that are already
-  typed.
+  typed. `timestamps` gives the times of any format the spelling of the SDKs.
 - `keys` assigns keys, `destination` finds or creates the collection, and `loading` and `batch_writer` write batches.
   `constraints` tells whether their order matters, and `deferred_rows` holds the rows that precede their parents.
+- `file_import` runs these steps for the command line. `themis.databases` feeds whole databases into `loading`.
 
 For export, `collection_rows` and `series` read a collection as rows, `definition` captures its schema and indexes, and
 `writers` write the files. `import_command` and `export_command` are the command-line entry points.

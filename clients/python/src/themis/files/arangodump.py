@@ -27,19 +27,21 @@ _UTF_8: Final = Encoding("utf-8", "UTF-8")
 
 
 class DumpCollection(NamedTuple):
-    """A collection in a dump: name, model, data files, and notes on what is not imported."""
+    """A collection in a dump: name, model, data files, and the content of its structure file."""
 
     name: str
     model: Model
     files: list[Path]
-    notes: list[str]
+    structure: _Structure
 
 
 class _Parameters(msgspec.Struct, rename="camel"):
     name: str
     type: int = 0
     is_system: bool = False
-    schema: Any = None
+    schema: dict[str, Any] | None = None
+    computed_values: list[dict[str, Any]] | None = None
+    key_options: dict[str, Any] = {}
 
 
 class _Structure(msgspec.Struct):
@@ -47,14 +49,16 @@ class _Structure(msgspec.Struct):
     indexes: list[dict[str, Any]] = []
 
 
-def read_dump_collections(folder: Path) -> Iterator[DumpCollection]:
-    """Yield the non-system collections of a dump. Raises FileError if it is not a readable dump."""
+def read_dump_collections(folder: Path, *, system: bool = False) -> Iterator[DumpCollection]:
+    """Yield a dump's ordinary or system collections. Raises FileError if it is not a readable dump."""
     encryption = folder / "ENCRYPTION"
     if encryption.exists() and encryption.read_text(encoding="utf-8", errors="replace").strip() != "none":
         raise FileError(f"{folder} is an encrypted dump: restore it and dump it again without encryption")
     structures = sorted(folder.glob("*.structure.json"))
     if not structures:
-        raise FileError(f"{folder} is a directory but not an arangodump dump: it contains no *.structure.json")
+        raise FileError(
+            f"{folder} is a directory but not an arangodump or mongodump: it has no *.structure.json or *.bson"
+        )
     data = sorted(file for file in folder.iterdir() if _DATA.fullmatch(file.name))
     if any(".vpack" in file.name for file in data):
         raise FileError(f"{folder} is a VelocyPack dump: dump it again without --dump-vpack")
@@ -65,9 +69,9 @@ def read_dump_collections(folder: Path) -> Iterator[DumpCollection]:
         parameters = structure.parameters
         files = _data_files(path.name.removesuffix(".structure.json"), parameters.name, data)
         unclaimed -= set(files)
-        if not parameters.is_system and not parameters.name.startswith("_"):
+        if system == (parameters.is_system or parameters.name.startswith("_")):
             model: Model = "graph" if parameters.type == _EDGES else "document"
-            found.append(DumpCollection(parameters.name, model, files, _omission_notes(structure)))
+            found.append(DumpCollection(parameters.name, model, files, structure))
     if unclaimed:
         raise FileError(f"{min(unclaimed)} has no matching *.structure.json: import it separately and move it out")
     yield from found
@@ -85,12 +89,6 @@ def _data_files(stem: str, name: str, data: list[Path]) -> list[Path]:
     digest = md5(name.encode(), usedforsecurity=False).hexdigest()
     own = re.compile(rf"(?:{re.escape(stem)}|.*_{digest}(?:_s[0-9]+)?)(?:\.[0-9]+)?\.data\..*")
     return [file for file in data if own.fullmatch(file.name)]
-
-
-def _omission_notes(structure: _Structure) -> list[str]:
-    indexes = [index for index in structure.indexes if index.get("type") not in ("primary", "edge")]
-    parts = [*(["indexes"] if indexes else []), *(["schema"] if structure.parameters.schema else [])]
-    return [f"its documents are imported without its {' and '.join(parts)}"] if parts else []
 
 
 class DumpReader:

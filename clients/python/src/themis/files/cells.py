@@ -9,7 +9,15 @@ import msgspec
 
 from themis.files import dates, numbers
 
-__all__ = ["EMPTY_STRING", "NULL_MARKERS", "CellClass", "CellKind", "boolean_mapping", "classify_cell"]
+__all__ = [
+    "DECLARED_BOOLEANS",
+    "EMPTY_STRING",
+    "NULL_MARKERS",
+    "CellClass",
+    "CellKind",
+    "boolean_mapping",
+    "classify_cell",
+]
 
 CellKind: TypeAlias = Literal["empty", "text", "code", "number", "boolean", "date", "json", "nothing", "error"]
 
@@ -69,6 +77,10 @@ _PAIRS: Final = (
     ("prawda", "fałsz"),
     ("t", "f"),
 )
+DECLARED_BOOLEANS: Final = {
+    word: word == pair[0] for pair in (*_PAIRS, ("1", "0"), ("yes", "no"), ("y", "n"), ("ja", "nein")) for word in pair
+}
+"""The words of a column that is known to be boolean."""
 _BOOLEANS: Final = frozenset(word for pair in _PAIRS for word in pair)
 _AMBIGUOUS_ALONE: Final = frozenset(("t", "f", "vero", "sant"))
 """Booleans only if their counterpart occurs too; alone they may be a letter, a name or a verb."""

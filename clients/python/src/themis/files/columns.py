@@ -10,13 +10,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
 import msgspec
 
 from themis.files import dates, numbers
-from themis.files.cells import EMPTY_STRING, CellClass, CellKind, boolean_mapping, classify_cell
+from themis.files.cells import DECLARED_BOOLEANS, EMPTY_STRING, CellClass, CellKind, boolean_mapping, classify_cell
 from themis.files.errors import Ambiguity, Choice
 from themis.files.formulas import unescape_formula
 from themis.files.import_options import ImportOptions
@@ -219,6 +219,8 @@ def detect_conventions(profiles: Iterable[ColumnProfile], options: ImportOptions
 
 def infer_column(profile: ColumnProfile, conventions: FileConventions, options: ImportOptions) -> Column | Ambiguity:
     """Infer a column's type, or return the ambiguity that must be resolved first."""
+    if profile.name not in {*options.types, *_IDENTIFIERS} and (by_schema := _schema_type(profile, options)):
+        options = replace(options, types={profile.name: by_schema})
     declared = options.types.get(profile.name)
     if declared is None and profile.name in _IDENTIFIERS:
         return Column(profile.name, profile.index, "text", _parse_key, profile.examples)
@@ -245,6 +247,20 @@ def infer_column(profile: ColumnProfile, conventions: FileConventions, options: 
     if type_ == "json":
         return _build_column(profile, "json", msgspec.json.decode, conventions, has_invalid=has_invalid)
     return _text_column(profile, conventions, options)
+
+
+def _schema_type(profile: ColumnProfile, options: ImportOptions) -> str | None:
+    """Return the type that the schema declares, unless the cells raise a question that inference has to ask."""
+    declared = options.schema_types().get(profile.name)
+    values = {kind: count for kind, count in profile.kinds.items() if kind not in NULL_KINDS}
+    if declared == "text":  # dates are strings too
+        return None if values.get("date", 0) > _MAJORITY_SHARE * sum(values.values()) else declared
+    if declared == "number":
+        has_units = any(found.unit for found in profile.classes)
+        return declared if values.keys() <= {"number", "code"} and not has_units else None
+    if declared == "date":
+        return declared if values.keys() <= {"date", "number"} else None
+    return declared
 
 
 def _parse_key(cell: str) -> str | None:
@@ -295,7 +311,7 @@ def _number_column(
     if len(units) > 1 and declared is None:
         return _text_column(profile, conventions, options)
     forms = {found.form for found in looks}
-    if forms == {"e"} or (declared is None and "." in forms and _VERSION_NAME.search(profile.name)):
+    if declared is None and (forms == {"e"} or ("." in forms and _VERSION_NAME.search(profile.name))):
         return _text_column(profile, conventions, options)
     is_key = [name.casefold() for name in options.key] == [profile.name.casefold()]
     if is_key and declared is None and any(map(_PADDED_FRACTION.fullmatch, profile.seen)):
@@ -415,10 +431,12 @@ def _date_column(profile: ColumnProfile, conventions: FileConventions, *, has_in
 def _boolean_column(
     profile: ColumnProfile, conventions: FileConventions, options: ImportOptions, *, has_invalid: bool
 ) -> Column | Ambiguity:
-    words = boolean_mapping(frozenset(found.form for found in profile.classes if found.kind == "boolean"))
-    if words is None and profile.name not in options.types:
-        return _text_column(profile, conventions, options)
-    meaning = words or {"1": True, "0": False, "yes": True, "no": False, "ja": True, "nein": False}
+    words = frozenset(found.form for found in profile.classes if found.kind == "boolean")
+    meaning = DECLARED_BOOLEANS if profile.name in options.types else boolean_mapping(words)
+    if meaning is None:
+        text = _text_column(profile, conventions, options)
+        note = f"{', '.join(sorted(words))} is kept as text; --type {profile.name}=boolean reads it as true or false"
+        return replace(text, notes=(*text.notes, note)) if isinstance(text, Column) else text
 
     def read(text: str) -> bool:
         known = meaning.get(text.lower())

@@ -29,6 +29,8 @@ class KeyColumns(NamedTuple):
 
     key: list[str]
     edge: list[str]
+    is_primary: bool = False
+    """Whether the key columns must be the primary key."""
 
     @classmethod
     def resolve(cls, rows: RowReader, key: Iterable[str], edge: Iterable[str]) -> KeyColumns:
@@ -107,7 +109,9 @@ def prepare_destination(
     default_model: Model = "graph" if key_columns.edge else "relational" if table else suggested
     collection, is_new = _ensure_collection(client, name, definition or Sidecar(model or default_model))
     if table and rows is not None:
-        _ensure_table(client, collection.name, rows, key_columns.key, is_new=is_new)
+        _ensure_table(client, collection.name, rows, key_columns, is_new=is_new)
+    elif is_new and key_columns.is_primary:
+        client.set_schema(collection.name, {}, primary_key=key_columns.key)
     if suggested != "document" and collection.model not in (suggested, model, definition and definition.model):
         what = "edges" if suggested == "graph" else "points"
         notes.append(f"its {what} are stored as plain documents because {name} has model {collection.model}")
@@ -115,6 +119,9 @@ def prepare_destination(
         notes.append("its rows are stored as documents: points need the columns _time, tags.NAME and fields.NAME")
     constraints = Constraints.fetch(client, collection.name)
     primary_key = (definition.schema if is_new and definition and definition.schema else constraints).primary_key
+    if key_columns.is_primary and key_columns.key != list(primary_key):
+        found = f"with the primary key ({', '.join(primary_key)})" if primary_key else "without a primary key"
+        raise FileError(f"{name} already exists {found}: import into a new collection, or without --primary-key")
     return Destination(collection, is_new, list(primary_key), definition, notes, constraints)
 
 
@@ -135,13 +142,12 @@ def _ensure_collection(client: ThemisClient, name: str, definition: Sidecar) -> 
             return client.get_collection(name), False
 
 
-def _ensure_table(client: ThemisClient, name: str, rows: RowReader, key: list[str], *, is_new: bool) -> None:
+def _ensure_table(client: ThemisClient, name: str, rows: RowReader, columns: KeyColumns, *, is_new: bool) -> None:
     """Set the schema of a new collection, or check that an existing one has a schema."""
     if is_new:
-        key_column = key[0] if len(key) == 1 else None  # only a single-column key is encoded like a primary key
-        client.set_schema(
-            name, infer_schema(rows.columns, key_column), primary_key=None if key_column is None else [key_column]
-        )
+        # Only a single-column --key is encoded like a primary key.
+        key = columns.key if columns.is_primary or len(columns.key) == 1 else []
+        client.set_schema(name, infer_schema(rows.columns, key), primary_key=key or None)
         return
     try:
         client.get_schema(name)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 from unicodedata import normalize
@@ -31,6 +31,8 @@ class ImportOptions:
     types: Mapping[str, str] = field(default_factory=dict[str, str])
     rejecting: bool = False
     key: tuple[str, ...] = ()
+    schema_types: Callable[[], Mapping[str, str]] = dict[str, str]
+    """Returns the types that the collection declares; `types` overrides them. Only untyped tables ask for them."""
 
     @property
     def overrides_types(self) -> bool:

@@ -18,11 +18,11 @@ _TYPES: Final[dict[str, dict[str, Any]]] = {
 }
 
 
-def infer_schema(members: Iterable[ColumnPreview], key: str | None) -> dict[str, Any]:
+def infer_schema(members: Iterable[ColumnPreview], key: Iterable[str]) -> dict[str, Any]:
     """Return a JSON Schema with these attributes, of which only the key is required."""
     return {
         "type": "object",
         "properties": {member.name: _TYPES.get(member.type, {}) for member in members},
-        "required": [] if key is None else [key],
+        "required": list(key),
         "additionalProperties": False,
     }

@@ -31,7 +31,8 @@ _ZIP: Final = b"PK\x03\x04"
 _UNSUPPORTED_FORMATS: Final = {
     b"\xd0\xcf\x11\xe0": "an Excel 97-2003 or password-protected workbook: save it as .xlsx without a password",
     b"%PDF": "a PDF: save the original table as .xlsx or CSV",
-    b"SQLite format 3\x00": "an SQLite database: export its tables as CSV",
+    b"PGDMP": "a pg_dump archive: restore it, and pass the URL of that database to themis import",
+    b"SQLite format 3\x00": "an SQLite database: pass its path, uncompressed, to themis import",
 }
 _HEAD_BYTES: Final = 16
 

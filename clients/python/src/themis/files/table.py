@@ -9,6 +9,7 @@ from dataclasses import replace
 from itertools import islice, pairwise, zip_longest
 from typing import Any, Final, Protocol, TypeVar
 
+from themis.files.cells import CellClass
 from themis.files.columns import Column, ColumnProfile, InvalidCell, detect_conventions, infer_column
 from themis.files.errors import (
     Ambiguity,
@@ -78,6 +79,32 @@ class TableReader:
         if tail := self._total:
             self._skip_totals_row(tail)
         self.columns = [_preview_column(column) for column in self._inferred]
+        self._profiles = {profile.name: profile for profile in profiles}
+        for profile in profiles:  # a command analyzes all its files before it loads one
+            profile.seen.clear()
+
+    def cell_classes(self, name: str) -> list[CellClass]:
+        """Return the classes of the cells in a column."""
+        return list(self._profiles[name].classes)
+
+    def is_declared(self, name: str) -> bool:
+        """Whether an option or the schema gives the type of a column."""
+        given = {find_column(one, list(self._profiles)) for one in self._options.types}
+        return name in given or name in self._options.schema_types()
+
+    def retype(self, name: str, type_: str, notes: tuple[str, ...]) -> None:
+        """Give a column another type than the inferred one."""
+
+        def infer(options: ImportOptions) -> Column:
+            conventions = detect_conventions(self._profiles.values(), options)
+            found = infer_column(self._profiles[name], conventions, replace(options, types={name: type_}))
+            if isinstance(found, Ambiguity):
+                raise AmbiguousInputError(found)
+            return found
+
+        at, column = list(self._profiles).index(name), self._resolve_ambiguities(infer)
+        self._inferred[at] = replace(column, type=type_, notes=(*column.notes, *notes))
+        self.columns[at] = _preview_column(self._inferred[at])
 
     def chunks(self) -> Iterator[RowChunk]:
         """See `RowReader`."""

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import socket
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 from typing import Final, NoReturn
 
 from themis import ApiError, ThemisClient, ThemisError
 from themis.files.batch_writer import BatchWriter
+from themis.files.declared_types import fetch_declared_types
 from themis.files.destination import KeyColumns, prepare_destination
 from themis.files.errors import AmbiguousInputError, FileError, MalformedRowsError, NoRowsError
 from themis.files.formats import open_reader
@@ -35,11 +37,11 @@ def read(
         with create_log(Path(task.rejects), keys) as rejects:
             path = Path(task.file)
             source = InputFile(path, task.name) if keys is None else EncryptedUpload(path, task.name, keys)
-            reading = _FileLoader(task, source, rejects)
             if task.collection is None:
-                return ImportStatus("previewed", preview=reading.preview())
+                return ImportStatus("previewed", preview=_FileLoader(task, source, rejects, {}).preview())
             transport = SocketPairTransport(control)
             with ThemisClient("http://localhost", task.namespace, transport=transport, discover=False) as client:
+                reading = _FileLoader(task, source, rejects, fetch_declared_types(client, task.collection))
                 return reading.store(client, task.collection, send_status)
     except AmbiguousInputError as unclear:
         return ImportStatus(
@@ -71,13 +73,14 @@ def _raise_ambiguity(unclear: AmbiguousInputError) -> NoReturn:
 class _FileLoader:
     """A file whose format and column types have been detected."""
 
-    def __init__(self, task: Read, source: InputFile, rejects: RejectLog) -> None:
+    def __init__(self, task: Read, source: InputFile, rejects: RejectLog, schema_types: dict[str, str]) -> None:
         options = self._options = task.options
         self._rejects = rejects
         self._source = source
         self._allows_empty = task.allows_empty
+        reader_options = replace(convert.to_reader_options(options), schema_types=lambda: schema_types)
         try:
-            self._rows = open_reader(self._source, convert.to_reader_options(options), _raise_ambiguity)
+            self._rows = open_reader(self._source, reader_options, _raise_ambiguity)
         except NoRowsError:
             if not task.allows_empty:
                 raise

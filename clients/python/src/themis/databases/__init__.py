@@ -1,0 +1,15 @@
+"""Copies a whole database into a namespace: `themis import` with a URL, an SQLite file or a dump.
+
+A source describes itself as a `SourceDatabase`: definitions, rows, and what it has to leave out.
+
+- `postgres` (with `postgres_catalog` and `postgres_types`) and `sqlite` (with `sqlite_catalog`) fill in the tables of
+  `relational`, which turns them into definitions. `sql_expressions` translates their checks and index expressions.
+- `mongodb` and `mongodump` share `mongo_collection`, `mongo_indexes` and `bson_values`.
+- `arangodump` adds definitions and graphs to the reader in `themis.files`.
+
+`command` opens the source and runs the steps: `target` creates and publishes the collections, `transfer` loads and
+compares the rows, and `constraints` adds the definitions.
+
+Invariants: nothing writes to the source or shows its password. No type is guessed from a value's appearance. Whatever
+is not copied is named. A collection is marked as incomplete until the whole copy is done.
+"""

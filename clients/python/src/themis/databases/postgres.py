@@ -1,0 +1,319 @@
+"""Reads a PostgreSQL database, its catalog and its rows, in one read-only transaction."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Generator, Sequence
+from contextlib import closing, contextmanager
+from dataclasses import dataclass, field
+from functools import partial
+from importlib import import_module
+from typing import Any, Final
+
+import msgspec
+from msgspec.structs import astuple
+
+from themis.databases import postgres_catalog as catalog
+from themis.databases.postgres_types import TypeCatalog, ValueType
+from themis.databases.relational import Check, Column, ForeignKey, Index, Table, define_collection, quote
+from themis.databases.source import Rows, SourceDatabase, SourceOptions, SourceTable, valid_names
+from themis.databases.timestamps import choose_digits
+from themis.databases.urls import SourceUrl
+from themis.exact_float import ExactFloat, parse_float
+from themis.files.errors import FileError, import_optional
+from themis.files.reader import RejectedRow
+
+__all__ = ["open_postgres"]
+
+_RELEASE_MIN: Final = 13
+# As in pg_dump, no setting of the role may change a value or end the copy, and row security fails rather than filters.
+_SETTINGS: Final = {
+    "search_path": "pg_catalog",
+    "TimeZone": "UTC",
+    "DateStyle": "ISO",
+    "IntervalStyle": "iso_8601",
+    "bytea_output": "hex",
+    "extra_float_digits": "3",
+    "standard_conforming_strings": "on",
+    "row_security": "off",
+    "statement_timeout": "0",
+    "idle_in_transaction_session_timeout": "0",
+    "jit": "off",
+}
+_BEGIN: Final = "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; " + "".join(
+    f"SET LOCAL {name} = '{value}'; " for name, value in _SETTINGS.items()
+)
+_ACTIONS: Final = {"a": "NO ACTION", "r": "RESTRICT", "c": "CASCADE", "n": "SET NULL", "d": "SET DEFAULT"}
+_NOW: Final = re.compile(r"(?:now|(?:transaction|statement|clock)_timestamp)\(\)|CURRENT_TIMESTAMP(?:\([3-6]\))?")
+_NEW_UUID: Final = re.compile(r"(?:\w+\.)?(?:gen_random_uuid|uuid_generate_v4|uuidv4)\(\)")
+_CONSTANT: Final = re.compile(
+    r"""(?:'(?:[^']|'')*'|[0-9.]+|true|false|NULL|ARRAY\[\])(?:::[\w ."]+(?:\([0-9,]+\))?(?:\[\])?)?"""
+)
+_NUMBER_AS_STRING: Final = "^(NaN|-?Infinity|-?[0-9.]{300,})$"
+
+
+@contextmanager
+def open_postgres(url: SourceUrl, options: SourceOptions) -> Generator[SourceDatabase]:
+    """Open a snapshot of a database. Raises FileError, also for the driver's errors while rows are read."""
+    psycopg = import_optional("psycopg", "postgres", "Copying from PostgreSQL")
+    try:
+        connection = psycopg.connect(
+            f"postgresql://{url.address}",
+            autocommit=True,
+            client_encoding="UTF8",
+            fallback_application_name="themis import",
+            prepare_threshold=None,
+            row_factory=import_module("psycopg.rows").namedtuple_row,
+        )
+        with closing(connection):
+            if (release := connection.info.server_version // 10_000) < _RELEASE_MIN:
+                raise FileError(f"{url.label} is PostgreSQL {release}: restore its dump into {_RELEASE_MIN} or later")
+            yield _Snapshot(connection, url.label, options).describe()
+    except psycopg.errors.InsufficientPrivilege as error:
+        remedy = "- use a role that can read every row, or choose tables with --schema or --collection"
+        raise url.failure(error, remedy) from None
+    except psycopg.Error as error:
+        raise url.failure(error) from None
+
+
+@dataclass(slots=True)
+class _Relation:
+    """A table with its FROM clause, the types of its columns, and what a scan has found."""
+
+    table: Table
+    sql: str
+    types: dict[str, ValueType] = field(default_factory=dict[str, ValueType])
+    count: int = 0
+    has_microseconds: bool = False
+
+
+class _Snapshot:
+    """The transaction, and the translation of its catalog."""
+
+    def __init__(self, connection: Any, label: str, options: SourceOptions) -> None:
+        self._connection, self._options = connection, options
+        self._database = SourceDatabase(label)
+        connection.execute(_BEGIN)
+        self._schemas = self._choose_schemas()
+        tables = self._query(catalog.TABLES, schemas=self._schemas)
+        occupied = {row.schema for row in tables}
+        self._main_schema = occupied.pop() if len(occupied) == 1 else "public"
+        names = self._database.select([self._qualified(row) for row in tables], options.collection)
+        self._relations = {
+            tables[at].oid: _Relation(Table(name, comment=tables[at].comment or ""), tables[at].sql)
+            for at, name in names.items()
+        }
+        # The locks come before the snapshot, in which a table that is truncated or rewritten later would be empty.
+        locked = ", ".join(relation.sql for relation in self._relations.values())
+        connection.execute(f"ROLLBACK; {_BEGIN} LOCK TABLE {locked} IN ACCESS SHARE MODE")
+        if self._query(catalog.TABLES, schemas=self._schemas) != tables:
+            raise FileError(f"The tables of {label} changed as the copy began. Run the command again.")
+        self._columns, self._constraints = self._by_owner(catalog.COLUMNS), self._by_owner(catalog.CONSTRAINTS)
+        self._types = TypeCatalog({row.oid: row for row in self._query(catalog.TYPES)}, self._columns)
+
+    def describe(self) -> SourceDatabase:
+        database, relations, indexes = self._database, self._relations, self._by_owner(catalog.INDEXES)
+        for oid, relation in relations.items():
+            for row in self._columns[oid]:
+                self._add_column(relation, row)
+            for row in self._constraints[oid]:
+                self._add_constraint(relation.table, row)
+            for row in indexes[oid]:
+                self._add_index(relation.table, row)
+            self._scan(relation)
+            relation.table.settle_primary_key(database, has_valid_keys=self._has_valid_keys(relation))
+        digits = None
+        if any(type_.has_timestamps for relation in relations.values() for type_ in relation.types.values()):
+            precise = [relation.table.name for relation in relations.values() if relation.has_microseconds]
+            digits = choose_digits(database, self._options.datetimes, precise)
+        sequences = self._add_sequences()
+        for oid, relation in relations.items():
+            for row in self._columns[oid]:
+                self._add_default(relation, row, digits, sequences.get(row.sequence))
+            definition, rows = define_collection(relation.table, database), partial(self._rows, relation, digits)
+            database.tables.append(SourceTable(relation.table.name, definition, rows, relation.count))
+        others = self._query(catalog.OTHER_OBJECTS, schemas=self._schemas)
+        database.omissions += [row.what for row in others if self._options.collection is None or row.owner in relations]
+        return database
+
+    def _choose_schemas(self) -> list[str]:
+        existing = [row.name for row in self._query(catalog.SCHEMAS)]
+        if unknown := set(self._options.schemas).difference(existing):
+            raise FileError(f"{self._database.label} has no schema {min(unknown)}. Available: {', '.join(existing)}")
+        return list(self._options.schemas) or existing
+
+    def _qualified(self, row: Any) -> str:
+        return str(row.name) if row.schema == self._main_schema else f"{row.schema}_{row.name}"
+
+    def _add_column(self, relation: _Relation, row: Any) -> None:
+        type_ = relation.types[row.name] = self._types.resolve(row.type, row.modifier)
+        domains = self._types.domains(row.type)
+        relation.table.columns[row.name] = Column(
+            row.name,
+            {**type_.schema, **({"description": row.comment} if row.comment else {})},
+            type_.kind,
+            is_nullable=not any(one.is_required for one in [row, *domains]),
+            ignores_case=row.ignores_case or type_.name == "citext",
+        )
+        for domain in domains:
+            for constraint in self._constraints[domain.oid]:
+                self._add_constraint(relation.table, constraint, row.name)
+
+    def _add_constraint(self, table: Table, row: Any, column: str | None = None) -> None:
+        what, omissions = f"constraint {row.name} of {table.name}", self._database.omissions
+        if row.kind == "p":
+            table.primary_key = row.columns
+        elif row.kind == "x" or not row.is_valid:
+            omissions.append(f"{what}{'' if row.is_valid else ', which is not validated'}: {row.sql}")
+        elif row.kind == "c":
+            table.checks.append(Check(row.name, row.sql, column))
+        else:
+            parent = self._relations[row.parent].table if row.parent in self._relations else None
+            on_delete = _ACTIONS[row.on_delete] + (" (columns)" if row.clears_some else "")
+            table.foreign_keys.append(
+                ForeignKey(row.name, row.columns, parent, row.referenced, on_delete, _ACTIONS[row.on_update])
+            )
+            if row.matches_fully and len(row.columns) > 1:
+                omissions.append(f"MATCH FULL of {what}")
+
+    def _add_index(self, table: Table, row: Any) -> None:
+        if row.is_ordinary:
+            table.indexes.append(
+                Index(row.name, row.keys, row.is_unique, row.predicate, tuple(row.included), row.are_nulls_distinct)
+            )
+        else:
+            self._database.omissions.append(f"index {row.name} of {table.name}: {row.sql}")
+
+    def _scan(self, relation: _Relation) -> None:
+        """Count the rows, and look for timestamps finer than milliseconds and numbers that JSON lacks."""
+        table, types = relation.table, relation.types
+        precise = [_has_microseconds(quote(name), type_) for name, type_ in types.items() if type_.has_timestamps]
+        numbers = [name for name, type_ in types.items() if type_.name in ("float4", "float8", "numeric")]
+        tests = [" OR ".join(precise) or "false", *(_is_no_double(quote(name), types[name]) for name in numbers)]
+        found = ", ".join(f"bool_or({test})" for test in tests)
+        [(relation.count, (relation.has_microseconds, *have_strings))] = self._query(
+            f"SELECT count(*) AS total, ARRAY[{found}] AS found FROM {relation.sql}"
+        )
+        for name, has_strings in zip(numbers, have_strings, strict=True):
+            if has_strings:
+                table.columns[name].schema.update(type=["number", "string"], pattern=_NUMBER_AS_STRING)
+                self._database.notes.append(
+                    f"{table.name}.{name}: NaN, infinities and numbers beyond the range of a double become strings"
+                )
+
+    def _has_valid_keys(self, relation: _Relation) -> bool:
+        types = {quote(name): relation.types[name] for name in relation.table.primary_key}
+        for name, type_ in types.items():
+            if type_.name == "numeric":
+                if self._exists(f"{relation.sql} WHERE {name}::text !~ '^-?[0-9]{{1,18}}$'"):
+                    return False
+            elif type_.schema.get("type") not in (["string"], ["integer"]):
+                return False
+        # Keys are equal if they differ only in their Unicode form, or in the case of a UUID.
+        is_unicode = self._connection.info.parameter_status("server_encoding") == "UTF8"
+        keys = {
+            name: f"CASE WHEN length({name}) = 36 AND {name}::text COLLATE \"C\" ~ '^[0-9A-Fa-f-]+$' "
+            f"THEN lower({name}) ELSE {f'normalize({name})' if is_unicode else name} END"
+            for name, type_ in types.items()
+            if type_.name in ("text", "varchar", "bpchar", "citext")
+        }
+        changed = " OR ".join(f"{name}::text <> {key}" for name, key in keys.items())
+        if not keys or not self._exists(f"{relation.sql} WHERE {changed}"):
+            return True
+        groups = ", ".join(keys.get(name, name) for name in types)
+        return not self._exists(f"{relation.sql} GROUP BY {groups} HAVING count(*) > 1")
+
+    def _add_sequences(self) -> dict[int, str]:
+        """Read the sequences, which are at least as far as the snapshot. Returns the names of those that are copied."""
+        database, copied = self._database, dict[int, str]()
+        used = {row.sequence for oid in self._relations for row in self._columns[oid]}
+        rows = self._query(catalog.SEQUENCES)
+        for row, name in zip(rows, valid_names([self._qualified(row) for row in rows]), strict=True):
+            if row.oid not in used and (self._options.collection is not None or row.schema not in self._schemas):
+                continue
+            if row.step < 0 or not row.is_readable:
+                reason = "it counts down" if row.step < 0 else "the role may not read it"
+                database.omissions.append(f"sequence {row.sql}: {reason}")
+                continue
+            if row.step != 1 or row.cycles:
+                database.omissions.append(f"INCREMENT and CYCLE of sequence {name}: it counts up by 1")
+            [(last, is_called)] = self._query(f"SELECT last_value, is_called FROM {row.sql}")
+            if database.add_sequence(name, last if is_called else last - 1):
+                copied[row.oid] = name
+        return copied
+
+    def _add_default(self, relation: _Relation, row: Any, digits: int | None, sequence: str | None) -> None:
+        column, type_, omissions = relation.table.columns[row.name], relation.types[row.name], self._database.omissions
+        where = f"{relation.table.name}.{row.name}"
+        default = next((one.default for one in [row, *self._types.domains(row.type)] if one.default), "")
+        if row.is_generated:
+            omissions.append(f"expression of the generated column {where}, whose values are copied: {default}")
+        elif row.sequence is not None:
+            remedy = "its sequence is not copied" if sequence is None else f'call next_value("{sequence}")'
+            omissions.append(f"default of {where}: {remedy}")
+        elif _NEW_UUID.fullmatch(default):
+            column.generator = "uuid"
+        elif _NOW.fullmatch(default) and (type_.name, digits) == ("timestamptz", 3):  # the format that is generated
+            column.generator = "now"
+        elif _CONSTANT.fullmatch(default):
+            [(text,)] = self._query(f"SELECT to_json({type_.select(f'({default})::{row.type_sql}')})::text AS value")
+            encoded = msgspec.json.encode(type_.convert(msgspec.Raw(text or "null"), digits))
+            value = msgspec.json.Decoder(float_hook=parse_float).decode(encoded)
+            if isinstance(value, ExactFloat) or (isinstance(value, str) and type_.kind == "number"):
+                omissions.append(f"default of {where}: {default}")
+            elif value is not None:
+                column.schema["default"] = msgspec.json.decode(encoded)
+        elif default:
+            omissions.append(f"default of {where}: {default}")
+
+    def _rows(self, relation: _Relation, digits: int | None) -> Rows:
+        table, types = relation.table, relation.types
+        attributes = list(map(table.attribute, types))
+        # Only the primary key is parsed. The fields of an anonymous row are called f1, f2 and so on.
+        parsed = {name for name in table.primary_key if types[name].converter is None or types[name].name == "numeric"}
+        fields: list[Any] = [(f"f{at}", Any if name in parsed else msgspec.Raw) for at, name in enumerate(types, 1)]
+        decode = msgspec.json.Decoder(msgspec.defstruct("Row", fields, gc=False)).decode
+        converters = [
+            (table.attribute(name), type_.convert)
+            for name, type_ in types.items()
+            if type_.converter is not None and name not in parsed
+        ]
+        values = ", ".join(type_.select(quote(name)) for name, type_ in types.items())
+        statement = f"COPY (SELECT to_json(ROW({values})) FROM {relation.sql}) TO STDOUT (FORMAT binary)"
+        with self._connection.cursor().copy(statement) as copy:
+            copy.set_types(["bytea"])
+            for number, (text,) in enumerate(copy.rows(), start=1):
+                try:
+                    document = dict(zip(attributes, astuple(decode(text)), strict=True))
+                except (msgspec.DecodeError, RecursionError) as error:  # the type json accepts lone surrogates
+                    yield RejectedRow(number, f"a JSON value cannot be stored: {error}", text.decode())
+                    continue
+                for attribute, convert in converters:
+                    document[attribute] = convert(document[attribute], digits)
+                yield document
+
+    def _query(self, sql: str, **parameters: Sequence[str]) -> list[Any]:
+        return list(self._connection.execute(sql, parameters or None))
+
+    def _exists(self, rows: str) -> bool:
+        return bool(self._query(f"SELECT true AS found FROM {rows} LIMIT 1"))
+
+    def _by_owner(self, sql: str) -> defaultdict[int, list[Any]]:
+        groups: defaultdict[int, list[Any]] = defaultdict(list)
+        for row in self._query(sql):
+            groups[row.owner].append(row)
+        return groups
+
+
+def _has_microseconds(column: str, type_: ValueType) -> str:
+    if type_.name in ("array", "record"):
+        return f"{column}::text ~ ':[0-9][0-9][.][0-9]{{4}}'"
+    return f"{column} <> date_trunc('milliseconds', {column})"
+
+
+def _is_no_double(column: str, type_: ValueType) -> str:
+    """The condition that a number becomes a string. PostgreSQL sorts NaN above infinity."""
+    if type_.name == "numeric":
+        return f"{column} <> 0 AND abs({column}) NOT BETWEEN 5e-324 AND 1.7976931348623157e308"
+    return f"abs({column}) >= 'Infinity'"

@@ -1,0 +1,237 @@
+"""The tables of an SQL database, and their translation to collection definitions."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any, Final, NamedTuple
+
+from msgspec.structs import replace
+
+from themis._generated.models import CollectionOptionsChange, OnDelete
+from themis.databases.source import RESERVED_ATTRIBUTES, SourceDatabase, substitute_attribute, valid_names
+from themis.databases.sql_expressions import Operand, Translator, UntranslatableError
+from themis.schema.definitions import CollectionDefinition, IndexDefinition, SavedForeignKey, SchemaDefinition
+
+__all__ = ["Check", "Column", "ForeignKey", "Index", "Table", "define_collection", "quote"]
+
+_DESCRIPTION_CHARS_MAX: Final = 1000
+_KEY_COLUMNS_MAX: Final = 16
+_ON_DELETE: Final[dict[str, OnDelete]] = {
+    "NO ACTION": "restrict",
+    "RESTRICT": "restrict",
+    "CASCADE": "cascade",
+    "SET NULL": "set_null",
+}
+
+
+@dataclass(slots=True)
+class Column:
+    """A column.
+
+    Attributes:
+        schema: The JSON Schema of its values other than null, with their default. `type` is a list.
+        kind: See `Operand`.
+        generator: `now` or `uuid`, if that is its default.
+    """
+
+    name: str
+    schema: dict[str, Any]
+    kind: str
+    is_nullable: bool
+    ignores_case: bool = False
+    generator: str | None = None
+
+
+class Check(NamedTuple):
+    """A check constraint. That of a domain calls its `column` VALUE."""
+
+    name: str
+    sql: str
+    column: str | None = None
+
+
+class Index(NamedTuple):
+    """An ordered index, with its keys and its condition in SQL."""
+
+    name: str
+    keys: list[str]
+    is_unique: bool
+    where: str | None = None
+    included: tuple[str, ...] = ()
+    are_nulls_distinct: bool = True
+
+
+class ForeignKey(NamedTuple):
+    """A foreign key, with its actions in SQL. `parent` is None if that table is not copied."""
+
+    name: str
+    columns: list[str]
+    parent: Table | None
+    referenced: list[str]
+    on_delete: str
+    on_update: str
+
+
+@dataclass(slots=True, eq=False)
+class Table:
+    """A table, under the name of its collection."""
+
+    name: str
+    columns: dict[str, Column] = field(default_factory=dict[str, Column])
+    primary_key: list[str] = field(default_factory=list[str])
+    checks: list[Check] = field(default_factory=list[Check])
+    indexes: list[Index] = field(default_factory=list[Index])
+    foreign_keys: list[ForeignKey] = field(default_factory=list[ForeignKey])
+    comment: str = ""
+
+    def attribute(self, column: str) -> str:
+        """Return the attribute that holds a column."""
+        return substitute_attribute(column, self.columns) if column in RESERVED_ATTRIBUTES else column
+
+    def settle_primary_key(self, database: SourceDatabase, *, has_valid_keys: bool) -> None:
+        """Replace a primary key by a unique index, unless its values make distinct document keys."""
+        if self.primary_key and not (has_valid_keys and len(self.primary_key) <= _KEY_COLUMNS_MAX):
+            database.notes.append(
+                f"{self.name}: the primary key ({', '.join(self.primary_key)}) becomes a unique index, because its "
+                "values are not strings or integers that make distinct keys"
+            )
+            self.indexes.insert(0, Index("primary_key", list(map(quote, self.primary_key)), is_unique=True))
+            self.primary_key = []
+
+
+def quote(identifier: str) -> str:
+    """Quote an SQL identifier."""
+    return '"' + identifier.replace('"', '""') + '"'
+
+
+def define_collection(table: Table, database: SourceDatabase) -> CollectionDefinition:
+    """Translate a table, and tell `database` what differs. The primary keys of all tables must be settled."""
+    columns = {table.attribute(name): column for name, column in table.columns.items()}
+    for attribute, column in columns.items():
+        if attribute != column.name:
+            database.notes.append(f"{table.name}.{column.name} becomes {attribute}, because its name is reserved")
+        if column.ignores_case:
+            database.omissions.append(f"collation of {table.name}.{column.name}: comparisons are case-sensitive")
+    schema = SchemaDefinition(
+        schema={
+            "type": "object",
+            "properties": {attribute: _property(column) for attribute, column in columns.items()},
+            "required": [attribute for attribute, column in columns.items() if not column.is_nullable],
+            "additionalProperties": False,
+        },
+        primary_key=list(map(table.attribute, table.primary_key)),
+        checks=_checks(table, database.omissions),
+        generated={attribute: column.generator for attribute, column in columns.items() if column.generator},
+        foreign_keys=_foreign_keys(table, database.omissions) or None,
+    )
+    if len(table.comment) > _DESCRIPTION_CHARS_MAX:
+        database.omissions.append(f"comment of {table.name} beyond {_DESCRIPTION_CHARS_MAX:,} characters")
+    options = CollectionOptionsChange(description=table.comment[:_DESCRIPTION_CHARS_MAX] or None)
+    return CollectionDefinition("relational", options, schema, _indexes(table, database.omissions))
+
+
+def _property(column: Column) -> dict[str, Any]:
+    schema = dict(column.schema)
+    if "type" in schema:
+        types = [*schema["type"], "null"] if column.is_nullable else schema["type"]
+        schema["type"] = types[0] if len(types) == 1 else types
+    if "enum" in schema and column.is_nullable:
+        schema["enum"] = [*schema["enum"], None]
+    return schema
+
+
+def _operands(table: Table, prefix: str) -> dict[str, Operand]:
+    operands: dict[str, Operand] = {}
+    for name, column in table.columns.items():
+        if "`" not in name and "\\" not in name:
+            aql = f"{prefix}`{table.attribute(name)}`"
+            kind = "" if column.ignores_case else column.kind
+            operands[name] = Operand(aql, kind, (aql,) if column.is_nullable else ())
+    return operands
+
+
+def _checks(table: Table, omissions: list[str]) -> dict[str, Any]:
+    checks: dict[str, Any] = {}
+    operands = _operands(table, "NEW.")
+    for name, check in zip(valid_names([check.name for check in table.checks]), table.checks, strict=True):
+        value = {"VALUE": operands[check.column]} if check.column in operands else {}
+        try:
+            checks[name] = Translator(check.sql, operands if check.column is None else value).check()
+        except UntranslatableError:
+            omissions.append(f"check {check.name} of {table.name}: {check.sql}")
+    return checks
+
+
+def _indexes(table: Table, omissions: list[str]) -> list[IndexDefinition]:
+    found: list[IndexDefinition] = []
+    operands = _operands(table, "")
+    for name, index in zip(valid_names([index.name for index in table.indexes]), table.indexes, strict=True):
+        what = f"{'unique ' if index.is_unique else ''}index {index.name} of {table.name}"
+        try:
+            definition = _index(name, index, table, operands)
+        except UntranslatableError:
+            omissions.append(f"{what}: ({', '.join(index.keys)}){f' WHERE {index.where}' if index.where else ''}")
+            continue
+        if twin := next((other for other in found if replace(other, name=name) == definition), None):
+            omissions.append(f"{what}: {twin.name} serves the same queries")
+        else:
+            found.append(definition)
+    return found
+
+
+def _index(name: str, index: Index, table: Table, operands: Mapping[str, Operand]) -> IndexDefinition:
+    columns = {operand: table.columns[column] for column, operand in operands.items()}
+    keys = [Translator(key, operands).operand() for key in index.keys]
+    fields: list[str] = []
+    for key in keys:
+        column = columns.get(key)
+        if key.is_literal:
+            raise UntranslatableError
+        if column is None:
+            fields.append(key.aql)
+        elif column.ignores_case and index.is_unique:
+            fields.append(f"LOWER({key.aql})")
+        elif _is_path(column.name):
+            fields.append(table.attribute(column.name))
+        else:  # only inside an expression can a name be quoted
+            fields.append(f"NOT_NULL({key.aql}, null)")
+    return IndexDefinition(
+        name=name,
+        type="persistent",
+        fields=fields,
+        unique=index.is_unique,
+        sparse=index.is_unique and index.are_nulls_distinct and any(key.nullable for key in keys),
+        stored=[table.attribute(column) for column in index.included if _is_path(column)] or None,
+        where=None if index.where is None else Translator(index.where, operands).predicate(),
+        expressions=not set(fields) <= set(map(table.attribute, table.columns)),
+    )
+
+
+def _is_path(name: str) -> bool:
+    """Whether a column's name, taken as an attribute path, denotes that column."""
+    return "." not in name and "[*]" not in name
+
+
+def _foreign_keys(table: Table, omissions: list[str]) -> list[SavedForeignKey]:
+    found: list[SavedForeignKey] = []
+    for name, key in zip(valid_names([key.name for key in table.foreign_keys]), table.foreign_keys, strict=True):
+        what, parent = f"foreign key {key.name} of {table.name}", key.parent
+        if parent is None:
+            omissions.append(f"{what}: its parent is not copied as a collection")
+        elif sorted(key.referenced) != sorted(parent.primary_key) or len(key.referenced) != len(key.columns):
+            omissions.append(f"{what}: it does not refer to the primary key of the collection {parent.name}")
+        elif not all(map(_is_path, key.columns)):
+            omissions.append(f"{what}: the name of a column would be read as a path")
+        else:
+            on_delete = _ON_DELETE.get(key.on_delete)
+            is_clearable = all(table.columns[column].is_nullable for column in key.columns)
+            if on_delete is None or (on_delete == "set_null" and not is_clearable):
+                omissions.append(f"ON DELETE {key.on_delete} of {what}: it restricts deletes instead")
+                on_delete = "restrict"
+            if _ON_DELETE.get(key.on_update) != "restrict":
+                omissions.append(f"ON UPDATE {key.on_update} of {what}: a primary key cannot change")
+            fields = [table.attribute(key.columns[key.referenced.index(column)]) for column in parent.primary_key]
+            references = None if parent is table else parent.name
+            found.append(SavedForeignKey(name=name, fields=fields, references=references, on_delete=on_delete))
+    return found

@@ -1,0 +1,336 @@
+"""Imports files as the command line asks: analyzes them, prompts, loads, resumes and reports."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import sys
+import time
+from collections import Counter
+from collections.abc import Callable, Generator, Sequence
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+from typing import Final, NamedTuple, TypeVar
+
+from themis import ThemisClient, ThemisError
+from themis._generated.models import Model
+from themis.files import report
+from themis.files.arangodump import DumpReader, read_dump_collections
+from themis.files.batch_writer import BatchWriter
+from themis.files.checkpoint import Checkpoint
+from themis.files.common_types import unify_types
+from themis.files.declared_types import declared_types, fetch_declared_types
+from themis.files.deferred_keys import without_foreign_keys
+from themis.files.definition import Sidecar, read_sidecar
+from themis.files.destination import KeyColumns, prepare_destination
+from themis.files.errors import AmbiguityResolver, AmbiguousInputError, Choice, FileError
+from themis.files.formats import open_reader
+from themis.files.import_options import ImportOptions
+from themis.files.loading import ImportCounts, load
+from themis.files.reader import RejectedRow, RowReader
+from themis.files.records import TypedTableReader
+from themis.files.source import DECOMPRESSION_ERRORS, InputFile, spool
+from themis.files.timestamps import TimestampFormatter
+from themis.flags import create_client
+from themis.schema.errors import reason_of
+from themis.shell.text import escape_controls
+
+__all__ = ["FileImporter", "FileJob", "decode_argument", "naming_damage"]
+
+_REASONS_SHOWN: Final = 5
+_CHECKPOINT_OPTIONS: Final = frozenset(
+    (
+        "on_duplicate",
+        "format",
+        "encoding",
+        "separator",
+        "header",
+        "last_row",
+        "decimal",
+        "dates",
+        "type",
+        "null",
+        "records",
+        "sheet",
+    )
+)
+"""The options that affect how rows are stored; part of the checkpoint's identity."""
+
+
+_T = TypeVar("_T")
+
+
+class FileJob(NamedTuple):
+    """An analyzed file and its destination."""
+
+    source: InputFile
+    rows: RowReader
+    collection: str
+    model: Model | None
+    definition: Sidecar | None = None
+    is_empty_export: bool = False
+
+
+class FileImporter:
+    """The files of one command.
+
+    Attributes:
+        collection: The value of `--collection`.
+        rejected: The number of rows rejected so far.
+        has_stored: Whether any source has had something to store.
+    """
+
+    def __init__(self, options: argparse.Namespace) -> None:
+        self._options = options
+        self.collection = None if options.collection is None else decode_argument(options.collection)
+        self.rejected = 0
+        self.has_stored = False
+
+    def analyze(self, names: Sequence[str], resources: ExitStack) -> list[FileJob]:
+        """Infer the column types of all files, before any is loaded."""
+        if not names:
+            return []
+        if (collection := self.collection) is None:
+            missing = [name for name in names if name != "-" and not Path(name).exists()]
+            raise FileError(
+                f"{missing[0]} does not exist" if missing else "no target collection: pass --collection NAME"
+            )
+        sources = [resources.enter_context(_open_input(name)) for name in names]
+        declared = cache(lambda: self.ask_server(lambda client: fetch_declared_types(client, collection)))
+        jobs = [self._analyze(source, collection, declared) for source in sources]
+        unify_types(job.rows for job in jobs)
+        return jobs
+
+    def run(self, job: FileJob) -> None:
+        """Load or preview a file."""
+        is_dump = isinstance(job.rows, DumpReader)
+        with naming_damage(job.source.name):
+            timestamps = TimestampFormatter(job.rows, "original" if is_dump else self._options.datetimes)
+            timestamps.update_preview()
+            if self._options.dry_run:
+                print(report.format_preview(job.source.name, job.rows))
+                return
+            counts = self._load(job, timestamps)
+        self.rejected += counts.rejected
+        self.has_stored |= job.is_empty_export or not counts.stored_nothing()
+
+    def import_dump(self, folder: Path) -> Counter[str]:
+        """Load or preview the data files of an arangodump. Returns the number of rejected rows by collection."""
+        options, rejected = self._options, Counter[str]()
+        for dumped in read_dump_collections(folder):
+            if self.collection not in (None, dumped.name):
+                continue
+            before = self.rejected
+            for source in map(InputFile, dumped.files):
+                self.run(FileJob(source, DumpReader(source, _make_resolver(options)), dumped.name, dumped.model))
+            rejected[dumped.name] = self.rejected - before
+            if not dumped.files and not options.dry_run:
+                with create_client(options) as client:
+                    prepare_destination(client, dumped.name, None, KeyColumns([], []), model=dumped.model)
+        return rejected
+
+    def ask_server(self, question: Callable[[ThemisClient], _T]) -> _T | None:
+        """Return the answer. A dry run needs no server, so it only warns if there is none."""
+        try:
+            with create_client(self._options) as client:
+                return question(client)
+        except ThemisError as error:
+            if not self._options.dry_run:
+                raise
+            print(escape_controls(f"This preview ignores existing collections: {reason_of(error)}"), file=sys.stderr)
+            return None
+
+    def reject_sink(
+        self, name: str, *, is_resumed: bool = False
+    ) -> AbstractContextManager[Callable[[RejectedRow], None]]:
+        """Open the sink for the rejected rows of a file or table."""
+        return _reject_sink(self._options.rejects, name, append=is_resumed or self.rejected > 0)
+
+    def _analyze(self, source: InputFile, collection: str, declared: Callable[[], dict[str, str] | None]) -> FileJob:
+        options, definition = self._options, read_sidecar(source.path)
+        if definition is not None and definition.empty_file_bytes == source.size:
+            empty = TypedTableReader("an empty collection", lambda: iter(()), ())
+            return FileJob(source, empty, collection, options.model, definition, is_empty_export=True)
+        exported = declared_types(definition.schema.schema) if definition and definition.schema else {}
+        reader_options = replace(_import_options(options), schema_types=lambda: declared() or exported)
+        with naming_damage(source.name):
+            rows = open_reader(source, reader_options, _make_resolver(options))
+        return FileJob(source, rows, collection, options.model, definition)
+
+    def _load(self, job: FileJob, timestamps: TimestampFormatter) -> ImportCounts:
+        options, source, rows = self._options, job.source, job.rows
+        key_columns = KeyColumns.resolve(
+            rows, map(decode_argument, options.key or options.primary_key), map(decode_argument, options.edge or ())
+        )._replace(is_primary=bool(options.primary_key))
+        notes_shown = len(rows.notes)
+        for note in [*rows.notes, *(f"{member.name}: {note}" for member in rows.columns for note in member.notes)]:
+            print(escape_controls(f"{source.name}, {note}"), file=sys.stderr)
+        started = time.monotonic()
+        with create_client(options) as client:
+            destination = prepare_destination(
+                client,
+                job.collection,
+                rows,
+                key_columns,
+                model=job.model,
+                table=options.table,
+                definition=job.definition,
+            )
+            collection = destination.collection
+            if destination.is_new and options.table and len(options.key) > 1:
+                destination.notes.append("--key with several columns makes no primary key; --primary-key does")
+            for note in destination.notes:
+                print(escape_controls(f"{source.name}, {note}"), file=sys.stderr)
+            read_options = {name: value for name, value in vars(options).items() if name in _CHECKPOINT_OPTIONS}
+            if options.datetimes:  # only then, so that the checkpoints of earlier releases stay valid
+                read_options["datetimes"] = options.datetimes
+            status = source.path.stat()
+            file = [str(source.path.resolve()), status.st_size, status.st_mtime_ns]
+            checkpoint = Checkpoint(
+                [file, collection.id, str(collection.created_at), read_options, key_columns.key, key_columns.edge]
+            )
+            has_created = checkpoint.has_created(now=destination.is_new)
+            if options.restart:
+                checkpoint.restart()
+            done, _ = checkpoint.read()
+            if done:
+                print(f"{source.name}: resuming an interrupted import after row {done:,}", file=sys.stderr)
+            writer = BatchWriter(
+                client,
+                destination.model,
+                collection.name,
+                options.on_duplicate,
+                destination.constraints,
+                collection.created_at,
+            )
+            progress = report.Progress(source.name, source.fraction_read)
+            with (
+                self.reject_sink(source.name, is_resumed=done > 0) as reject,
+                _resume_hint(progress),
+                without_foreign_keys(client, collection) if options.defer_foreign_keys else nullcontext(),
+            ):
+                counts = load(
+                    timestamps.apply(destination.chunks(rows)),
+                    key_columns.key_extractor(rows, source, destination),
+                    key_columns.edge_builder(),
+                    writer,
+                    checkpoint,
+                    reject,
+                    lambda current: progress(current.total()),
+                )
+            progress.end()
+            if has_created and destination.definition is not None:
+                destination.definition.apply_schema_and_indexes(client, collection.name)
+            checkpoint.delete()
+        for note in rows.notes[notes_shown:]:  # notes added while loading
+            print(escape_controls(f"{source.name}, {note}"), file=sys.stderr)
+        print(report.format_summary(source.name, counts, time.monotonic() - started))
+        if options.defer_foreign_keys:
+            print("The foreign keys are validated in the background: see the state of the schema.", file=sys.stderr)
+        elif counts.rejected and writer.has_met_orphans:
+            print("If rows refer to others that cannot be imported first, use --defer-foreign-keys.", file=sys.stderr)
+        return counts
+
+
+def decode_argument(argument: str) -> str:
+    """Decode an argument as UTF-8, regardless of the locale."""
+    return os.fsencode(argument).decode()
+
+
+@contextmanager
+def naming_damage(name: str) -> Generator[None]:
+    """Translate the errors of a decompressor."""
+    try:
+        yield
+    except DECOMPRESSION_ERRORS as error:
+        raise FileError(f"{name} is corrupt or truncated: {error}") from None
+
+
+@contextmanager
+def _open_input(name: str) -> Generator[InputFile]:
+    if name == "-":
+        with spool(sys.stdin.buffer) as source:
+            yield source
+        return
+    yield InputFile(Path(name))
+
+
+def _import_options(options: argparse.Namespace) -> ImportOptions:
+    return ImportOptions(
+        format=options.format,
+        encoding=options.encoding,
+        separator=None if options.separator is None else decode_argument(options.separator),
+        header=options.header,
+        last_row=options.last_row,
+        decimal=options.decimal,
+        dates=options.dates,
+        null=None if options.null is None else tuple(map(decode_argument, options.null)),
+        sheet=None if options.sheet is None else decode_argument(options.sheet),
+        records=None if options.records is None else decode_argument(options.records),
+        types=dict(options.type),
+        key=tuple(map(decode_argument, options.key or options.primary_key)),
+        rejecting=options.rejects is not None,
+    )
+
+
+def _make_resolver(options: argparse.Namespace) -> AmbiguityResolver:
+    is_interactive = not options.yes and "-" not in options.files and sys.stdin.isatty() and sys.stderr.isatty()
+
+    def prompt(error: AmbiguousInputError) -> Choice:
+        if not is_interactive:
+            raise error
+        ambiguity = error.ambiguities[0]
+        lines = [ambiguity.text]
+        lines += [f"  {number}  {choice.meaning}" for number, choice in enumerate(ambiguity.choices, start=1)]
+        print(escape_controls("\n".join(lines), keep="\n"), file=sys.stderr)
+        while True:
+            print("Which? ", end="", file=sys.stderr, flush=True)
+            answer = sys.stdin.readline()
+            if not answer:
+                raise error
+            if answer.strip().isdecimal() and 0 < int(answer) <= len(ambiguity.choices):
+                choice = ambiguity.choices[int(answer) - 1]
+                print(escape_controls(f"(equivalent to {choice.flag})"), file=sys.stderr)
+                return choice
+
+    return prompt
+
+
+@contextmanager
+def _resume_hint(progress: report.Progress) -> Generator[None]:
+    """Print how to resume if the import is interrupted."""
+    try:
+        yield
+    except BaseException:
+        progress.end()
+        print("Import interrupted. Run the same command again to resume.", file=sys.stderr)
+        raise
+
+
+@contextmanager
+def _reject_sink(path: Path | None, name: str, *, append: bool) -> Generator[Callable[[RejectedRow], None]]:
+    """Yield a sink for rejected rows: a JSON Lines file, or standard error for the first few."""
+    shown = 0
+
+    def print_reject(reject: RejectedRow) -> None:
+        nonlocal shown
+        shown += 1
+        if shown <= _REASONS_SHOWN:
+            print(escape_controls(f"{name}, row {reject.row}: {reject.reason}"), file=sys.stderr)
+        elif shown == _REASONS_SHOWN + 1:
+            print("... and more; --rejects FILE writes all rejected rows to a file", file=sys.stderr)
+
+    if path is None:
+        yield print_reject
+        return
+    with path.open("ab" if append else "wb") as out:
+
+        def write(reject: RejectedRow) -> None:
+            line = json.dumps({"file": name, **reject._asdict()}, ensure_ascii=False, separators=(",", ":"))
+            out.write(line.encode(errors="backslashreplace") + b"\n")  # a record may hold a lone surrogate
+            out.flush()
+
+        yield write

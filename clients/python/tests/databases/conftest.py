@@ -1,0 +1,63 @@
+"""Fixtures for copies of databases: one node for all of them, and the command."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+from urllib.request import urlopen
+
+import pytest
+
+from themis import ThemisClient
+from themis.cli import main
+from tools import scratch_node
+
+Copy = Callable[..., str]
+
+
+@pytest.fixture(scope="package")
+def endpoint() -> Iterator[str]:
+    with scratch_node.running("copies") as url:
+        yield url
+
+
+@pytest.fixture
+def db(endpoint: str, namespace: str) -> Iterator[ThemisClient]:
+    with ThemisClient([endpoint], namespace=namespace, datetimes="milliseconds") as client:
+        yield client
+
+
+@pytest.fixture
+def copy(
+    endpoint: str, namespace: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> Copy:
+    """copy(source, ...) runs themis import in this process and an empty folder, and returns all that it printed."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+
+    def run(*arguments: str, status: int = 0) -> str:
+        ended = main(["import", *arguments, "--yes", "--url", endpoint, "--namespace", namespace])
+        said = "".join(capfd.readouterr())
+        assert ended == status, said
+        return said
+
+    return run
+
+
+def stored(db: ThemisClient, collection: str) -> dict[str, Any]:
+    """Read a small collection by key, without the SDK, and with fractions as decimals."""
+    with urlopen(f"{db.endpoints[0]}/namespaces/{db.namespace}/collections/{collection}/entities?limit=1000") as page:
+        items = json.load(page, parse_float=Decimal)["items"]
+    return {item.get("name") or item["urn"][-36:]: item["doc"] for item in items}
+
+
+def names(db: ThemisClient) -> set[str]:
+    return {collection.name for collection in db.list_collections()}
+
+
+def omitted(said: str) -> set[str]:
+    """What the command has left out, without the reasons."""
+    return {line.split(": ")[1] for line in said.splitlines() if line.startswith("Left out: ")}

@@ -1,0 +1,180 @@
+"""Copies of SQLite files, and with them the rules of every copy: comparison, interruption and replacement."""
+
+from __future__ import annotations
+
+import sqlite3
+from contextlib import closing
+from decimal import Decimal
+from itertools import product
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from clients.python.tests.databases.conftest import Copy, names, omitted, stored
+from themis import ForeignKeyViolation, SchemaViolation, ThemisClient, UniqueViolation
+from themis.databases.sql_expressions import Operand, Translator, UntranslatableError
+from themis.databases.urls import SourceUrl
+from themis.files.batch_writer import BatchWriter
+from themis.files.errors import FileError
+
+CYCLE = """CREATE TABLE a (id INTEGER PRIMARY KEY, b INT REFERENCES b); INSERT INTO a VALUES (1, 1);
+    CREATE TABLE b (id INTEGER PRIMARY KEY, a INT REFERENCES a); INSERT INTO b VALUES (1, 1)"""
+COLUMNS = {name: Operand(f"r.{name}", "text" if name == "s" else "number", (f"r.{name}",)) for name in "abs"}
+
+
+def save(script: str) -> str:
+    with closing(sqlite3.connect("my club?.db")) as connection:
+        connection.executescript(script)
+    return "my club?.db"
+
+
+def test_values_and_constraints(copy: Copy, db: ThemisClient) -> None:
+    file = save("""
+        CREATE TABLE Members (
+            _id INTEGER PRIMARY KEY AUTOINCREMENT, mail TEXT COLLATE NOCASE UNIQUE, -- a CHECK (comment
+            paid BOOLEAN DEFAULT 0 CHECK (paid IN (0, 1)), seen DATETIME DEFAULT CURRENT_TIMESTAMP, extra JSON,
+            [the age] INT CONSTRAINT adult CHECK ([the age] >= 18), odd BOOLEAN);
+        INSERT INTO Members VALUES (1, '007', 1, '2024-03-01 10:00:00.5+01:00', '{"a": 1.50}', NULL, 2),
+            (9, NULL, 0, NULL, NULL, 20, 0);
+        DELETE FROM Members WHERE _id = 9;
+        CREATE INDEX payers ON Members (abs([the age]) DESC);
+        CREATE INDEX ages ON Members ([the age]) WHERE paid = 1;
+        CREATE TABLE notes (member INT REFERENCES members (_ID), lost INT REFERENCES members, v INT);
+        INSERT INTO notes VALUES (1, 5, 'x'), (1, 5, 'x'), (1, 5, x'00ff'), (1, 5, -9e999), (1, 5, 0.1),
+            (1, 5, -9223372036854775808), (1, 5, 'a' || char(0) || 'b');
+        CREATE TABLE mixed (k PRIMARY KEY); INSERT INTO mixed VALUES (1), ('1');
+        CREATE TABLE pairs (a TEXT, b INT, PRIMARY KEY (b, a)) WITHOUT ROWID;
+        INSERT INTO pairs VALUES ('x,y', 1), ('', 2);
+        CREATE VIEW everyone AS SELECT * FROM Members""")
+    before = Path(file).read_bytes()
+
+    assert omitted(copy(file)) == {
+        "collation of Members.mail",
+        "default of Members._id",
+        "default of Members.seen",
+        "foreign key fk_lost of notes",
+        "index payers of Members",
+        "view everyone",
+    }
+    assert Path(file).read_bytes() == before
+    member = [1, "007", True, "2024-03-01T09:00:00.500Z", {"a": Decimal("1.50")}, None, 2]
+    assert repr(list(stored(db, "Members")["1"].values())) == repr(member)
+    values = [row["v"] for row in stored(db, "notes").values()]
+    assert values == ["x", "x", "AP8=", "-Infinity", Decimal("0.1"), -(2**63), "a\0b"]
+    assert list(stored(db, "mixed").values()) == [{"k": 1}, {"k": "1"}]
+    assert stored(db, "pairs").keys() == {"1,x%2Cy", "2,"}
+    members = db.collection("Members")
+    members.insert({"_source_id": db.next_value("Members"), "mail": "a"})
+    assert stored(db, "Members")["10"]["paid"] is False
+    with pytest.raises(UniqueViolation):
+        members.insert({"_source_id": 11, "mail": "A"})
+    with pytest.raises(SchemaViolation):
+        members.insert({"_source_id": 11, "the age": 17})
+    with pytest.raises(ForeignKeyViolation):
+        members.delete("1")
+
+
+def test_only_the_constraints_that_rows_violate_are_left_out(copy: Copy, db: ThemisClient) -> None:
+    file = save("""PRAGMA ignore_check_constraints = 1;
+        CREATE TABLE t (id INT PRIMARY KEY, up INT REFERENCES t, s TEXT, CONSTRAINT low CHECK (id < 9),
+            CONSTRAINT high CHECK (id > 5));
+        INSERT INTO t VALUES (1, NULL, CAST(x'ff' AS TEXT)), (2, 1, '')""")
+    said = copy(file, "--rejects", "bad.jsonl", status=1)
+    assert omitted(said) == {"1 rejected rows of t", "check high of t", "foreign key fk_up of t"}
+    schema = db.get_schema("t")
+    assert (schema.state, list(schema.checks), schema.schema["required"]) == ("valid", ["low"], ["id"])
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        lambda items: items[1:],
+        lambda items: [(key, {"n": str(row["n"])}) for key, row in items],
+        lambda items: [(items[0][0], items[1][1]), (items[1][0], items[0][1])],
+    ],
+    ids=["lost row", "changed type", "swapped keys"],
+)
+def test_the_comparison_finds_a_fault(
+    fault: Any, copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    put = BatchWriter.put
+    monkeypatch.setattr(BatchWriter, "put", lambda writer, items: put(writer, fault(items)))
+    assert "t differs" in copy(save("CREATE TABLE t (n); INSERT INTO t VALUES (1), (2)"), status=1)
+    assert "t" not in names(db)
+
+
+def test_interruption_and_replacement(copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch) -> None:
+    def interrupt(*_: object) -> None:
+        raise KeyboardInterrupt
+
+    file = save(CYCLE)
+    with monkeypatch.context() as patch:
+        patch.setattr(ThemisClient, "rename_collection", interrupt)
+        assert "The copy is incomplete" in copy(file, status=130)
+    assert names(db).isdisjoint("ab")
+    copy(file)
+    assert names(db) == {"a", "b", "_sequences"}
+
+    db.collection("a").insert({"id": db.next_value("a")})
+    assert "already has a, b" in copy(file, status=1)
+    assert "b refers to it" in copy(file, "-c", "a", "--replace", status=1)
+    assert "would replace a, b" in copy(file, "--replace", "--dry-run")
+    with monkeypatch.context() as patch:
+        patch.setattr(BatchWriter, "put", interrupt)
+        copy(file, "--replace", status=130)
+    assert stored(db, "a").keys() == {"1", "2"}
+
+    copy(file, "--replace")
+    assert (names(db), list(stored(db, "a")), db.next_value("a")) == ({"a", "b", "_sequences"}, ["1"], 3)
+    assert [(key.references, key.validated) for key in db.get_schema("a").foreign_keys or ()] == [("b", True)]
+    assert not db.get_collection("a").options.description
+
+
+def test_an_interruption_between_two_renames(copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch) -> None:
+    file, rename = save(CYCLE), ThemisClient.rename_collection
+
+    def rename_then_interrupt(client: ThemisClient, old: str, new: str) -> None:
+        rename(client, old, new)
+        raise KeyboardInterrupt
+
+    with monkeypatch.context() as patch:
+        patch.setattr(ThemisClient, "rename_collection", rename_then_interrupt)
+        copy(file, status=130)
+    assert db.get_collection("a").options.description.startswith("INCOMPLETE")
+    assert "from a copy that was interrupted" in copy(file, status=1)
+    copy(file, "--replace")
+    assert names(db) == {"a", "b", "_sequences"}
+
+
+def test_mistakes_are_named(copy: Copy) -> None:
+    file = save(CYCLE)
+    assert "--header does not apply" in copy(file, "--header", "0", status=1)
+    assert "Available: a, b" in copy(file, "-c", "c", status=1)
+    assert "club.db does not exist" in copy("club.db", status=1)
+    Path(file).write_bytes(Path(file).read_bytes()[:5000])
+    assert "cannot be read" in copy(file, status=1)
+    for password in ("se@cret", "se/cret", "se?cret"):
+        with pytest.raises(FileError, match="ambiguous"):
+            SourceUrl(f"postgresql://ann:{password}@localhost/shop")
+
+
+def test_conditions_treat_null_as_sqlite_does(db: ThemisClient) -> None:
+    db.create_namespace(db.namespace)
+    atoms = ["a < b", "a NOT IN (-1, 2)", "b IS NULL", "lower(s) <> 'it''s'", "length(s) NOT BETWEEN 1 AND b"]
+    shapes = ["{} OR {} AND a = 2", "NOT ({} OR {})", "NOT {} AND ({} OR b >= 2.5)"]
+    rows = [dict(zip("abs", row, strict=True)) for row in product((None, -1, 2), (None, 0, 5), (None, "", "IT'S"))]
+    with closing(sqlite3.connect(":memory:")) as oracle:
+        for shape, at in product(shapes, range(len(atoms))):
+            sql = shape.format(atoms[at], atoms[at - 1])
+            truths = [oracle.execute(f"SELECT {sql} FROM (SELECT :a a, :b b, :s s)", row).fetchone()[0] for row in rows]
+            both = f"[{Translator(sql, COLUMNS).check()}, {Translator(sql, COLUMNS).predicate()}]"
+            assert db.query(f"FOR r IN @rows RETURN {both}", {"rows": rows}) == [[one != 0, one == 1] for one in truths]
+
+
+@pytest.mark.parametrize(
+    "sql", ["s < 'b'", "a + 1 > b", "a = '1'", "a IN (1, NULL)", "a::integer = 1", "lower(s) IS NULL"]
+)
+def test_what_would_differ_is_not_translated(sql: str) -> None:
+    with pytest.raises(UntranslatableError):
+        Translator(sql, COLUMNS).check()
