@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import gc
 import sqlite3
+import tracemalloc
 from contextlib import closing
 from decimal import Decimal
 from itertools import product
@@ -13,6 +15,7 @@ import pytest
 
 from clients.python.tests.databases.conftest import Copy, names, omitted, stored
 from themis import ForeignKeyViolation, SchemaViolation, ThemisClient, UniqueViolation
+from themis.databases.digest import stored_digest
 from themis.databases.sql_expressions import Operand, Translator, UntranslatableError
 from themis.databases.urls import SourceUrl
 from themis.files.batch_writer import BatchWriter
@@ -145,6 +148,18 @@ def test_an_interruption_between_two_renames(copy: Copy, db: ThemisClient, monke
     assert "from a copy that was interrupted" in copy(file, status=1)
     copy(file, "--replace")
     assert names(db) == {"a", "b", "_sequences"}
+
+
+def test_the_comparison_keeps_no_pages(db: ThemisClient) -> None:
+    db.put("document", "t", "a", {"text": "x" * 1_000_000})
+    gc.disable()
+    tracemalloc.start()
+    try:
+        assert stored_digest(db, "t", lambda _: None).count == 1
+        assert tracemalloc.get_traced_memory()[0] < 500_000
+    finally:
+        tracemalloc.stop()
+        gc.enable()
 
 
 def test_mistakes_are_named(copy: Copy) -> None:

@@ -122,8 +122,9 @@ class ResponseParser:
         return self._complete and not self._surplus and self._keep_alive
 
     def response(self) -> Response:
-        """The response, once complete."""
-        chunks = self._chunks
+        """Hand over the response, once complete."""
+        # This object and httptools refer to each other, which would keep the body until a garbage collection.
+        chunks, self._chunks = self._chunks, []
         return Response(self._status, self._headers, chunks[0] if len(chunks) == 1 else b"".join(chunks))
 
     # httptools callbacks
