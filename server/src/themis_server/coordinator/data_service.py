@@ -397,7 +397,8 @@ class QueryDataService:
         self.reads.observe_snapshot()
         intact = dict(before.items() & self.reads.snapshot_shards().items())
         columns, shard_map = tuple({place[0] for place in self.columns.marks}), self.reads.shard_map
-        return SnapshotInfo(sequence_number, intact, columns, shard_map.epoch, dict(shard_map.ranges_since), floors)
+        since, table_bytes = dict(shard_map.ranges_since), self._services.local_state.table_bytes()
+        return SnapshotInfo(sequence_number, intact, columns, shard_map.epoch, since, floors, table_bytes)
 
     async def _open_fallback(self, _: OpenFallbackSnapshot) -> tuple[int, ...] | str | None:
         """A snapshot needs a leader. Weak reads must not, and a node with failing storage must go on serving reads."""

@@ -35,6 +35,10 @@ class StateDatabase(WatchableEngine, Reader, Protocol):
         """Return the sequence number of the last write."""
         ...
 
+    def table_bytes(self) -> int:
+        """Return the size of the SST files."""
+        ...
+
     @property
     def unflushed_bytes(self) -> int:
         """The size of the memtables."""
@@ -107,6 +111,10 @@ class LocalState:
         """Return the sequence number of the last write; raises `EngineError`."""
         return self._state.sequence_number()
 
+    def table_bytes(self) -> int:
+        """Return the size of the SST files."""
+        return self._state.table_bytes()
+
     @property
     def is_damaged(self) -> bool:
         """Whether the files await a repair. Only reads through the gateway can fall back on another replica."""
@@ -162,7 +170,7 @@ class LocalShards:
             return SnapshotInfo(0, {})
         intact = dict(generations.items() & self.generations().items())
         since = {shard: (number >> INSTALL_BITS) + FIRST_EPOCH for shard, number in intact.items()}
-        return SnapshotInfo(sequence_number, intact, ranges_since=since)
+        return SnapshotInfo(sequence_number, intact, ranges_since=since, table_bytes=self._state.table_bytes())
 
 
 def _nothing() -> None:

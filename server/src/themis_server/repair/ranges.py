@@ -18,7 +18,6 @@ from themis_server.storage.engine import EngineError, RangeReader
 from themis_server.storage.replacement import Replacement
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.runs.export import export_load, verify_page
-from themis_server.storage.table_files import LIVE_BYTES
 from themis_server.threads import finish_in_thread
 from themis_server.worker.bulk import BulkTasks, Session
 
@@ -85,7 +84,7 @@ async def copy(ranges: Ranges, replacement: Replacement, bulk: BulkTasks, pace: 
 
 
 def _is_large(database: RocksEngine) -> bool:
-    return (database.property(LIVE_BYTES) or 0) >= _LARGE_BYTES
+    return database.table_bytes() >= _LARGE_BYTES
 
 
 async def read_through(ranges: Ranges, read_slice: SliceReader, pace: Pace) -> None:

@@ -25,7 +25,6 @@ from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError
 from themis_server.storage.rocks import RocksEngine
-from themis_server.storage.table_files import LIVE_BYTES
 from themis_server.threads import finish_in_thread
 from themis_server.worker.bulk import BulkTasks
 
@@ -77,11 +76,11 @@ class Scrubber:
     def check_sizes(self) -> None:
         """Look for missing or truncated SST files. A deleted one can be read until it is closed, and then never."""
         database = self._database
-        expected, found = database.property(LIVE_BYTES) or 0, 0
+        expected, found = database.table_bytes(), 0
         for file in database.path.glob("*.sst"):
             with suppress(FileNotFoundError):
                 found += database.binding.size(file)
-        if found < expected == database.property(LIVE_BYTES):
+        if found < expected == database.table_bytes():
             database.damage.report(
                 f"an SST file in {database.path} is missing or truncated: {found} of {expected} bytes"
             )

@@ -43,7 +43,6 @@ from themis_server.storage.engine import CorruptionError, EngineError, Overlay
 from themis_server.storage.replacement import Replacement
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace
-from themis_server.storage.table_files import LIVE_BYTES
 from themis_server.threads import finish_in_thread
 from themis_server.worker.bulk import BulkTasks
 
@@ -178,7 +177,7 @@ class RepairService:
         await self._survey()
         damaged = await self._on_driver(self._assess)
         donors = {group: await self._downloader.find_donors(group, self._lowest_index(group)) for group in damaged}
-        self._check_space(self._state.property(LIVE_BYTES) or 0)
+        self._check_space(self._state.table_bytes())
         self.obstacle = ""
         for group in damaged:
             if self._is_dispensable(group, donors[group]):

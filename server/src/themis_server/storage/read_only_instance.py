@@ -14,7 +14,8 @@ So the set of logs is compared before and after, and the writer ensures that the
 (`RocksEngine.sequence_number`). Reopening starts a new manifest, upon which this instance reopens too. It also reopens
 when a log that it has read is gone, so its memtables never outlive their logs.
 
-If an SST file is missing or truncated, RocksDB silently shows the files of an earlier time. `has_tables` notices that.
+If an SST file is missing or truncated, RocksDB silently shows the files of an earlier time. So a reader compares
+`table_bytes` with that of the writer.
 """
 
 from __future__ import annotations
@@ -81,15 +82,22 @@ class ReadOnlyInstance(PagedReader):
         """The sequence number of the last visible write."""
         return int(self._db.latest_sequence_number())
 
-    def catch_up(self, sequence_number: int) -> bool:
+    @property
+    def table_bytes(self) -> int:
+        """The size of the SST files that it reads."""
+        return int(self._db.property_int_value(LIVE_BYTES) or 0)
+
+    def catch_up(self, sequence_number: int, table_bytes: int | None = None) -> bool:
         """Catch up to a write; return False if no consistent state is available now. Raises `EngineError`.
 
         Scans in progress keep their earlier view.
 
         Args:
             sequence_number: a result of `RocksEngine.sequence_number`.
+            table_bytes: the writer's, to follow its flushes and compactions even if no write is missing.
         """
-        if self._is_consistent and self.sequence >= sequence_number and self._current_manifest() == self._manifest:
+        is_current = self.sequence >= sequence_number and table_bytes in (None, self.table_bytes)
+        if self._is_consistent and is_current and self._current_manifest() == self._manifest:
             return True
         self._is_consistent = False
         for _ in range(_ATTEMPTS_MAX):
@@ -106,12 +114,6 @@ class ReadOnlyInstance(PagedReader):
                 self._is_consistent = bool(logs) and logs[max(logs)] > 0
                 break
         return self._is_consistent and self.sequence >= sequence_number
-
-    def has_tables(self, table_bytes: int) -> bool:
-        """Whether it has the SST files of the writer, given their size. If not, the next catch-up looks again."""
-        is_equal = bool(self._db.property_int_value(LIVE_BYTES) == table_bytes)
-        self._is_consistent &= is_equal
-        return is_equal
 
     def _logs(self) -> dict[int, int]:
         """Return the sizes of the write-ahead logs by their numbers."""

@@ -33,7 +33,7 @@ from themis_server.storage.rocks_view import RocksView
 from themis_server.storage.runs.files import RUNS, RunDirectory
 from themis_server.storage.runs.store import RunStore
 from themis_server.storage.slices import WAIT_S, run_in_background
-from themis_server.storage.table_files import TableFile, TableFiles
+from themis_server.storage.table_files import LIVE_BYTES, TableFile, TableFiles
 from themis_server.storage.tuning import Role, fit_to_disk, options_for
 from themis_server.storage.watch import WriteWatch, WriteWatches
 from themis_server.storage.watermark import Watermark
@@ -434,6 +434,10 @@ class RocksEngine:
         with self._reopening:
             value = self._db.property_int_value(name)
         return None if value is None else int(value)
+
+    def table_bytes(self) -> int:
+        """Return the size of the current SST files."""
+        return self.property(LIVE_BYTES) or 0
 
     def table_files(self) -> TableFiles:
         """Return the current SST files."""

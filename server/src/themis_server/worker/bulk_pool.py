@@ -25,7 +25,6 @@ from typing import Final, Generic, TypeVar, cast
 from themis_server.storage.engine import CorruptionError, ViewLost
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.runs.workspace import LocalWorkspace, Workspace
-from themis_server.storage.table_files import LIVE_BYTES
 from themis_server.worker import bulk_process
 from themis_server.worker.bulk import SMALL_BYTES, Session, WorkerLost
 from themis_server.worker.bulk_process import Setup, WorkerWorkspace, outcome_of, receive, result_of, send
@@ -92,7 +91,7 @@ class _Worker:
 
     def _answer(self, question: str) -> int:
         if question == "table_bytes":
-            return self._state.property(LIVE_BYTES) or 0
+            return self._state.table_bytes()
         if self._state.is_lost:
             raise ViewLost("the node's state is being rebuilt")
         if _REPLAYED_BYTES_MAX < self._state.unflushed_bytes < shutil.disk_usage(self._state.path).free // 4:

@@ -117,7 +117,8 @@ class WorkerWorkspace(Workspace):
             sequence_number = self._ask("sequence_number")
             try:
                 instance = instance or ReadOnlyInstance(path, path.with_name("queries"), binding=self._binding)
-                if instance.catch_up(sequence_number) and instance.has_tables(self._ask("table_bytes")):
+                has_caught_up = instance.catch_up(sequence_number, self._ask("table_bytes"))
+                if has_caught_up and instance.table_bytes == self._ask("table_bytes"):
                     return instance
                 why = "its files change too fast, or one is missing or truncated"
             except EngineError as error:  # also if a compaction has just deleted a file

@@ -343,6 +343,8 @@ class SnapshotInfo(msgspec.Struct, array_like=True, frozen=True):
     """The epoch of each shard's ranges in that table. A shard that has others in the snapshot is not readable."""
     intent_floors: dict[int, int] = {}
     """For a query that must see whole transactions: see `statemachine.committed_intents`."""
+    table_bytes: int | None = None
+    """The size of the node's SST files, by which a worker notices that it lacks one."""
 
 
 class FindRing(msgspec.Struct, array_like=True, frozen=True, tag=35):

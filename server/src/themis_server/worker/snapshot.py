@@ -161,15 +161,15 @@ class SnapshotSource:
             try:
                 with limit.lifted():
                     state = self._open()
-                    has_caught_up = state.catch_up(info.sequence_number)
+                    has_caught_up = state.catch_up(info.sequence_number, info.table_bytes)
             except EngineError as error:
                 self._state = None
                 channel.send(LogWarning(str(error)))
                 return None
-            if has_caught_up:
+            if has_caught_up and _has_all_tables(state, info, channel):
                 snapshot = self._validate(state, info, channel)
                 return snapshot and snapshot.with_committed(info.intent_floors)
-        channel.send(LogWarning(f"the data files changed too fast to open a snapshot in {_ATTEMPTS_MAX} attempts"))
+        channel.send(LogWarning(f"no snapshot in {_ATTEMPTS_MAX} attempts: data files are missing or change too fast"))
         return None
 
     def open_instance(self) -> ReadOnlyInstance:
@@ -213,3 +213,10 @@ class SnapshotSource:
             info.columns,
             partial(self._placement_at, info.ring_epoch, channel),
         )
+
+
+def _has_all_tables(state: ReadOnlyInstance, info: SnapshotInfo, channel: Channel) -> bool:
+    """Whether it has the node's SST files of before or after its catch-up."""
+    if info.table_bytes in (None, state.table_bytes):
+        return True
+    return _snapshot_info.decode(channel.call(ValidateSnapshot(channel.next_number()))).table_bytes == state.table_bytes

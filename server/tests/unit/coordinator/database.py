@@ -52,6 +52,9 @@ class ServedState(MemoryEngine):
     def sequence_number(self) -> int:
         return 17
 
+    def table_bytes(self) -> int:
+        return 0
+
     def flush(self) -> None:
         raise AssertionError("there is little to flush")
 

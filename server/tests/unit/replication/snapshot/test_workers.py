@@ -67,7 +67,7 @@ class Node:
 
     def kill_workers(self):
         assert self.bulk.pids
-        for worker in self.bulk._workers:
+        for worker in list(self.bulk._workers):
             worker.process.kill()
 
 
