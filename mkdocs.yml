@@ -182,6 +182,8 @@ nav:
       - Transactions: internals/transactions.md
       - Write path: internals/write-path.md
       - Placement: internals/placement.md
+      - Sorted runs: internals/sorted-runs.md
+      - Replicated ingestion: internals/ingestion.md
       - Range moves: internals/moves.md
       - Change images: internals/change-images.md
       - Large cascades: internals/cascades.md
