@@ -28,8 +28,10 @@ Pace: TypeAlias = Callable[[int], Awaitable[None]]
 _LARGE_BYTES: Final = 64 << 20
 """Of SST files. A smaller database is read in less time than a worker needs to open it for each group."""
 _PAGE_BYTES: Final = 1 << 20
-_VIEW_S: Final = 60.0
-"""A view keeps deleted files on disk, so it is replaced after this time."""
+_VIEW_S_MAX: Final = 60.0
+"""A key rotation waits for the worker's view."""
+_VIEW_OPENINGS_MIN: Final = 5
+"""A view keeps deleted files on disk, so a compaction ends it; but it lasts this many times as long as its opening."""
 _LOAD: Final = "repair"
 _LOAD_BYTES: Final = 128 << 20
 """The node's writes wait in the journal while one load is built."""
@@ -43,23 +45,28 @@ async def verify(ranges: Ranges, database: RocksEngine, bulk: BulkTasks | None, 
     if bulk is not None and _is_large(database):
         try:
             while ranges:
-                await _verify_in_one_view(ranges, bulk, pace)
+                await _verify_in_one_view(ranges, database, bulk, pace)
         except EngineError as error:
             _log.warning("bulk.in_process", why=str(error))
     await read_through(ranges, database.read_slice, pace)
 
 
-async def _verify_in_one_view(ranges: Ranges, bulk: BulkTasks, pace: Pace) -> None:
+async def _verify_in_one_view(ranges: Ranges, database: RocksEngine, bulk: BulkTasks, pace: Pace) -> None:
     with ExitStack() as opened:
 
         def open_view() -> Session[RangeReader]:
             return opened.enter_context(closing(bulk.open("verify", methodcaller("view"))))
 
-        view, until_s = await finish_in_thread(open_view), time.monotonic() + _VIEW_S
-        while ranges and time.monotonic() < until_s:
+        table_bytes, began_s = database.table_bytes(), time.monotonic()
+        view = await finish_in_thread(open_view)
+        life_s_min = _VIEW_OPENINGS_MIN * (time.monotonic() - began_s)
+        while ranges:
             read = partial(view.call, partial(verify_page, ranges[:1], _PAGE_BYTES))
             size_bytes, rows, ranges[:1] = await finish_in_thread(read)
             await pace(size_bytes + rows * _PAIR_BYTES)
+            age_s = time.monotonic() - began_s
+            if age_s >= life_s_min and (age_s >= _VIEW_S_MAX or database.table_bytes() != table_bytes):
+                return
 
 
 async def copy(ranges: Ranges, replacement: Replacement, bulk: BulkTasks, pace: Pace) -> None:

@@ -96,7 +96,7 @@ class ReadOnlyInstance(PagedReader):
             sequence_number: a result of `RocksEngine.sequence_number`.
             table_bytes: the writer's, to follow its flushes and compactions even if no write is missing.
         """
-        is_current = self.sequence >= sequence_number and table_bytes in (None, self.table_bytes)
+        is_current = self.sequence >= sequence_number and (table_bytes is None or table_bytes == self.table_bytes)
         if self._is_consistent and is_current and self._current_manifest() == self._manifest:
             return True
         self._is_consistent = False

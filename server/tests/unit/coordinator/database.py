@@ -53,7 +53,7 @@ class ServedState(MemoryEngine):
         return 17
 
     def table_bytes(self) -> int:
-        return 0
+        return 4096
 
     def flush(self) -> None:
         raise AssertionError("there is little to flush")

@@ -155,7 +155,7 @@ async def test_files_are_read_only_of_shards_whose_state_is_whole(node: InProces
     shards = worker.data.shards
     floors = {shard: node.replicas.by_group[shard].view.version + 1 for shard in shards}
     assert whole == SnapshotInfo(
-        17, dict.fromkeys(shards, 0), (), node.topology.table_epoch, dict.fromkeys(shards, 1), floors
+        17, dict.fromkeys(shards, 0), (), node.topology.table_epoch, dict.fromkeys(shards, 1), floors, table_bytes=4096
     )
     node.replicas.by_group[1].view.installs = 1  # type: ignore[misc]  # a snapshot takes its place
     node.replicas.by_group[2].view.removed = True  # type: ignore[misc]

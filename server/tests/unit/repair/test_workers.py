@@ -40,6 +40,19 @@ async def test_the_node_reads_only_what_the_worker_finds_damaged(state, pool):
     assert "checksum" in state.damage.cause
 
 
+async def test_a_scrub_continues_in_a_new_view_after_a_compaction(state, pool, monkeypatch):
+    monkeypatch.setattr(ranges, "_VIEW_OPENINGS_MIN", 0)
+    sizes = []
+
+    async def pace(size_bytes):
+        sizes.append(size_bytes)
+        write(state, {}, [(key(2, 1), key(2, 3000))])
+        state.compact(*EVERYTHING)
+
+    await ranges.verify([keys.entity_range(shard, 1) for shard in (1, 2)], state, pool, pace)
+    assert (sizes, state.read_slice.called) == ([3000 * sizes[1], 23 + 200 + 64], False)
+
+
 async def test_writes_before_and_after_each_view_are_kept(state, pool, monkeypatch):
     model, random, run = dict(SECOND), Random(1), pool.run
 

@@ -5,10 +5,12 @@ from __future__ import annotations
 import tracemalloc
 from itertools import chain
 from random import Random
+from unittest.mock import AsyncMock
 
 import pytest
 
 from server.tests.encryption import files_with
+from themis_server.admin.encryption.rewriting import FileOwners, FileRewriter
 from themis_server.storage.engine import CorruptRun, DiskFull, EngineError
 from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.runs import sorting, store
@@ -113,6 +115,22 @@ def test_no_run_spill_or_unsealed_file_of_an_encrypted_node_is_readable(runs, bi
         assert len(files_with(b"secret", tmp_path)) == (3 if binding.keys is None else 0)
         RunDirectory(tmp_path / "runs", None).remove_temporary()
         assert [file.name for file in (tmp_path / "runs").iterdir()] == ["run.run"]
+
+
+@pytest.mark.parametrize("binding", ["encrypted"], indirect=True)
+async def test_a_key_rotation_rewrites_a_run_once_it_is_sealed(runs, binding, tmp_path):
+    owners = FileOwners(databases={}, audit_chains=[], replace_workers=AsyncMock())
+    rewriter = FileRewriter(tmp_path, binding.keys, owners, 1 << 30, 0)
+    with runs.create("run") as writer:
+        writer.add(ROWS)
+        binding.keys.add(2, bytes(32))
+        (unsealed,) = (tmp_path / "runs").iterdir()
+        await rewriter.rewrite([unsealed], AsyncMock())
+        assert not rewriter.is_disposable(unsealed)
+        writer.seal()
+    await rewriter.rewrite([tmp_path / "runs" / "run.run"], AsyncMock())
+    binding.keys.forget_old()
+    assert rows_of(runs.read("run")) == ROWS
 
 
 def test_a_full_disk_leaves_the_earlier_run_of_that_name():
