@@ -140,6 +140,7 @@ nav:
       - operate/resharding.md
       - operate/jobs.md
       - operate/background-work.md
+      - operate/overload.md
       - operate/tenants.md
       - operate/access.md
       - operate/quotas.md
