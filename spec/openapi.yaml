@@ -7183,6 +7183,7 @@ components:
         scope: {description: Where its entries are. Missing before release 0.5., $ref: '#/components/schemas/IndexScope'}
         where: {type: string, description: 'For a partial index, the condition that its documents satisfy.'}
         expressions: {type: boolean, description: Whether some fields are AQL expressions. Missing if all are paths.}
+        paused: {type: boolean, description: Whether the job that builds it is paused. Missing if not.}
     Duplicate:
       type: object
       description: A value that several documents have.
@@ -7650,6 +7651,7 @@ components:
           items: {type: string, description: The text of a cell.}
         sheet: {type: string, minLength: 1, description: The sheet of a workbook.}
         records: {type: string, minLength: 1, description: The member of a JSON object that has the records.}
+        staged: {type: boolean, description: 'Whether to load a new collection as sorted files, without change events, and give it its name only when it is complete. It needs the role admin and release 0.6.'}
     ImportToPreview:
       type: object
       description: The options of a preview.

@@ -757,6 +757,22 @@
   cases:
   - integration/test_access.py::test_imports_and_exports_run_with_the_rights_of_their_creator
 
+- name: writer-stages-an-import
+  about: "A writer starts a staged import, which creates and renames a collection."
+  file: themis_server/files/staging.py
+  find: "await self._gateway.access.require(principal, \"admin\", namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_jobs.py::test_only_an_admin_stages_an_import
+
+- name: staged-import-creates-namespace
+  about: "A staged import creates its namespace for anybody."
+  file: themis_server/files/staging.py
+  find: "await self._gateway.resolver.require_namespace(principal, namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_jobs.py::test_only_an_admin_stages_an_import
+
 - name: upload-outlives-namespace
   about: "An upload is not bound to the namespaces of its creator."
   file: themis_server/files/imports.py

@@ -84,7 +84,7 @@
     - function: themis_server.statemachine.entities:EntityWriter.next_version
       old: state.last_version = proposed if proposed > state.last_version else state.last_version + 1
       new: state.last_version = proposed
-    - function: themis_server.statemachine.entities:EntityWriter._evaluate
+    - function: themis_server.statemachine.entities:EntityWriter.evaluate
       old: state.last_version = proposed if proposed > state.last_version else state.last_version + 1
       new: state.last_version = proposed
   caught_by: [commands match the model, versions rise]

@@ -92,6 +92,24 @@ def test_a_restore_that_is_interrupted_by_hand_waits_for_the_next_command(
     assert (jobs("wait", job)["state"], _count(db, "copy")) == ("done", 1)
 
 
+def test_the_command_of_a_canceled_restore_does_not_advise_resuming_it(
+    node: Node, db: ThemisClient, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def cancel(client: Any, path: str, body: bytes) -> Any:
+        if "/chunks" in path:
+            db.cancel_job(_newest(db, "restore"))
+        return send(client, path, body)
+
+    send, where = backup._send, [str(tmp_path), "--endpoint", node.endpoint]
+    db.query("INSERT {} INTO unwanted")
+    assert main(["backup", "create", *where]) == 0
+    monkeypatch.setattr(backup, "_send", cancel)
+
+    assert main(["backup", "restore", *where, "--collection", "default/unwanted", "--as", "never"]) == 1
+    advice = capsys.readouterr().err
+    assert ("was canceled" in advice, "resume" in advice) == (True, False)
+
+
 @pytest.mark.slow
 def test_a_paused_import_waits_and_is_resumed_or_canceled(db: ThemisClient, jobs: Jobs) -> None:
     _, first = _paused_import(db, "resumed")

@@ -204,11 +204,11 @@ function described({ type, unique, sparse, expire_after_s: after, dimensions, an
         .join(", ");
 }
 
-function State({ index: { name, state, progress } }: { index: Api["Index"] }) {
+function State({ index: { name, state, progress, paused } }: { index: Api["Index"] }) {
     if (state === "building")
         return (
             <Row sx={{ flexWrap: "nowrap" }}>
-                building <Progress label={`Build of ${name}`} share={progress} />
+                {paused ? "paused" : "building"} <Progress label={`Build of ${name}`} share={progress} />
             </Row>
         );
     return <Health is={state === "ready" ? "healthy" : "down"}>{state}</Health>;

@@ -53,7 +53,8 @@ function JobDialog({ job: { job_id, kind, description }, action, onClose }: Requ
 
 function amountOf({ done, unit }: Job): string {
     if (!unit) return "";
-    return unit === "bytes" ? bytes(done) : `${count(done)} ${unit}`;
+    const singular = unit === "entities" ? "entity" : unit.replace(/s$/, "");
+    return unit === "bytes" ? bytes(done) : `${count(done)} ${done === 1 ? singular : unit}`;
 }
 
 function stateOf({ state, error }: Job) {

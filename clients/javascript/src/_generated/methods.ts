@@ -847,6 +847,13 @@ export interface PreviewImportOptions extends CallOptions {
 
   /** The member of a JSON object that has the records. */
   readonly records?: string;
+
+  /**
+   * Whether to load a new collection as sorted files, without change events,
+   * and give it its name only when it is complete. It needs the role admin and
+   * release 0.6.
+   */
+  readonly staged?: boolean;
 }
 
 /** Options of `startImport`. */
@@ -919,6 +926,13 @@ export interface StartImportOptions extends CallOptions, NamespaceOption {
 
   /** The member of a JSON object that has the records. */
   readonly records?: string;
+
+  /**
+   * Whether to load a new collection as sorted files, without change events,
+   * and give it its name only when it is complete. It needs the role admin and
+   * release 0.6.
+   */
+  readonly staged?: boolean;
 }
 
 /** Options of `adminMetrics`. */
@@ -2475,6 +2489,7 @@ export abstract class OperationMethods {
       "nulls",
       "sheet",
       "records",
+      "staged",
     ]);
     return invoke(this.#core, "previewImport", isFileImport, options, {
       path: {
@@ -2500,6 +2515,7 @@ export abstract class OperationMethods {
           nulls: options.nulls,
           sheet: options.sheet,
           records: options.records,
+          staged: options.staged,
         },
       },
     });
@@ -2541,6 +2557,7 @@ export abstract class OperationMethods {
       "nulls",
       "sheet",
       "records",
+      "staged",
     ]);
     return invoke(this.#core, "startImport", isFileImport, options, {
       path: {
@@ -2567,6 +2584,7 @@ export abstract class OperationMethods {
           nulls: options.nulls,
           sheet: options.sheet,
           records: options.records,
+          staged: options.staged,
         },
         namespace: namespaceOf(this.#core, options.namespace),
       },

@@ -1620,6 +1620,9 @@ export interface Index {
 
   /** Whether some fields are AQL expressions. Missing if all are paths. */
   readonly expressions?: boolean;
+
+  /** Whether the job that builds it is paused. Missing if not. */
+  readonly paused?: boolean;
 }
 
 /** The indexes of a collection. */
@@ -2199,6 +2202,13 @@ export interface ImportSettings {
 
   /** The member of a JSON object that has the records. */
   readonly records?: string;
+
+  /**
+   * Whether to load a new collection as sorted files, without change events,
+   * and give it its name only when it is complete. It needs the role admin and
+   * release 0.6.
+   */
+  readonly staged?: boolean;
 }
 
 /** The options of a preview. */

@@ -427,6 +427,7 @@ export const isIndex: Shape<Index> = record<Index>({
   scope: optional(text),
   where: optional(text),
   expressions: optional(flag),
+  paused: optional(flag),
 });
 
 export const isIndexList: Shape<IndexList> = record<IndexList>({

@@ -1338,6 +1338,9 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     expressions: bool | None = None
     """Whether some fields are AQL expressions. Missing if all are paths."""
 
+    paused: bool | None = None
+    """Whether the job that builds it is paused. Missing if not."""
+
 
 class IndexList(msgspec.Struct, kw_only=True, frozen=True):
     """The indexes of a collection."""
@@ -1917,6 +1920,11 @@ class ImportSettings(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_f
 
     records: Annotated[str, msgspec.Meta(min_length=1)] | msgspec.UnsetType = msgspec.UNSET
     """The member of a JSON object that has the records."""
+
+    staged: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether to load a new collection as sorted files, without change events, and give it its name only when it is
+    complete. It needs the role admin and release 0.6.
+    """
 
 
 class ImportToPreview(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):

@@ -6,6 +6,8 @@ code of `themis import` and `themis export`, and nothing outlives the node. Know
     exports       exports awaiting download, and streaming their rows
     imports       this node's imports, and forwarding to the node that owns one
     import_job    the state machine of one import
+    staging       the kind of job, and the steps of an import that goes by sorted runs
+    piece_runs    the worker task that writes those runs
     upload        a file that arrives in parts
     rejects       the log of rows that an import rejected
     spool         the directory for temporary files

@@ -21,7 +21,6 @@ import msgspec
 
 from themis_server.files.messages import ChildTask, Start
 from themis_server.files.spool import Spool
-from themis_server.security.data_keys import THROWAWAY
 from themis_server.security.rights import Principal
 from themis_server.worker.pool import child_environment
 
@@ -66,8 +65,7 @@ class ChildLauncher:
             # The loop closes the socket it is given, at a time of its choosing.
             reader, writer = await asyncio.open_unix_connection(sock=stdio.dup(), limit=_LINE_BYTES_MAX)
             stack.callback(writer.transport.abort)
-            key = None if self._spool.keys is None else self._spool.keys.by_number[THROWAWAY]
-            writer.write(msgspec.json.encode(Start(task, key)) + b"\n")
+            writer.write(msgspec.json.encode(Start(task, self._spool.key)) + b"\n")
             yield Child(process, reader, writer)
 
     def _spawn(self, stdio: socket.socket, control: socket.socket) -> subprocess.Popen[bytes]:

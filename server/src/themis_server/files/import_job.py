@@ -10,27 +10,30 @@ import secrets
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from functools import partial
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 import msgspec
 
 from themis_server._generated import models
 from themis_server.admission.fair_share import FairSemaphore, Tenant
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.files import rejects
 from themis_server.files.children import ChildLauncher
-from themis_server.files.messages import ImportStatus, Read
+from themis_server.files.messages import ChildMessage, CreateStaging, ImportStatus, Read
 from themis_server.files.spool import Spool, remove
+from themis_server.files.staging import ImportJobs
 from themis_server.files.upload import Upload
 from themis_server.jobs.execution import Execution
-from themis_server.jobs.in_process import InProcessJobs
-from themis_server.jobs.record import Job, job_id
+from themis_server.jobs.record import Job, counted, job_id
 from themis_server.jobs.resumer import JobCanceledError, JobDoneError, JobFailedError
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import Principal
 
+_CLEAN_UP_S: Final = 10.0
+"""Dropping a staging collection needs the metadata store, for which a shutdown must not wait."""
+_decode: Final = msgspec.json.Decoder(ChildMessage).decode
 _log = get_logger(__name__)
 
 
@@ -42,7 +45,7 @@ class ImportResources(NamedTuple):
     slots: FairSemaphore
     part_bytes: int
     runtime_s: float
-    loads: InProcessJobs
+    loads: ImportJobs
 
 
 class ImportJob:
@@ -130,6 +133,8 @@ class ImportJob:
                 return  # a retry: the response may have been lost
             if self.status.state == "loading":
                 raise ThemisServerError(ErrorCode.IMPORT_CONFLICT, "the import is loading rows: wait or cancel it")
+            if collection is not None and options.staged is True:
+                await self._resources.loads.require_stageable(namespace.name, collection, principal)
             await self._end_work()
             self._rejects.unlink(missing_ok=True)
             if collection is not None:
@@ -149,7 +154,7 @@ class ImportJob:
                 unit="rows",
             )
             steps = partial(self._run_load, task, principal)
-            self._load, self._work = self._resources.loads.start(job, steps, self._clean_up_load)
+            self._load, self._work = self._resources.loads.start(job, steps, partial(self._clean_up_load, task))
 
     def follow_namespace(self, current: NamespaceId) -> None:
         """Note which namespace has the name that it loads into; a load fails if its own was dropped."""
@@ -192,20 +197,26 @@ class ImportJob:
     async def _end_work(self) -> None:
         if self._work is not None:
             (self._load or self._work).cancel()
-            await asyncio.wait([self._work])
+            await asyncio.wait([self._work], timeout=_CLEAN_UP_S)
+            if not (self._work.done() or self._is_deleted):
+                raise not_ready("the import has stopped, but is still cleaning up; retry")
 
     async def _run_load(self, task: Read, principal: Principal, _: Execution) -> None:
         await self._run(task, principal)
         if self.status.state != "done":
             raise JobFailedError
 
-    async def _clean_up_load(self, load: Execution) -> None:
+    async def _clean_up_load(self, task: Read, load: Execution) -> None:
+        task.piece.unlink(missing_ok=True)
+        if not await self._resources.loads.discard(load.job):
+            self._update_status(ImportStatus("done"))
         self._mark_canceled()
         if self.status.state == "done":
             raise JobDoneError
-        written = f"it had written at least {self.status.progress.written if self.status.progress else 0:,} rows"
+        rows = counted(self.status.progress.written if self.status.progress else 0, "rows")
+        written = f"it had written at least {rows}; {'none' if task.options.staged is True else 'its rows'} stay"
         if self.status.state == "cancelled":
-            raise JobCanceledError(f"{written}, which stay")
+            raise JobCanceledError(written)
         raise JobFailedError(f"{load.job.error or 'the status of the import says why it failed'}; {written}")
 
     async def _run(self, task: Read, principal: Principal) -> None:
@@ -220,17 +231,31 @@ class ImportJob:
                     line = await child.reader.readline()
                     if not line.endswith(b"\n"):
                         raise ChildProcessError(f"its process exited with status {await child.status()}")
-                    self._update_status(msgspec.json.decode(line, type=ImportStatus))
+                    reply = await self._serve(_decode(line), task, principal)
                     if self._load is not None and self.status.is_busy:
                         await _checkpoint(self._load, time_limit)
-                        child.writer.write(b"\n")
+                        child.writer.write(msgspec.json.encode(reply) + b"\n")
         except TimeoutError:
             self._update_status(
                 ImportStatus("failed", error=f"Timed out after {resources.runtime_s:g} s (files.runtime_max_s).")
             )
+        except ThemisServerError as error:
+            self._update_status(ImportStatus("failed", error=error.detail))
         except Exception as error:  # this task is never awaited, so report through the status
             _log.warning("import.failed", import_id=self.id, why=describe_error(error))
             self._update_status(ImportStatus("failed", error=f"The node could not read the file: {error}"))
+
+    async def _serve(self, message: ChildMessage, task: Read, principal: Principal) -> object:
+        loads, load = self._resources.loads, self._load
+        if isinstance(message, ImportStatus):
+            if load is not None and message.state == "done" and task.options.staged is True:
+                await loads.publish(load.job, principal)
+            self._update_status(message)
+            return None
+        assert load is not None
+        if isinstance(message, CreateStaging):
+            return await loads.stage(load, message.model, principal)
+        return await loads.ingest(load.job, task.piece, self._resources.spool.key, principal)
 
     def _update_status(self, status: ImportStatus) -> None:
         self.status = msgspec.structs.replace(status, progress=status.progress or self.status.progress)

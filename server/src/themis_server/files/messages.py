@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import TypeAlias, TypeVar
 
 import msgspec
@@ -21,7 +22,7 @@ class WriteCsv(msgspec.Struct, frozen=True, tag=True):
 class Read(msgspec.Struct, frozen=True, tag=True):
     """Task: load a file into a collection or, without one, preview it. The child sends `ImportStatus` messages.
 
-    After each in the state `loading` it waits for an empty line, which the node withholds to pace or pause the job.
+    After each in the state `loading` it waits for a line, which the node withholds to pace or pause the job.
     """
 
     file: str
@@ -32,6 +33,11 @@ class Read(msgspec.Struct, frozen=True, tag=True):
     namespace: str = "default"
     collection: str | None = None
     allows_empty: bool = False
+
+    @property
+    def piece(self) -> Path:
+        """Where a staged import puts the rows for an `IngestPiece`."""
+        return Path(self.rejects).with_name("piece")
 
 
 class ListRows(msgspec.Struct, frozen=True, tag=True):
@@ -59,7 +65,21 @@ class RowBlockHeader(msgspec.Struct, frozen=True):
     losses: list[str] = []
 
 
-class ImportStatus(msgspec.Struct, frozen=True):
+class CreateStaging(msgspec.Struct, frozen=True, tag=True):
+    """A child's request for its staging collection. The reply is the name."""
+
+    model: models.Model
+
+
+class IngestPiece(msgspec.Struct, frozen=True, tag=True):
+    """A child's request to load the file at `Read.piece`. The reply lists the positions of the rows that were."""
+
+
+PieceRow: TypeAlias = tuple[str, bytes]
+"""A key and a document. A piece is a list of them in MessagePack."""
+
+
+class ImportStatus(msgspec.Struct, frozen=True, tag=True):
     """The status of an import: the members of `FileImport` that change as it runs."""
 
     state: models.ImportState
@@ -72,6 +92,9 @@ class ImportStatus(msgspec.Struct, frozen=True):
     def is_busy(self) -> bool:
         """Whether the import is still running."""
         return self.state in ("reading", "loading")
+
+
+ChildMessage: TypeAlias = ImportStatus | CreateStaging | IngestPiece
 
 
 def or_default(value: T | msgspec.UnsetType, default: T) -> T:

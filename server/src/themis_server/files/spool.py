@@ -6,7 +6,7 @@ import shutil
 from contextlib import suppress
 from pathlib import Path
 
-from themis_server.security.data_keys import DataKeys
+from themis_server.security.data_keys import THROWAWAY, DataKeys
 
 
 class Spool:
@@ -20,6 +20,11 @@ class Spool:
         self.keys = keys
         self._reserve_bytes = reserve_bytes
         remove(path)
+
+    @property
+    def key(self) -> bytes | None:
+        """The key of its files, for another process."""
+        return None if self.keys is None else self.keys.by_number[THROWAWAY]
 
     def ensure_dir(self) -> Path:
         """Create the directory if needed and return it. Lazy, because a node must also start on a full disk."""

@@ -6,10 +6,12 @@ A shard gets commands instead if its share is small, or if it rejects the run: i
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Final
+from typing import Final, TypeVar
 
+from themis_server._generated.placement import TokenTable
+from themis_server.errors import ThemisServerError
 from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.entity_runs import Entity, ShardRun, Source, write_runs
 from themis_server.gateway.facade import Gateway
@@ -18,6 +20,7 @@ from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.validation import revision_of
 from themis_server.indexes.secondary.entries import Index
 from themis_server.metadata.shard_map import ShardMap
+from themis_server.observability.log import get_logger
 from themis_server.shard.ingestion.stager import file_errors
 from themis_server.statemachine.command import SetIndexes
 from themis_server.statemachine.indexes import PROVISIONAL
@@ -25,6 +28,7 @@ from themis_server.statemachine.ingest_commands import NewEntities, OpenIngest
 from themis_server.storage import values
 from themis_server.storage.runs.files import temporary_name
 from themis_server.storage.runs.pages import decode_page
+from themis_server.storage.runs.workspace import Workspace
 
 BATCH_BYTES: Final = 64 << 20
 """What a caller should collect for one load. A worker needs about twice as much memory."""
@@ -36,6 +40,9 @@ RUN_BYTES_MIN: Final = 64 << 10
 _ROW_BYTES_MAX: Final = 2 << 20
 """A larger row might not fit into a message between nodes, which `BulkLoader` reports."""
 _SHARDS_AT_ONCE: Final = 8
+_log: Final = get_logger(__name__).limited()
+
+T = TypeVar("T")
 
 
 class RunLoader:
@@ -84,6 +91,35 @@ class RunLoader:
                         raise error
             finally:
                 await asyncio.to_thread(self._remove, [prefix + shard_id for shard_id in shard_map.groups])
+
+    async def try_runs(
+        self,
+        handle: CollectionHandle,
+        produce: Callable[[TokenTable, str, Workspace], list[tuple[ShardRun, T]]],
+        size_bytes: int,
+    ) -> list[T]:
+        """Like `load`, for a caller that writes the rest itself, which also stops the late effects of a failure.
+
+        `produce` writes runs as `write_runs` does, each with a label. Returns those of the runs that were ingested.
+        """
+        self._ingestion.require_room()
+        shard_map, prefix = self._gateway.routing.topology.shard_map, f"{temporary_name()}-"
+
+        async def ingest(run: ShardRun) -> bool:
+            async with self._slots:
+                try:
+                    return await self._ingest(handle, shard_map, prefix + run.shard_id, run, ())
+                except ThemisServerError as error:
+                    _log.warning("ingestion.abandoned", shard=run.shard_id, code=error.code)
+                    return False
+
+        with file_errors():
+            try:
+                runs = await self._ingestion.tasks.run(partial(produce, shard_map.table, prefix), size_bytes=size_bytes)
+                outcomes = await asyncio.gather(*[ingest(run) for run, _ in runs])
+            finally:
+                await asyncio.to_thread(self._remove, [prefix + shard_id for shard_id in shard_map.groups])
+        return [label for (_, label), is_ingested in zip(runs, outcomes, strict=True) if is_ingested]
 
     async def _ingest(
         self, handle: CollectionHandle, shard_map: ShardMap, name: str, run: ShardRun, indexes: Sequence[Index]

@@ -60,7 +60,7 @@ def require_alterable(catalog: Catalog, keys: Sequence[str]) -> None:
 
 def _restores(_: Catalog, collection: Collection) -> Iterator[str]:
     if collection.record.staged_for:
-        yield "it is an unfinished restore; finish or drop it first"
+        yield "it is an unfinished restore or import; finish or drop it first"
 
 
 def _cascades(catalog: Catalog, collection: Collection) -> Iterator[str]:

@@ -93,12 +93,13 @@ def _prepare_each(schema: Schema, encoded: bytes, now_ms: int, bytes_max: int) -
     """Return, by position, the writes that change, and None for those that are not valid puts."""
     changes: dict[int, Write | None] = {}
     for at, write in enumerate(msgspec.msgpack.decode(encoded, type=list[Write])):
-        if (prepared := _prepared(schema, write, now_ms, bytes_max)) != write:
+        if (prepared := prepare_put(schema, write, now_ms, bytes_max)) != write:
             changes[at] = prepared
     return changes
 
 
-def _prepared(schema: Schema, write: Write, now_ms: int, bytes_max: int) -> Write | None:
+def prepare_put(schema: Schema, write: Write, now_ms: int, bytes_max: int) -> Write | None:
+    """Return a put with its defaults; None unless it is valid."""
     if write.op != WriteOp.PUT:
         return None
     try:

@@ -78,6 +78,7 @@ from themis_server.files.exports import Exports
 from themis_server.files.import_job import ImportResources
 from themis_server.files.imports import Imports
 from themis_server.files.spool import Spool
+from themis_server.files.staging import ImportJobs
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.catalog_broadcast import CatalogBroadcast
 from themis_server.gateway.catalog_sync import CatalogSync
@@ -94,7 +95,6 @@ from themis_server.gateway.series.writer import PointWriter
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.indexes.fulltext import analyzers
-from themis_server.jobs.in_process import InProcessJobs
 from themis_server.jobs.registry import JobRegistry
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery
 from themis_server.maintenance.expiry import ExpiryWriter
@@ -302,7 +302,8 @@ def build_services(components: Components) -> Services:
     def admit(sock: socket.socket, principal: Principal) -> None:
         edge.admit(sock, principal)  # `edge` is created last, from all handlers
 
-    exports, imports = _build_file_services(components, queries, gateway.jobs, admit)
+    loads = ImportJobs(gateway, changes, components.store, partial(check_document, rules=rules))
+    exports, imports = _build_file_services(components, queries, loads, admit)
     feeds = ChangeHandlers(gateway.feeds, gateway.access)
     resharding = build_resharding(components, gateway, workers)
     conversions = build_conversions(components, gateway, changes, queries, search_status.of)
@@ -459,7 +460,7 @@ def build_services(components: Components) -> Services:
 
 
 def _build_file_services(
-    components: Components, queries: QueryManager, jobs: JobRegistry, admit: Callable[[socket.socket, Principal], None]
+    components: Components, queries: QueryManager, loads: ImportJobs, admit: Callable[[socket.socket, Principal], None]
 ) -> tuple[Exports, Imports]:
     """Build the export and import services."""
     config, files = components.config, components.config.files
@@ -473,7 +474,7 @@ def _build_file_services(
         FairSemaphore(files.imports_running_max),
         part_bytes,
         files.runtime_max_s,
-        InProcessJobs(jobs, "import"),
+        loads,
     )
     imports = Imports(config.node.id, components.topology, components.node_calls, resources, files, queries.access)
     return Exports(queries, children, spool, files), imports

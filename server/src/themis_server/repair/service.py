@@ -49,6 +49,7 @@ from themis_server.worker.bulk import BulkTasks
 T = TypeVar("T")
 
 _CHECK_EVERY_S: Final = 10.0
+_PAUSED: Final = "its job is paused; see `themis-admin jobs`"
 _log = get_logger(__name__)
 
 
@@ -150,6 +151,8 @@ class RepairService:
         """Repair both databases; raises not_ready if that must be tried again."""
         context = self._context
         await self._has_tidied.wait()  # the registry may resume a job first
+        if self.obstacle == _PAUSED:
+            self.obstacle = ""
         while self._cause() is not None:
             try:
                 if next(database for database in self._turns if database.damage.cause is not None) is context.log:
@@ -159,7 +162,7 @@ class RepairService:
                     await self._attempt()
                 continue
             except JobInterruptedError:
-                self.obstacle = "its job is paused; see `themis-admin jobs`"
+                self.obstacle = _PAUSED
                 await self._on_driver(self._resume_suspended)
                 raise
             except _MoreDamageError:

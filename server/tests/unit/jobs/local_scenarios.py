@@ -30,9 +30,9 @@ from themis_server.derived.search_indexes import KindSettings, SearchIndexes
 from themis_server.files.import_job import ImportResources
 from themis_server.files.imports import Imports, StartImport
 from themis_server.files.spool import Spool
+from themis_server.files.staging import ImportJobs
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.indexes.derived_files import PLAINTEXT_FILES
-from themis_server.jobs.in_process import InProcessJobs
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord
@@ -66,23 +66,36 @@ class ScheduledBackup(Scenario):
 class Import(Scenario):
     kind, fails_with_its_node = "import", True
     after_drop, after_rename, name_after_rename = "failed", "failed", "users"
+    options = models.ImportSettings()
     rows: ClassVar = {f"new{n}": {"v": n} for n in range(8)}
 
     def wire(self, world):
         spool, child = Spool(self.directory / "spool", 0), ImportChild(world, self.rows)
-        resources = ImportResources(spool, child, FairSemaphore(1), 1024, 60, InProcessJobs(world.jobs, "import"))
+        loads = ImportJobs(world.gateway, world.changes, world.store, len)
+        resources = ImportResources(spool, child, FairSemaphore(1), 1024, 60, loads)
         self.imports = Imports(world.me.node_id, world.topology, None, resources, config.Files(), world.gateway.access)
         return [self.imports.follow_namespaces]
 
     async def begin(self, world):
         await super().begin(world)
         upload = await self.imports.create(models.ImportToCreate(file_name="users.csv", size=0), SYSTEM)
-        await self.imports.execute(upload.import_id, StartImport(models.ImportSettings(), "app", "users"), SYSTEM)
+        await self.imports.execute(upload.import_id, StartImport(self.options, "app", self.name_after_rename), SYSTEM)
 
     async def check(self, world, *, is_done):
         rows, whole = await world.db.rows("users"), USERS | self.rows
         assert rows == whole if is_done else USERS.items() <= rows.items() <= whole.items()
         assert world.job is None or world.job.done <= len(rows) - len(USERS)
+
+
+class StagedImport(Import):
+    after_rename, name_after_rename = "done", "new"
+    options = models.ImportSettings(staged=True)
+    thresholds: ClassVar = {"gateway.run_loader.RUN_BYTES_MIN": 0}
+
+    async def check(self, world, *, is_done):
+        await Scenario.check(self, world, is_done=is_done)
+        assert world.catalog.collections["app"].keys() == {"users", "new" if is_done else "users"}
+        assert not is_done or await world.db.rows("new") == self.rows
 
 
 class Statement(Scenario):
@@ -203,4 +216,4 @@ class SearchIndex(Scenario):
         assert len(indexes.indexes_of(world.catalog, await world.db.collection("users"))) == self.is_written == is_done
 
 
-LOCAL_SCENARIOS = [ScheduledBackup, Import, Statement, KeyRotation, Repair, SearchIndex]
+LOCAL_SCENARIOS = [ScheduledBackup, Import, StagedImport, Statement, KeyRotation, Repair, SearchIndex]

@@ -11,7 +11,7 @@ import msgspec
 from server.tests.unit.coordinator.database import ServedChannel
 from server.tests.unit.query.helpers import run_query
 from themis_server._generated import models
-from themis_server.files.messages import ImportStatus
+from themis_server.files.messages import CreateStaging, ImportStatus, IngestPiece
 from themis_server.worker.channel import RequestError
 from themis_server.worker.messages import Request, RequestFailure, Rows
 from themis_server.worker.store import NodeStore
@@ -79,7 +79,7 @@ class ImportChild:
     @asynccontextmanager
     async def running(self, task, _principal):
         permits = asyncio.Semaphore(1)
-        statuses = self._statuses(task.collection, permits)
+        statuses = self._staged(task) if task.options.staged is True else self._statuses(task.collection, permits)
 
         async def readline():
             return msgspec.json.encode(await anext(statuses)) + b"\n"
@@ -87,6 +87,16 @@ class ImportChild:
         yield SimpleNamespace(
             reader=SimpleNamespace(readline=readline), writer=SimpleNamespace(write=lambda _: permits.release())
         )
+
+    async def _staged(self, task):
+        yield CreateStaging("document")
+        rows = [(key, msgspec.json.encode(row)) for key, row in self._rows.items()]
+        for piece in (rows[:1], rows[1:]):
+            await asyncio.sleep(0.5)
+            task.piece.parent.mkdir(parents=True, exist_ok=True)
+            task.piece.write_bytes(msgspec.msgpack.encode(piece))
+            yield IngestPiece()
+        yield ImportStatus("done")
 
     async def _statuses(self, collection, permits):
         for written, (key, row) in enumerate(self._rows.items(), 1):

@@ -1927,6 +1927,7 @@ class AsyncOperationMethods(AsyncMethods):
         nulls: list[str] | Array | None = None,
         sheet: str | None = None,
         records: str | None = None,
+        staged: bool | None = None,
         timeout: float | None = None,
     ) -> FileImport:
         """Start previewing an import.
@@ -1956,6 +1957,8 @@ class AsyncOperationMethods(AsyncMethods):
             nulls: Null markers, besides empty cells.
             sheet: The sheet of a workbook.
             records: The member of a JSON object that has the records.
+            staged: Whether to load a new collection as sorted files, without change events, and give it its name only
+                when it is complete. It needs the role admin and release 0.6.
 
         Raises:
             NotFound: The import does not exist or has expired.
@@ -1992,6 +1995,7 @@ class AsyncOperationMethods(AsyncMethods):
                         nulls=None if nulls is None else as_builtin(nulls),
                         sheet=sheet,
                         records=records,
+                        staged=staged,
                     )
                 ),
             )
@@ -2020,6 +2024,7 @@ class AsyncOperationMethods(AsyncMethods):
         nulls: list[str] | Array | None = None,
         sheet: str | None = None,
         records: str | None = None,
+        staged: bool | None = None,
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> FileImport:
@@ -2051,6 +2056,8 @@ class AsyncOperationMethods(AsyncMethods):
             nulls: Null markers, besides empty cells.
             sheet: The sheet of a workbook.
             records: The member of a JSON object that has the records.
+            staged: Whether to load a new collection as sorted files, without change events, and give it its name only
+                when it is complete. It needs the role admin and release 0.6.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -2090,6 +2097,7 @@ class AsyncOperationMethods(AsyncMethods):
                         nulls=None if nulls is None else as_builtin(nulls),
                         sheet=sheet,
                         records=records,
+                        staged=staged,
                     ),
                 ),
             )

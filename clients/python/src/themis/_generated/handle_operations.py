@@ -704,6 +704,7 @@ class HandleOperations(HandleMethods):
         nulls: list[str] | Array | None = None,
         sheet: str | None = None,
         records: str | None = None,
+        staged: bool | None = None,
         timeout: float | None = None,
     ) -> FileImport:
         """Start loading the rows of an import.
@@ -733,6 +734,8 @@ class HandleOperations(HandleMethods):
             nulls: Null markers, besides empty cells.
             sheet: The sheet of a workbook.
             records: The member of a JSON object that has the records.
+            staged: Whether to load a new collection as sorted files, without change events, and give it its name only
+                when it is complete. It needs the role admin and release 0.6.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -759,6 +762,7 @@ class HandleOperations(HandleMethods):
             nulls=nulls,
             sheet=sheet,
             records=records,
+            staged=staged,
             collection=self.name,
             namespace=self.namespace,
             timeout=timeout,

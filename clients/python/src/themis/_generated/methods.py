@@ -1921,6 +1921,7 @@ class OperationMethods(Methods):
         nulls: list[str] | Array | None = None,
         sheet: str | None = None,
         records: str | None = None,
+        staged: bool | None = None,
         timeout: float | None = None,
     ) -> FileImport:
         """Start previewing an import.
@@ -1950,6 +1951,8 @@ class OperationMethods(Methods):
             nulls: Null markers, besides empty cells.
             sheet: The sheet of a workbook.
             records: The member of a JSON object that has the records.
+            staged: Whether to load a new collection as sorted files, without change events, and give it its name only
+                when it is complete. It needs the role admin and release 0.6.
 
         Raises:
             NotFound: The import does not exist or has expired.
@@ -1986,6 +1989,7 @@ class OperationMethods(Methods):
                         nulls=None if nulls is None else as_builtin(nulls),
                         sheet=sheet,
                         records=records,
+                        staged=staged,
                     )
                 ),
             )
@@ -2014,6 +2018,7 @@ class OperationMethods(Methods):
         nulls: list[str] | Array | None = None,
         sheet: str | None = None,
         records: str | None = None,
+        staged: bool | None = None,
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> FileImport:
@@ -2045,6 +2050,8 @@ class OperationMethods(Methods):
             nulls: Null markers, besides empty cells.
             sheet: The sheet of a workbook.
             records: The member of a JSON object that has the records.
+            staged: Whether to load a new collection as sorted files, without change events, and give it its name only
+                when it is complete. It needs the role admin and release 0.6.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -2084,6 +2091,7 @@ class OperationMethods(Methods):
                         nulls=None if nulls is None else as_builtin(nulls),
                         sheet=sheet,
                         records=records,
+                        staged=staged,
                     ),
                 ),
             )

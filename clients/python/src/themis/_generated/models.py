@@ -1313,6 +1313,9 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     expressions: bool | None = None
     """Whether some fields are AQL expressions. Missing if all are paths."""
 
+    paused: bool | None = None
+    """Whether the job that builds it is paused. Missing if not."""
+
 
 class IndexList(msgspec.Struct, kw_only=True, frozen=True):
     """The indexes of a collection."""
@@ -1871,6 +1874,11 @@ class ImportSettings(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_f
 
     records: str | None = None
     """The member of a JSON object that has the records."""
+
+    staged: bool | None = None
+    """Whether to load a new collection as sorted files, without change events, and give it its name only when it is
+    complete. It needs the role admin and release 0.6.
+    """
 
 
 class ImportToPreview(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):

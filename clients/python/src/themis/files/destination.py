@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple, cast
 
 import msgspec
@@ -93,10 +93,12 @@ def prepare_destination(
     model: Model | None = None,
     table: bool = False,
     definition: Sidecar | None = None,
+    stage: Callable[[Model], str] | None = None,
 ) -> Destination:
     """Return the destination, creating the collection if needed. Raises FileError.
 
     A new collection gets the explicit model, else that of the definition, else the one inferred from the rows.
+    `stage` creates a collection to use in its place, and returns the name.
     """
     notes: list[str] = []
     if definition is not None and (
@@ -107,7 +109,10 @@ def prepare_destination(
     first = [] if rows is None else next(rows.chunks(), RowChunk([], [], [])).documents
     suggested = infer_model(first)
     default_model: Model = "graph" if key_columns.edge else "relational" if table else suggested
-    collection, is_new = _ensure_collection(client, name, definition or Sidecar(model or default_model))
+    if stage is not None:
+        collection, is_new = client.get_collection(stage(model or default_model)), True
+    else:
+        collection, is_new = _ensure_collection(client, name, definition or Sidecar(model or default_model))
     if table and rows is not None:
         _ensure_table(client, collection.name, rows, key_columns, is_new=is_new)
     elif is_new and key_columns.is_primary:

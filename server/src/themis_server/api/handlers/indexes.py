@@ -99,10 +99,11 @@ class IndexHandlers:
         described = []
         for index in records:
             if (status := searches.get(index.number)) is not None:
-                described.append(_search_index_model(index, *status))
-                continue
-            fraction = await self._builds.progress(handle, index, entries.get(index.number, 0.0))
-            described.append(_index_model(index, fraction))
+                model = _search_index_model(index, *status)
+            else:
+                model = _index_model(index, await self._builds.progress(handle, index, entries.get(index.number, 0.0)))
+            is_paused = model.state == "building" and self._builds.is_paused(handle.collection.id, index.number)
+            described.append(msgspec.structs.replace(model, paused=is_paused or None))
         return described
 
     async def create_index(self, call: Call) -> Response:

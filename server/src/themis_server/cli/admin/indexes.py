@@ -16,6 +16,13 @@ _Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
 _Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
 _AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
 
+
+def _state(index: Mapping[str, Any]) -> str:
+    if index["state"] != "building":
+        return str(index["state"])
+    return f"{'paused' if index.get('paused') else 'building'}, {index['progress']:.0%}"
+
+
 _COLUMNS: Final = (
     Column("INDEX", lambda row: row["name"]),
     Column("TYPE", lambda row: row["type"]),
@@ -24,7 +31,7 @@ _COLUMNS: Final = (
     ),
     Column("UNIQUE", lambda row: row.get("unique", False)),
     Column("SCOPE", lambda row: row.get("scope", "local")),
-    Column("STATE", lambda row: f"building, {row['progress']:.0%}" if row["state"] == "building" else row["state"]),
+    Column("STATE", _state),
     Column("ERROR", lambda row: row.get("error", {}).get("detail")),
 )
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import socket
 import sys
 from tempfile import TemporaryFile
+from typing import Any
 
 import msgspec
 
@@ -13,7 +14,7 @@ from themis.files.writers import WRITERS, WriteOptions
 from themis_server.files.child.encrypted import temporary_file
 from themis_server.files.child.listing import list_rows
 from themis_server.files.child.reading import read
-from themis_server.files.messages import ImportStatus, ListRows, Start, WriteCsv
+from themis_server.files.messages import ChildMessage, ListRows, Start, WriteCsv
 from themis_server.observability.confidential import hide_user_data
 from themis_server.portability import die_with, lower_priority, raise_oom_score
 from themis_server.security.data_keys import THROWAWAY, DataKeys
@@ -33,11 +34,13 @@ def main() -> None:
     # Use our own buffer, regardless of PYTHONUNBUFFERED.
     with open(sys.stdout.fileno(), "wb", closefd=False) as out, MemoryLimit(ProcessMemory(), memory_bytes_max):
 
-        def report(status: ImportStatus) -> None:
-            out.write(msgspec.json.encode(status) + b"\n")
+        def send(message: ChildMessage) -> None:
+            out.write(msgspec.json.encode(message) + b"\n")
             out.flush()
-            if status.state == "loading":
-                sys.stdin.buffer.readline()
+
+        def ask(message: ChildMessage) -> Any:
+            send(message)
+            return msgspec.json.decode(sys.stdin.buffer.readline())
 
         if isinstance(task, WriteCsv):
             rows = map(exact_json.decode, sys.stdin.buffer)
@@ -46,7 +49,7 @@ def main() -> None:
         elif isinstance(task, ListRows):
             list_rows(task, socket.socket(fileno=control_fd), out)
         else:
-            report(read(task, keys, socket.socket(fileno=control_fd), report))
+            send(read(task, keys, socket.socket(fileno=control_fd), ask))
 
 
 if __name__ == "__main__":

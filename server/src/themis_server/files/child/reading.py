@@ -6,7 +6,7 @@ import socket
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
-from typing import Final, NoReturn
+from typing import Any, Final, NoReturn
 
 from themis import ApiError, ThemisClient, ThemisError
 from themis.files.batch_writer import BatchWriter
@@ -15,13 +15,15 @@ from themis.files.destination import KeyColumns, prepare_destination
 from themis.files.errors import AmbiguousInputError, FileError, MalformedRowsError, NoRowsError
 from themis.files.formats import open_reader
 from themis.files.loading import ImportCounts, build_batch, load
+from themis.files.reader import RejectedRow
 from themis.files.records import TypedTableReader
 from themis.files.source import DECOMPRESSION_ERRORS, InputFile
 from themis_server._generated import models
 from themis_server.files.child import convert
 from themis_server.files.child.encrypted import EncryptedUpload
+from themis_server.files.child.staged import StagedLoader
 from themis_server.files.child.transport import SocketPairTransport
-from themis_server.files.messages import ImportStatus, Read, or_default
+from themis_server.files.messages import ChildMessage, CreateStaging, ImportStatus, IngestPiece, Read, or_default
 from themis_server.files.rejects import RejectLog, create_log
 from themis_server.security.data_keys import DataKeys
 
@@ -29,10 +31,8 @@ _COLUMNS_MAX: Final = 2000
 _NOTES_MAX: Final = 200
 
 
-def read(
-    task: Read, keys: DataKeys | None, control: socket.socket, send_status: Callable[[ImportStatus], None]
-) -> ImportStatus:
-    """Run a task, sending progress to `send_status`, and return its final status."""
+def read(task: Read, keys: DataKeys | None, control: socket.socket, ask: Callable[[ChildMessage], Any]) -> ImportStatus:
+    """Run a task, sending progress and requests to the node by `ask`, and return its final status."""
     try:
         with create_log(Path(task.rejects), keys) as rejects:
             path = Path(task.file)
@@ -42,7 +42,7 @@ def read(
             transport = SocketPairTransport(control)
             with ThemisClient("http://localhost", task.namespace, transport=transport, discover=False) as client:
                 reading = _FileLoader(task, source, rejects, fetch_declared_types(client, task.collection))
-                return reading.store(client, task.collection, send_status)
+                return reading.store(client, task.collection, keys, ask)
     except AmbiguousInputError as unclear:
         return ImportStatus(
             "unclear", [convert.question_of(question) for question in unclear.ambiguities[:_COLUMNS_MAX]]
@@ -75,6 +75,7 @@ class _FileLoader:
 
     def __init__(self, task: Read, source: InputFile, rejects: RejectLog, schema_types: dict[str, str]) -> None:
         options = self._options = task.options
+        self._piece = task.piece
         self._rejects = rejects
         self._source = source
         self._allows_empty = task.allows_empty
@@ -104,10 +105,13 @@ class _FileLoader:
             faulty_rows=self._rejects.first,
         )
 
-    def store(self, client: ThemisClient, name: str, send_status: Callable[[ImportStatus], None]) -> ImportStatus:
+    def store(
+        self, client: ThemisClient, name: str, keys: DataKeys | None, ask: Callable[[ChildMessage], Any]
+    ) -> ImportStatus:
         options, rows, naming = self._options, self._rows, self._naming
         model, table = or_default(options.model, None), or_default(options.table, False)
-        destination = prepare_destination(client, name, rows, naming, model=model, table=table)
+        stage = (lambda model: ask(CreateStaging(model))) if options.staged is True else None
+        destination = prepare_destination(client, name, rows, naming, model=model, table=table, stage=stage)
         rows.notes += destination.notes
         share = 0.0
 
@@ -115,25 +119,26 @@ class _FileLoader:
             nonlocal share
             # A fully read file is closed and reports 0 while its last rows are being stored.
             share = max(share, counts.total() / rows.count if rows.count else self._source.fraction_read())
-            send_status(ImportStatus("loading", progress=self._progress(counts, min(share, 1.0))))
+            ask(ImportStatus("loading", progress=self._progress(counts, min(share, 1.0))))
 
-        counts = load(
-            destination.chunks(rows),
-            naming.key_extractor(rows, self._source, destination),
-            naming.edge_builder(),
-            BatchWriter(
-                client,
-                destination.model,
-                destination.collection.name,
-                or_default(options.on_duplicate, "fail"),
-                destination.constraints,
-                destination.collection.created_at,
-            ),
-            None,
-            lambda reject: self._rejects.add(convert.row_of(reject)),
-            report,
-            self._source.temporary_file,
+        def reject(row: RejectedRow) -> None:
+            self._rejects.add(convert.row_of(row))
+
+        chunks = destination.chunks(rows)
+        extractor, edges = naming.key_extractor(rows, self._source, destination), naming.edge_builder()
+        writer = BatchWriter(
+            client,
+            destination.model,
+            destination.collection.name,
+            or_default(options.on_duplicate, "fail"),
+            destination.constraints,
+            destination.collection.created_at,
         )
+        if stage is None:
+            counts = load(chunks, extractor, edges, writer, None, reject, report, self._source.temporary_file)
+        else:
+            loader = StagedLoader(self._piece, keys, lambda: ask(IngestPiece()), writer, reject, report)
+            counts = loader.load(build_batch(chunk, extractor, edges) for chunk in chunks)
         progress = self._progress(counts, 1.0)
         if counts.stored_nothing() and (counts.rejected or not self._allows_empty):
             return ImportStatus("failed", progress=progress, error="Nothing was stored: all rows were rejected.")

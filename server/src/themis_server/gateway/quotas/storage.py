@@ -123,6 +123,10 @@ class StorageQuotas:
         if size and self._limit(namespace) is not None:
             await self._require_fit(namespace, self._account(namespace), size)
 
+    def is_limited(self, namespace: str) -> bool:
+        """Whether a namespace has a storage quota."""
+        return self._limit(namespace) is not None
+
     def _limit(self, namespace: str) -> int | None:
         quota = self.limits.get(namespace)
         return None if quota is None else quota.stored_bytes

@@ -343,6 +343,7 @@ abstract class AsyncFileCalls extends AsyncLoginCalls {
     request.option("nulls", arguments.nulls(), null);
     request.option("sheet", arguments.sheet(), null);
     request.option("records", arguments.records(), null);
+    request.option("staged", arguments.staged(), null);
     return run(() -> request.send(core(), FileImport.class));
   }
 
@@ -429,6 +430,7 @@ abstract class AsyncFileCalls extends AsyncLoginCalls {
     request.option("nulls", arguments.nulls(), null);
     request.option("sheet", arguments.sheet(), null);
     request.option("records", arguments.records(), null);
+    request.option("staged", arguments.staged(), null);
     request.namespace();
     return run(() -> request.send(core(), FileImport.class));
   }

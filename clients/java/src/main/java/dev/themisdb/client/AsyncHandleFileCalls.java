@@ -90,6 +90,7 @@ abstract class AsyncHandleFileCalls extends AsyncHandleCollectionCalls {
     request.option("nulls", arguments.nulls(), null);
     request.option("sheet", arguments.sheet(), null);
     request.option("records", arguments.records(), null);
+    request.option("staged", arguments.staged(), null);
     request.namespace();
     return run(() -> request.send(core(), FileImport.class));
   }

@@ -336,6 +336,7 @@ abstract class FileCalls extends LoginCalls {
     request.option("nulls", arguments.nulls(), null);
     request.option("sheet", arguments.sheet(), null);
     request.option("records", arguments.records(), null);
+    request.option("staged", arguments.staged(), null);
     return run(() -> request.send(core(), FileImport.class));
   }
 
@@ -420,6 +421,7 @@ abstract class FileCalls extends LoginCalls {
     request.option("nulls", arguments.nulls(), null);
     request.option("sheet", arguments.sheet(), null);
     request.option("records", arguments.records(), null);
+    request.option("staged", arguments.staged(), null);
     request.namespace();
     return run(() -> request.send(core(), FileImport.class));
   }

@@ -89,6 +89,7 @@ abstract class HandleFileCalls extends HandleCollectionCalls {
     request.option("nulls", arguments.nulls(), null);
     request.option("sheet", arguments.sheet(), null);
     request.option("records", arguments.records(), null);
+    request.option("staged", arguments.staged(), null);
     request.namespace();
     return run(() -> request.send(core(), FileImport.class));
   }

@@ -37,6 +37,7 @@ public final class StartImportOptions {
   private final @Nullable List<String> nulls;
   private final @Nullable String sheet;
   private final @Nullable String records;
+  private final @Nullable Boolean staged;
 
   private StartImportOptions(Builder builder) {
     key = builder.key;
@@ -57,6 +58,7 @@ public final class StartImportOptions {
     nulls = builder.nulls;
     sheet = builder.sheet;
     records = builder.records;
+    staged = builder.staged;
   }
 
   /**
@@ -234,6 +236,16 @@ public final class StartImportOptions {
     return records;
   }
 
+  /**
+   * Whether to load a new collection as sorted files, without change events, and give it its name
+   * only when it is complete. It needs the role admin and release 0.6.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable Boolean staged() {
+    return staged;
+  }
+
   /** A builder for {@link StartImportOptions}. */
   public static final class Builder {
 
@@ -255,6 +267,7 @@ public final class StartImportOptions {
     private @Nullable List<String> nulls;
     private @Nullable String sheet;
     private @Nullable String records;
+    private @Nullable Boolean staged;
 
     private Builder() {}
 
@@ -457,6 +470,18 @@ public final class StartImportOptions {
      */
     public Builder records(String records) {
       this.records = records;
+      return this;
+    }
+
+    /**
+     * Whether to load a new collection as sorted files, without change events, and give it its name
+     * only when it is complete. It needs the role admin and release 0.6.
+     *
+     * @param staged the value
+     * @return this builder
+     */
+    public Builder staged(boolean staged) {
+      this.staged = staged;
       return this;
     }
 

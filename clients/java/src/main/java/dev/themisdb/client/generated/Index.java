@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param where for a partial index, the condition that its documents satisfy; null if absent
  * @param expressions whether some fields are AQL expressions. Missing if all are paths; null if
  *     absent
+ * @param paused whether the job that builds it is paused. Missing if not; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -62,7 +63,8 @@ public record Index(
     @Nullable String analyzer,
     @Nullable String scope,
     @Nullable String where,
-    @Nullable Boolean expressions) {
+    @Nullable Boolean expressions,
+    @Nullable Boolean paused) {
   /**
    * Validates required fields and copies lists.
    *
@@ -89,6 +91,7 @@ public record Index(
    * @param where for a partial index, the condition that its documents satisfy; null if absent
    * @param expressions whether some fields are AQL expressions. Missing if all are paths; null if
    *     absent
+   * @param paused whether the job that builds it is paused. Missing if not; null if absent
    */
   public Index {
     Objects.requireNonNull(name, "name");
@@ -137,6 +140,7 @@ public record Index(
         state,
         progress,
         createdAt,
+        null,
         null,
         null,
         null,
@@ -202,6 +206,73 @@ public record Index(
         analyzer,
         null,
         null,
+        null,
+        null);
+  }
+
+  /**
+   * Creates an instance without the fields added in later releases.
+   *
+   * @param name its name
+   * @param type its type
+   * @param fields the indexed attributes and expressions
+   * @param sparse whether documents with a null or missing field are omitted
+   * @param expireAfterS for type ttl, how many seconds after its timestamp a document is deleted;
+   *     null if absent
+   * @param stored additional attributes stored in the entries; missing if there are none; null if
+   *     absent
+   * @param state ready: queries use it, and a unique index holds. failed: a unique index could not
+   *     be built, and has no effect; or a recovery from quorum loss left duplicates in it, and it
+   *     rejects new ones; or a node cannot build a vector or full-text index at present
+   * @param progress the fraction of the collection that is indexed
+   * @param createdAt when it was created (RFC 3339)
+   * @param unique whether no two documents may have the same values. Missing before release 0.4;
+   *     null if absent
+   * @param error why the build failed; null if absent
+   * @param duplicates up to 10 values that made the build fail; null if absent
+   * @param dimensions for type vector, the number of elements of each vector; null if absent
+   * @param analyzer for type fulltext, the analyzer of its fields; null if absent
+   * @param scope where its entries are. Missing before release 0.5; null if absent
+   * @param where for a partial index, the condition that its documents satisfy; null if absent
+   * @param expressions whether some fields are AQL expressions. Missing if all are paths; null if
+   *     absent
+   */
+  public Index(
+      String name,
+      String type,
+      List<String> fields,
+      boolean sparse,
+      @Nullable Long expireAfterS,
+      @Nullable List<String> stored,
+      String state,
+      double progress,
+      Instant createdAt,
+      @Nullable Boolean unique,
+      @Nullable ItemError error,
+      @Nullable List<Duplicate> duplicates,
+      @Nullable Integer dimensions,
+      @Nullable String analyzer,
+      @Nullable String scope,
+      @Nullable String where,
+      @Nullable Boolean expressions) {
+    this(
+        name,
+        type,
+        fields,
+        sparse,
+        expireAfterS,
+        stored,
+        state,
+        progress,
+        createdAt,
+        unique,
+        error,
+        duplicates,
+        dimensions,
+        analyzer,
+        scope,
+        where,
+        expressions,
         null);
   }
 }

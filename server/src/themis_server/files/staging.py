@@ -1,0 +1,163 @@
+"""Staged imports: a new collection is loaded as sorted runs under another name, and renamed once it is complete.
+
+Runs leave no change events. A live collection owes those even without a feed, because incremental backups read them.
+Backups skip a staging collection, and copy it whole once it is published.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from functools import partial
+from pathlib import Path
+from typing import Final, TypeVar
+
+from msgspec.structs import replace
+
+from themis_server._generated.urn import UrnPrefix
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.files.piece_runs import Piece, write_piece
+from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
+from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.run_loader import RunLoader
+from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
+from themis_server.jobs.execution import Execution
+from themis_server.jobs.in_process import InProcessJobs
+from themis_server.jobs.record import Job
+from themis_server.jobs.resumer import JobDoneError, JobFailedError
+from themis_server.metadata import collection_changes
+from themis_server.metadata.catalog import NO_EXTRAS, stored_ids
+from themis_server.metadata.catalog_keys import COLLECTIONS, namespace_key
+from themis_server.metadata.catalog_records import CollectionOptions
+from themis_server.metadata.quotas import check_collections
+from themis_server.metadata.store import MetadataStore
+from themis_server.security.rights import Principal
+
+T = TypeVar("T")
+
+_CONFLICTS_MAX: Final = 10
+_STAGED: Final = "staged"
+"""In the payload of a job: the id of its staging collection; 0 until that exists."""
+
+
+class ImportJobs(InProcessJobs):
+    """The kind `import`, and the steps of a staged one. Event loop only; methods raise `ThemisServerError`."""
+
+    def __init__(
+        self, gateway: Gateway, changes: CatalogChanges, store: MetadataStore, check_document: Callable[[bytes], None]
+    ) -> None:
+        """`check_document` must survive pickling."""
+        super().__init__(gateway.jobs, "import")
+        self._gateway = gateway
+        self._catalog = gateway.catalog_sync.catalog
+        self._changes = changes
+        self._store = store
+        self._check_document = check_document
+        self._loader = RunLoader(gateway)
+        self._creating = asyncio.Lock()
+
+    async def require_stageable(self, namespace: str, name: str, principal: Principal) -> None:
+        """Refuse a staged import that could not be published."""
+        await self._gateway.access.require(principal, "admin", namespace)
+        await self._gateway.resolver.require_namespace(principal, namespace)
+        self._gateway.require(Feature.SORTED_RUNS)
+        await self._gateway.catalog_sync.confirm_all()
+        if name in self._catalog.collections.get(namespace, ()):
+            detail = f"a staged import creates its collection, but {name!r} exists; drop it, or leave out `staged`"
+            raise ThemisServerError(ErrorCode.IMPORT_CONFLICT, detail)
+
+    async def stage(self, load: Execution, model: str, principal: Principal) -> str:
+        """Create the staging collection, and return its name."""
+        await self.require_stageable(load.job.namespace, load.job.collection, principal)
+        await self._record(load, 0)  # first, so that the collection is dropped if this node is lost
+        # If a cancellation interrupted this, the collection could appear after the clean-up.
+        await self._record(load, await asyncio.shield(self._create(load.job, model)))
+        return _staging_name(load.job)
+
+    async def _record(self, load: Execution, collection_id: int) -> None:
+        load.job = replace(load.job, payload={_STAGED: collection_id})
+        await self._registry.flush()
+
+    async def _create(self, job: Job, model: str) -> int:
+        prefix, now_ms = UrnPrefix(model, job.namespace, _staging_name(job)), self._gateway.writes.commands.now_ms()
+
+        async def create() -> int:
+            if job.namespace in self._catalog.quotas:  # staging collections are exempt, for the sake of restores
+                siblings = f"{COLLECTIONS}{job.namespace}/"
+                await check_collections(self._store, namespace_key(job.namespace), siblings, job.collection)
+            options = CollectionOptions()
+            return (await self._catalog.create_collection(prefix, options, now_ms, staged_for=job.collection)).id
+
+        async with self._creating:
+            return await _despite_conflicts(create)
+
+    async def ingest(self, job: Job, path: Path, key: bytes | None, principal: Principal) -> list[int]:
+        """Ingest what it can of a piece; return the positions of those rows."""
+        handle, writes = await self._resolve(job, principal), self._gateway.writes
+        collection, schema = handle.collection, handle.collection.schema
+        needs_writes = collection.record.model == SERIES_MODEL or writes.constrained.covers(collection)
+        if needs_writes or self._gateway.storage_quotas.is_limited(job.namespace):
+            return []
+        piece = Piece(
+            path,
+            key,
+            collection.id,
+            schema.encoded if schema is not None and schema.is_enforced else None,
+            schema is not None and schema.is_edge_schema,
+            self._check_document,
+            writes.commands.limits.document_bytes_max,
+            writes.commands.now_ms(),
+        )
+        ingested = await self._loader.try_runs(handle, partial(write_piece, piece), path.stat().st_size)
+        return [at for positions in ingested for at in positions]
+
+    async def publish(self, job: Job, principal: Principal) -> None:
+        """Give the staging collection its name. Its first user completes the fence of the rename."""
+
+        async def rename() -> None:
+            staged = (await self._resolve(job, principal)).collection
+            complete = staged._replace(record=replace(staged.record, staged_for=""))
+            await collection_changes.rename(self._catalog, complete, job.collection, NO_EXTRAS)
+
+        await _despite_conflicts(rename)
+
+    async def discard(self, job: Job) -> bool:
+        """Drop the staging collection of a job, if it has one; return False if that has been published."""
+        if _STAGED not in job.payload:
+            return True
+        async with self._creating:
+            await self._gateway.catalog_sync.confirm_all()
+        if (staged := self._catalog.collections.get(job.namespace, {}).get(_staging_name(job))) is not None:
+            await self._catalog.commit(*self._catalog.drop_operations([staged]), NO_EXTRAS)
+            await self._changes.remove_dropped(stored_ids([staged]))
+        return job.payload[_STAGED] not in self._catalog.by_id
+
+    async def clean_up_lost(self, execution: Execution) -> None:
+        """Drop what a staged import had loaded."""
+        if not await self.discard(execution.job):
+            raise JobDoneError
+        if _STAGED in execution.job.payload:
+            raise JobFailedError(f"{execution.job.error}; none of its rows stay")
+
+    async def _resolve(self, job: Job, principal: Principal) -> CollectionHandle:
+        name = QualifiedName(job.namespace, _staging_name(job))
+        handle = await self._gateway.resolve(name, Action.ALTER, principal=principal)
+        if handle.collection.id != job.payload[_STAGED]:
+            raise ThemisServerError(ErrorCode.IMPORT_CONFLICT, f"{name.collection} was dropped; start the import again")
+        return handle
+
+
+def _staging_name(job: Job) -> str:
+    return job.id.replace("import-", "importing_")
+
+
+async def _despite_conflicts(change: Callable[[], Awaitable[T]]) -> T:
+    for _ in range(_CONFLICTS_MAX):
+        try:
+            return await change()
+        except ThemisServerError as error:
+            if error.code != ErrorCode.METADATA_CONFLICT:
+                raise
+    return await change()
