@@ -18,7 +18,7 @@ def main(arguments: Sequence[str]) -> int:
     parser = _parser()
     options = parser.parse_args(arguments)
     chosen = options.operations or list(CALLS_MAX)
-    dataset = Dataset(options.documents, options.indexes, options.schema)
+    dataset = Dataset(options.documents, options.indexes, options.schema, options.shards)
     if unknown := set(chosen) - set(CALLS_MAX):
         parser.error(f"there is no operation {min(unknown)}; choose from: {', '.join(CALLS_MAX)}")
     if options.cpu and (options.functions or not options.release):
@@ -59,6 +59,7 @@ def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python -m benchmarks.bulk", description="Count what bulk operations cost.")
     parser.add_argument("operations", metavar="OPERATION", nargs="*", help=f"of {', '.join(CALLS_MAX)}; default: all")
     parser.add_argument("--documents", type=int, default=120_000, metavar="N", help="the size of the collection")
+    parser.add_argument("--shards", type=int, default=8, metavar="N", help="with 1, `move` halves a shard")
     parser.add_argument("--indexes", action="store_true", help="give the collection two indexes")
     parser.add_argument("--schema", action="store_true", help="give it a schema with a default and a check")
     parser.add_argument("--functions", type=int, default=0, metavar="N", help="list the N most called functions")

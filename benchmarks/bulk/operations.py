@@ -39,6 +39,8 @@ class Dataset(NamedTuple):
     documents: int
     is_indexed: bool = False
     has_schema: bool = False
+    shards: int = 8
+    """A move fills one more."""
 
 
 class Cost(NamedTuple):
@@ -66,7 +68,8 @@ def measure(
     needed = {"load", *chosen, *(["backup"] if "restore" in chosen else [])}
     with tempfile.TemporaryDirectory(prefix="bulk-") as folder:
         meter = create_meter(build, Path(folder))
-        with clusters.running(Path(folder, "nodes"), 1, replicas=1, program=str(meter.program), **_SETTINGS) as cluster:
+        nodes, program = Path(folder, "nodes"), str(meter.program)
+        with clusters.running(nodes, 1, shards=dataset.shards, replicas=1, program=program, **_SETTINGS) as cluster:
             run = _Run(cluster, meter, dataset, Path(folder, "backups"))
             run.create_collection()
             idle_per_s = run.idle_per_s()

@@ -133,8 +133,13 @@ class IngestWorkload:
         process.loop.inside(lambda: process.loop.create_task(self._submit(process, group, documents)))
         if random.random() < 0.4:
             world.after(random.randrange(_RACE_US), self._interfere, group, random.choice(uuids))
-        if self.happens("crash_in_ingest", 0.15):
-            random.choice(running).node.power.fail_after(random.randrange(8), random.choice(_STEPS))
+        self.maybe_crash([one.node for one in running])
+
+    def maybe_crash(self, nodes: list[SimulatedNode]) -> None:
+        """Now and then, let one of some nodes lose power at a step of its next ingestion."""
+        random = self._random
+        if nodes and self.happens("crash_in_ingest", 0.15):
+            random.choice(nodes).power.fail_after(random.randrange(8), random.choice(_STEPS))
 
     def _document(self) -> bytes:
         return orjson.dumps({"by": self._random.random(), "a": [1, "x"], "b": self._random.choice((None, 2, "y"))})

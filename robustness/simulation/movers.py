@@ -6,6 +6,8 @@ lost_steps       a command or a change of the topology is executed, and the move
 late_steps       a change of the topology happens after its mover gave up on it; an earlier command arrives again
 locked_cutovers  a mover waits with its seal until a transaction has an intent in the source
 cancels          the operator cancels, pauses and resumes moves (`moving.py`)
+
+Their sorted runs also meet the faults of `ingesting.py`.
 """
 
 from __future__ import annotations
@@ -20,10 +22,12 @@ from themis_server.errors import ThemisServerError, outcome_unknown
 from themis_server.gateway.routing.dispatcher import Dispatcher
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.shards import Shards
-from themis_server.maintenance.moves.mover import StepSize
+from themis_server.maintenance.moves.effects import RunSize, StepSize
 from themis_server.maintenance.moves.service import MoveService
+from themis_server.maintenance.moves.workers import MoveWorkers, WorkerLimits
 from themis_server.metadata.topology import Move, Pace, Topology
 from themis_server.shard.replica import Replica
+from themis_server.statemachine.ingest_commands import OpenIngest
 from themis_server.statemachine.move_commands import MoveCommand, MoveResult, Seal
 
 if TYPE_CHECKING:
@@ -33,6 +37,8 @@ T = TypeVar("T")
 
 _STEPS: Final = (StepSize(3, 200), StepSize(20, 2000), StepSize(100, 1 << 20), StepSize(100, 1 << 20))
 """Small, so that even these shards take several steps."""
+_RUNS: Final = (None, RunSize(1, 200, rows_min=1), *[RunSize(100, 1 << 20, rows_min=1)] * 3)
+_WORKER_LIMITS: Final = WorkerLimits(tally_keys_min=1, backoff_s=0.01)
 _RESTS_S: Final = (0.0, 0.0, 0.002, 0.01)
 _DELAYS_S: Final = (0.005, 0.02, 0.1, 0.4)
 _RIVAL_TURN_US: Final = 200_000
@@ -44,6 +50,7 @@ _LATE_CHANGES: Final = 0.2
 _DUPLICATES: Final = 0.3
 _LOCKED_CUTOVERS: Final = 0.9
 _LOCK_WAIT_S: Final = 0.3
+_FAULTY_RUNS: Final = 0.3
 _RECENT: Final = 12
 _TIMEOUT_S: Final = 1.0
 
@@ -59,11 +66,12 @@ class FaultyMovers(MoveService):
         self._shards = Shards(routing, dispatcher, node.clock)
         shards = _RedirectedShards(routing, dispatcher, node.clock)
         shards.send = self._send
-        super().__init__(shards, self._change, node.state.snapshot, node.clock)
+        workers = _FaultyWorkers(process, self._random)
+        super().__init__(shards, self._change, node.state.snapshot, node.clock, workers)
 
     def pace(self, sent_bytes: int, pace: Pace, share: float) -> tuple[float, StepSize]:
         """Return a random rest and step size."""
-        return self._random.choice(_RESTS_S), self._random.choice(_STEPS)
+        return self._random.choice(_RESTS_S), self._random.choice(_STEPS)._replace(run=self._random.choice(_RUNS))
 
     def led_source(self, move: Move) -> Replica | None:
         """Return the local replica of a move's source if it leads, or if it is its turn to be a rival."""
@@ -122,6 +130,26 @@ class FaultyMovers(MoveService):
         self._world.faults.count += 1
         self._world.note(self._process.id, "fault", fault)
         return True
+
+
+class _FaultyWorkers(MoveWorkers):
+    """Counts the runs of moves, delays them, and lets nodes crash while they ingest them."""
+
+    def __init__(self, process: Process, random: Random) -> None:
+        super().__init__(process.ingestion, process.node.state.snapshot, process.node.clock, _WORKER_LIMITS)
+        self._world = process.world
+        self._random = random
+
+    async def ingest(self, source: Replica, group: int, request: OpenIngest) -> bool:
+        """Have a shard ingest a run."""
+        world, random = self._world, self._random
+        faults = () if world.faults.over else world.plan.move_faults
+        if "slow_movers" in faults and random.random() < _FAULTY_RUNS:
+            await asyncio.sleep(random.choice(_DELAYS_S))
+        world.ingesting.maybe_crash([node for node in world.nodes.values() if node.up])
+        is_ingested = await super().ingest(source, group, request)
+        world.ingesting.counts[type(request.purpose).__name__] += is_ingested
+        return is_ingested and not ("lost_steps" in faults and random.random() < _FAULTY_RUNS)
 
 
 class _RedirectedShards(Shards):

@@ -262,7 +262,8 @@ def _with_moves(plan: Plan, share: float = _MOVES_SHARE) -> Plan:
     if random.random() >= share:
         return plan
     faults = tuple(kind for kind in MOVE_FAULTS if random.random() < _MOVE_FAULT_SHARE)
-    return replace(plan, moves=True, move_faults=faults)
+    run_faults = tuple(kind for kind in RUN_FAULTS if random.random() < _MOVE_FAULT_SHARE)
+    return replace(plan, moves=True, move_faults=faults, run_faults=run_faults)
 
 
 def random_share(random: Random) -> float:

@@ -291,7 +291,7 @@ class Process:
     # -- the driver's thread ------------------------------------------------------------------------------------
     def propose(self, group: int, command: bytes, handle: object) -> None:
         """Queue a proposal for the next turn."""
-        if self.world.plan.sorted_runs:
+        if self.world.plan.sorted_runs or self.world.plan.moves:
             self.world.ingesting.proposing(self, command)
         self._work.proposals.setdefault(group, []).append(Proposal(command, handle))
         self.wake()

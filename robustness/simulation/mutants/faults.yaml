@@ -551,6 +551,7 @@
       new: "False and"
   caught_by: [no update is lost, reads return what was written, commands match the model, replicas hold what was written, a scan returns the shard's own rows]
   needs: [moves]
+  seed_min: 29  # in seed 28 the move's own comparison notices it first
 
 - name: deletion not logged
   about: The target keeps an entity that was deleted after it was copied.
@@ -623,6 +624,42 @@
       old: "if self._has_manifest:"
       new: "if False:"
   caught_by: [a move leaves nothing behind, a copy equals its source, a scan returns the shard's own rows]
+  needs: [moves]
+
+- name: exported row missing from its run
+  about: A worker tallies an entity, but does not write it.
+  changes:
+    - function: themis_server.maintenance.moves.tasks:export
+      old: "writer.add(rows)"
+      new: "writer.add(rows[1:])"
+  caught_by: [a copy equals its source, a move leaves nothing behind, counts match the data, a scan returns the shard's own rows]
+  needs: [moves]
+
+- name: export ignores changes
+  about: A worker takes its view for the state at the beginning of the move.
+  changes:
+    - function: themis_server.maintenance.moves.tasks:_changes
+      old: "move_rows.add(changes, key, delta)"
+      new: "pass"
+  caught_by: [a copy equals its source, a move leaves nothing behind, counts match the data, a scan returns the shard's own rows]
+  needs: [moves]
+
+- name: run imported twice
+  about: A mover that has lost an answer sends a run over rows that the target has.
+  changes:
+    - function: themis_server.statemachine.moves:MoveParticipant.account_run
+      old: "self._raise_high_water(run.cursor, overlay)"
+      new: "pass"
+  caught_by: [a copy equals its source, a move leaves nothing behind, counts match the data, a scan returns the shard's own rows]
+  needs: [lost_steps]
+
+- name: tombstone missing
+  about: The purge of a source passes over an entity.
+  changes:
+    - function: themis_server.maintenance.moves.tasks:tombstones
+      old: "for key in listed if key < cursor"
+      new: "for key in listed[1:] if key < cursor"
+  caught_by: [a copy equals its source, a move leaves nothing behind, counts match the data, a scan returns the shard's own rows]
   needs: [moves]
 
 - name: range digests are not compared

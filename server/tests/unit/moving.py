@@ -4,7 +4,9 @@ import asyncio
 from contextlib import asynccontextmanager
 
 from themis_server.clock import SystemClock
+from themis_server.maintenance.moves import service
 from themis_server.maintenance.moves.service import MoveService
+from themis_server.maintenance.moves.workers import MoveWorkers, WorkerLimits
 from themis_server.metadata import moves
 from themis_server.metadata.topology import Pace, shard_id
 from themis_server.storage.hash_ranges import HashRanges
@@ -48,12 +50,20 @@ class Moves:
         assert ended.state == "done", ended.error
 
 
+def move_service(node, change):
+    """Return the move service of a node, whose workers tally whatever exceeds one command."""
+    workers = MoveWorkers(
+        node.ingestion, node.state.snapshot, SystemClock(), WorkerLimits(service._STEP.rows + 1, backoff_s=0)
+    )
+    return MoveService(node.shards, change, node.state.snapshot, SystemClock(), workers)
+
+
 @asynccontextmanager
 async def moving(*nodes):
     """Run the move services of some nodes."""
     control = Moves(nodes)
-    services = [MoveService(node.shards, control.change, node.state.snapshot, SystemClock()) for node in nodes]
-    tasks = [asyncio.create_task(service.run()) for service in services]
+    services = [move_service(node, control.change) for node in nodes]
+    tasks = [asyncio.create_task(one.run()) for one in services]
     try:
         yield control
     finally:

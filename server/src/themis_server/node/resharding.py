@@ -15,7 +15,7 @@ from themis_server.api.handlers.rebalance import RebalanceHandlers
 from themis_server.gateway.facade import Gateway
 from themis_server.maintenance.moves.salvage import salvage
 from themis_server.maintenance.moves.service import MoveService
-from themis_server.maintenance.moves.worker_scan import WorkerScan
+from themis_server.maintenance.moves.workers import MoveWorkers
 from themis_server.maintenance.point_usage import PointUsage
 from themis_server.maintenance.shard_reaper import ShardReaper
 from themis_server.maintenance.shard_usage import UsageMeter
@@ -23,7 +23,6 @@ from themis_server.maintenance.verify.replicas import ReplicaScans
 from themis_server.maintenance.verify.verifier import ShardVerifier
 from themis_server.node.shard_sizes import ShardSizes
 from themis_server.peer import Handler
-from themis_server.worker.pool import WorkerPool
 
 if TYPE_CHECKING:
     from themis_server.node.services import Components
@@ -37,15 +36,15 @@ class Resharding(NamedTuple):
     jobs: Mapping[str, Callable[[], Awaitable[None]]]
 
 
-def build_resharding(components: Components, gateway: Gateway, workers: WorkerPool) -> Resharding:
+def build_resharding(components: Components, gateway: Gateway) -> Resharding:
     """Build and connect them."""
     config, clock, health, calls = components.config, components.clock, components.standing, components.node_calls
 
     def is_elected() -> bool:
         return components.coordinator() == config.node.id
 
-    new_scan = partial(WorkerScan, workers, components.state, clock.monotonic_s)
-    moves = MoveService(components.shards, components.topology_manager.change, components.take_view, clock, new_scan)
+    workers = MoveWorkers(components.ingestion, components.take_view, clock)
+    moves = MoveService(components.shards, components.topology_manager.change, components.take_view, clock, workers)
     moves.salvage = partial(salvage, gateway)
     moves.on_cutover = components.instruments.cutover_seconds.observe
     records = RebalanceRecords(components.store, components.topology_manager)

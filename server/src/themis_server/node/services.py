@@ -305,7 +305,7 @@ def build_services(components: Components) -> Services:
     loads = ImportJobs(gateway, changes, components.store, partial(check_document, rules=rules))
     exports, imports = _build_file_services(components, queries, loads, admit)
     feeds = ChangeHandlers(gateway.feeds, gateway.access)
-    resharding = build_resharding(components, gateway, workers)
+    resharding = build_resharding(components, gateway)
     conversions = build_conversions(components, gateway, changes, queries, search_status.of)
     access = build_access(config, gateway, components.node_calls, clock)
     governance = build_governance(components, gateway, changes)

@@ -122,8 +122,8 @@ def checked_step(command: bytes, bytes_max: int) -> TransactionCommand:
     return step
 
 
-def check_move(command: bytes, bytes_max: int) -> None:
-    """Validate a command of a range move."""
+def check_move(command: bytes, bytes_max: int) -> MoveCommand:
+    """Decode and validate a command of a range move."""
     step = _decoded(command, bytes_max, _decode_move)
     try:
         match step:
@@ -152,6 +152,7 @@ def check_move(command: bytes, bytes_max: int) -> None:
         raise _invalid_request(f"an invalid {type(step).__name__} command: {error}") from error
     if not is_valid:
         raise _invalid_request(f"an invalid {type(step).__name__} command")
+    return step
 
 
 def _is_valid_row(key: bytes, value: bytes | None) -> bool:

@@ -6,6 +6,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 import msgspec
 
+from themis_server.statemachine.move_commands import MoveRun
 from themis_server.storage.runs.pages import RunInfo
 
 FILE_PREFIX: Final = "ingest-"
@@ -23,7 +24,7 @@ class NewEntities(msgspec.Struct, array_like=True, frozen=True, tag="n"):
     """Both as in `Mutate`."""
 
 
-Purpose: TypeAlias = NewEntities
+Purpose: TypeAlias = NewEntities | MoveRun
 
 
 class OpenIngest(msgspec.Struct, array_like=True, frozen=True, tag="io"):

@@ -111,6 +111,8 @@ class IngestParticipant:
             return False
         if not all([built.is_complete for built in layouts.decode(ticket.layout).built]):
             return False
+        if not isinstance(ticket.request.purpose, NewEntities):
+            return self._moves.admits_run(ticket.request.purpose, ticket.layout)
         return self._admits_entities(ticket, ticket.request.purpose, overlay)
 
     def _admits_entities(self, ticket: Ticket, entities: NewEntities, overlay: Overlay) -> bool:
@@ -126,6 +128,10 @@ class IngestParticipant:
         )
 
     def _account(self, ticket: Ticket, proposed: int, overlay: Overlay) -> None:
-        request, version = ticket.request, self._parts.entities.next_version(proposed)
+        request = ticket.request
+        if not isinstance(request.purpose, NewEntities):
+            self._moves.account_run(request.purpose, request.collection, overlay)
+            return
+        version = self._parts.entities.next_version(proposed)
         self._parts.statistics.add(request.collection, request.run.rows, request.purpose.size_bytes, version, overlay)
         overlay.put(keys.event(self._shard, version), events.encode_ingest(events.IngestEvent(request.collection)))

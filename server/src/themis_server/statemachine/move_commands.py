@@ -189,6 +189,31 @@ MoveCommand = (
 )
 
 
+class ImportRun(msgspec.Struct, array_like=True, frozen=True, tag="mi"):
+    """The purpose of a sorted run that replaces an `ImportRows`: it has the entities from `start` up to `cursor`."""
+
+    move: int
+    step: int
+    start: bytes
+    cursor: bytes
+    read_at: int
+    source_version: int
+    tally: Tally
+
+
+class PurgeRun(msgspec.Struct, array_like=True, frozen=True, tag="mp"):
+    """The purpose of a run of tombstones that takes the purge of a source from `start` to `cursor`."""
+
+    move: int
+    start: bytes
+    cursor: bytes
+    layout: bytes | None
+    """The stored layout of the indexes whose entries it deletes."""
+
+
+MoveRun = ImportRun | PurgeRun
+
+
 class MoveResult(msgspec.Struct, array_like=True, frozen=True, tag="v"):
     """The result of a move command. Sent to other nodes: fields are only ever appended."""
 
@@ -204,6 +229,8 @@ class MoveResult(msgspec.Struct, array_like=True, frozen=True, tag="v"):
     """Where `ChecksumRows` or `ChecksumKeys` continues; None after the end."""
     is_busy: bool = False
     """Whether the leader's node throttles background work. Set by that node, for the movers of release 0.4."""
+    high_water: bytes | None = None
+    """The target takes runs from this key on; None if its move began before rules version 5."""
 
 
 class Fenced(NamedTuple):

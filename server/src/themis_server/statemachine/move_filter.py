@@ -8,7 +8,15 @@ from typing import Final
 
 from themis_server.storage import keys
 from themis_server.storage.hash_ranges import HashRanges
-from themis_server.storage.placement import PREFIX_BYTES, SLOTS, colocated_id, placement_hash, slot_key, slot_of
+from themis_server.storage.placement import (
+    PREFIX_BYTES,
+    SLOTS,
+    colocated_id,
+    placement_hashes,
+    slot_key,
+    slot_keys,
+    slot_of,
+)
 
 _ENTITY: Final = b"E"
 _SLOT_PREFIX: Final = slot_key(0)[:PREFIX_BYTES]
@@ -16,7 +24,8 @@ _SLOT_PREFIX: Final = slot_key(0)[:PREFIX_BYTES]
 
 @cache
 def _slots_by_hash() -> list[tuple[int, int]]:
-    return sorted([(placement_hash(slot_key(slot)), slot) for slot in range(SLOTS)])
+    hashes = placement_hashes(slot_keys())
+    return sorted(zip(hashes, range(SLOTS), strict=True))
 
 
 class MoveFilter:

@@ -23,7 +23,7 @@ from themis_server.statemachine.move_commands import MoveRecord, Row, Tally
 from themis_server.statemachine.move_filter import MoveFilter
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
-from themis_server.storage.hash_ranges import HashRanges
+from themis_server.storage.hash_ranges import HashRanges, Ranges
 from themis_server.storage.placement import entity_placement, placement_key
 from themis_server.timeseries import rows as point_rows
 
@@ -53,6 +53,12 @@ def load_record(reader: Reader, shard: int) -> MoveRecord:
     """Return the record of a shard's latest move."""
     stored = reader.get(keys.move_record(shard))
     return MoveRecord() if stored is None else _decode_record(stored)
+
+
+def load_ranges(reader: Reader, shard: int) -> HashRanges:
+    """Return the ranges of a shard's latest move."""
+    stored = reader.get(keys.move_ranges(shard))
+    return HashRanges(() if stored is None else msgspec.msgpack.decode(stored, type=Ranges))
 
 
 def load_tallies(reader: Reader, shard: int) -> dict[int, Tally]:

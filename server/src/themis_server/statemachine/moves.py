@@ -37,8 +37,10 @@ from themis_server.statemachine.move_commands import (
     MoveCommand,
     MoveRecord,
     MoveResult,
+    MoveRun,
     Phase,
     PurgeRows,
+    PurgeRun,
     ReleaseRanges,
     Row,
     Seal,
@@ -51,7 +53,7 @@ from themis_server.statemachine.points import PointWriter
 from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
-from themis_server.storage.hash_ranges import HashRanges, Ranges
+from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.placement import entity_placement, slot_key, slot_of
 from themis_server.timeseries.rows import MULTI_SERIES, join_rows
 
@@ -86,8 +88,8 @@ class MoveParticipant:
         self._shard = shard
         self._parts = parts
         self.record = move_rows.load_record(reader, shard)
-        stored = reader.get(keys.move_ranges(shard))
-        self._ranges = HashRanges(() if stored is None else msgspec.msgpack.decode(stored, type=Ranges))
+        self._ranges = move_rows.load_ranges(reader, shard)
+        self._high_water = reader.get(keys.move_high_water(shard))
         self._filter: MoveFilter | None = None
         self._has_manifest = move_manifest.exists(reader, shard)
         self.is_source = False
@@ -138,7 +140,8 @@ class MoveParticipant:
 
     def _result(self, is_applied: bool, tallies: dict[int, Tally] | None = None) -> MoveResult:
         dropped = () if tallies is None else tuple(sorted(self._parts.dropped))
-        return MoveResult(self.record, is_applied, self._parts.indexes.is_building, tallies or {}, dropped)
+        is_indexing = self._parts.indexes.is_building
+        return MoveResult(self.record, is_applied, is_indexing, tallies or {}, dropped, high_water=self._high_water)
 
     def _is_dropped(self, collection: int) -> bool:
         return collection in self._parts.dropped
@@ -155,6 +158,8 @@ class MoveParticipant:
         overlay.put(keys.move_ranges(self._shard), msgspec.msgpack.encode(ranges.pairs))
         if not command.is_source:
             owned.update(overlay, has_foreign_rows=True)
+            if self._parts.state.rules >= rules.SORTED_RUNS:
+                self._raise_high_water(b"", overlay)
         elif self._parts.state.rules >= rules.MOVE_MANIFESTS:
             move_manifest.create(overlay, self._shard)
             self._has_manifest = True
@@ -172,6 +177,9 @@ class MoveParticipant:
     def _clear_bookkeeping(self, overlay: Overlay) -> None:
         overlay.delete_range(*keys.move_log_range(self._shard))
         overlay.delete_range(*keys.move_tallies_range(self._shard))
+        if self._high_water is not None:
+            overlay.delete(keys.move_high_water(self._shard))
+            self._high_water = None
 
     def _delete_manifest(self, overlay: Overlay) -> None:
         if self._has_manifest:
@@ -257,6 +265,8 @@ class MoveParticipant:
             elif not self._is_dropped(move_rows.collection_of(prefix)):
                 move_rows.count(tallies, self._replace_parts(prefix, rows, overlay), -1)
                 move_rows.count(tallies, rows)
+                if self._high_water is not None and prefix.startswith(move_rows.ENTITY):
+                    self._raise_high_water(max([key for key, _ in rows]) + b"\0", overlay)
         self._add_tallies(tallies, overlay)
         self._parts.points.clear_caches()
         record = self.record
@@ -270,6 +280,10 @@ class MoveParticipant:
             size_bytes=record.size_bytes + move_rows.size_of(command.rows),
         )
         self._store(advanced, overlay)
+
+    def _raise_high_water(self, key: bytes, overlay: Overlay) -> None:
+        self._high_water = max(key, self._high_water or b"")
+        overlay.put(keys.move_high_water(self._shard), self._high_water)
 
     def _import_other(self, key: bytes, value: bytes, proposed: int, overlay: Overlay) -> None:
         if key.startswith(move_rows.RECORD):
@@ -346,6 +360,27 @@ class MoveParticipant:
         self._store(replace(self.record, phase=Phase.IDLE), overlay)
 
     # Both
+
+    def admits_run(self, run: MoveRun, layout: bytes | None) -> bool:
+        """Whether a sorted run is the next step of the move, given the stored index layout of its collection."""
+        record = self.record
+        if isinstance(run, PurgeRun):
+            is_next = (record.id, record.phase, record.cursor) == (run.move, Phase.PURGING, run.start)
+            return is_next and layout == run.layout
+        is_next = (record.id, record.phase, record.step, record.logged) == (run.move, Phase.IMPORTING, run.step, 0)
+        # A run must replace no row: that would stay in the tally, and keep its index entries.
+        return is_next and self._high_water is not None and run.start >= self._high_water
+
+    def account_run(self, run: MoveRun, collection: int, overlay: Overlay) -> None:
+        """Advance the move by a run whose rows have been ingested."""
+        record, state = replace(self.record, cursor=run.cursor), self._parts.state
+        if not isinstance(run, PurgeRun):
+            state.last_version = max(state.last_version, run.source_version)
+            self._add_tallies({collection: run.tally}, overlay)
+            self._raise_high_water(run.cursor, overlay)
+            rows, size_bytes = record.rows + run.tally.entities, record.size_bytes + run.tally.size_bytes
+            record = replace(record, step=record.step + 1, read_at=run.read_at, rows=rows, size_bytes=size_bytes)
+        self._store(record, overlay)
 
     def _scan(self, cursor: bytes, limit: int, overlay: Overlay) -> tuple[list[Row], bytes | None]:
         # Where a step ends is part of the replicated state, so older rules skip nothing.

@@ -13,6 +13,7 @@
       'G' shard:2 'M'                         the progress of the shard's latest range move
       'G' shard:2 'N'                         the ticket of the sorted run that the shard may ingest next
       'G' shard:2 'R'                         the ranges of that move
+      'G' shard:2 'H'                         the target of that move has imported no entity from this key on
       'G' shard:2 'K' ...                     the keys of the rows in those ranges (see statemachine/move_manifest.py)
       'G' shard:2 'L' number:8                the move log: a key that changed in the range during the move
       'G' shard:2 'T' collection:4            the tally of a collection's rows in the range
@@ -265,6 +266,11 @@ def move_record(shard: int) -> bytes:
 def move_ranges(shard: int) -> bytes:
     """Key of the hash ranges of a shard's latest move."""
     return _GROUP.pack(b"G", shard) + b"R"
+
+
+def move_high_water(shard: int) -> bytes:
+    """Key of the high-water mark of the entities that a move's target has imported."""
+    return _GROUP.pack(b"G", shard) + b"H"
 
 
 def move_manifest(shard: int) -> bytes:

@@ -68,6 +68,11 @@ def slot_key(slot: int) -> PlacementKey:
     return PlacementKey(_SLOT_PREFIX + slot.to_bytes(2))
 
 
+def slot_keys() -> bytes:
+    """Return the concatenated placement keys of all slots."""
+    return b"".join([_SLOT_PREFIX + slot.to_bytes(2) for slot in range(SLOTS)])
+
+
 @cache
 def slot_text(slot: int) -> PlacementText:
     """Like `slot_key`, as clients see it."""

@@ -19,6 +19,7 @@ import signal
 import socket
 import struct
 import sys
+import threading
 import time
 import traceback
 from collections.abc import Callable, Mapping
@@ -44,6 +45,8 @@ Outcome: TypeAlias = tuple[Any, Exception | None]
 _LENGTH: Final = struct.Struct(">Q")
 _VIEW_ATTEMPTS: Final = 10
 _VIEW_BACKOFF_S: Final = 0.02
+_VIEW_KEPT_S: Final = 10.0
+"""A view keeps deleted files open."""
 _ALLOCATIONS_PER_COLLECTION: Final = 100_000
 """Rows are tuples, which would start the garbage collector for every page."""
 
@@ -108,6 +111,8 @@ class WorkerWorkspace(Workspace):
         self.runs = RunStore(RunDirectory(setup.runs, self._binding.keys))
         self.sessions: dict[int, Any] = {}
         """The objects that stay here between calls."""
+        self._recent: dict[float, ReadOnlyInstance] = {}
+        """At most one view, by the time at which it was opened."""
 
     def state(self) -> ReadOnlyInstance:
         """Open a read-only instance, which never catches up again."""
@@ -128,6 +133,22 @@ class WorkerWorkspace(Workspace):
     def view(self) -> RangeReader:
         """Return the view of a new read-only instance."""
         return self.state().view()
+
+    def recent_state(self, since_s: float) -> ReadOnlyInstance:
+        """Reuse the last such view if possible: opening one replays the write-ahead log and opens every SST file."""
+        if usable := [view for opened_s, view in self._recent.copy().items() if opened_s > since_s]:
+            return usable[0]
+        self._recent.clear()
+        opened_s = time.monotonic()
+        view = self._recent[opened_s] = self.state()
+        expiry = threading.Timer(_VIEW_KEPT_S, self._forget, [opened_s])
+        expiry.daemon = True
+        expiry.start()
+        return view
+
+    def _forget(self, opened_s: float) -> None:
+        self._recent.pop(opened_s, None)
+        gc.collect()  # a reference cycle would keep its files open
 
     def _ask(self, question: Question) -> int:
         send(self._node, pickle.dumps(question))

@@ -33,7 +33,6 @@ from themis_server.worker.messages import (
     encode_frame,
     make_reply,
 )
-from themis_server.worker.range_messages import FilterRange
 
 RequestHandler: TypeAlias = Callable[[Request], Awaitable[Reply | ErrorReply]]
 """Serves one data request; never raises."""
@@ -129,10 +128,6 @@ class WorkerConnection(asyncio.Protocol):
     async def write_segment(self, command: WriteSegment, serve: RequestHandler) -> Outcome:
         """Write a segment of a search index; raises `WorkerLost`."""
         self._serve = serve
-        return await self._execute(command)
-
-    async def filter_range(self, command: FilterRange) -> Outcome:
-        """Find the next entities that a move takes; raises `WorkerLost`."""
         return await self._execute(command)
 
     def close_query(self) -> None:

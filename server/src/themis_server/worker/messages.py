@@ -21,7 +21,6 @@ from themis_server.query.store import Collection, SeriesQuery, TransactionLimits
 from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.worker.column_messages import ColumnRequest
 from themis_server.worker.memory_messages import MemoryRequest, UnmapFiles
-from themis_server.worker.range_messages import FilteredRows, FilterRange
 from themis_server.worker.statistics_messages import StatisticsRequest
 from themis_server.worker.write_messages import WriteRequest
 
@@ -153,7 +152,7 @@ class ErrorReply(msgspec.Struct, array_like=True, frozen=True, tag=5):
     fields: dict[str, Any] = {}
 
 
-_BackgroundCommand = VerifyIndex | WriteSegment | FilterRange
+_BackgroundCommand = VerifyIndex | WriteSegment
 Command = RunQuery | NextBatch | CloseQuery | DescribeLanguage | _BackgroundCommand | UseDataKeys | UnmapFiles
 ToWorker = Command | Reply | ErrorReply
 
@@ -512,7 +511,6 @@ Outcome = (
     | LanguageDescription
     | IndexReport
     | SegmentWritten
-    | FilteredRows
 )
 Request = (
     FindCollection

@@ -57,8 +57,6 @@ from themis_server.worker.messages import (
 )
 from themis_server.worker.open_files import OpenColumnFiles
 from themis_server.worker.query_view import QueryView
-from themis_server.worker.range_filter import RangeFilter
-from themis_server.worker.range_messages import FilterRange
 from themis_server.worker.search_indexes import OpenIndexes, SearchIndexProvider
 from themis_server.worker.segment_writer import write_segment
 from themis_server.worker.shared_memory import NodeMemory
@@ -108,7 +106,6 @@ def run_worker(sock: socket.socket, engine: Engine, data: Path) -> NoReturn:
     channel, snapshots = Channel(sock), SnapshotSource(data)
     local = _LocalFiles(PLAINTEXT_FILES, is_encrypted=False)
     process_memory = memory.ProcessMemory()
-    range_filter = RangeFilter(snapshots.open_instance)
     while True:
         command = channel.next_command()
         if isinstance(command, RunQuery):
@@ -126,16 +123,6 @@ def run_worker(sock: socket.socket, engine: Engine, data: Path) -> NoReturn:
             channel.send(_verify(command, channel, snapshots, process_memory))
         elif isinstance(command, WriteSegment):
             channel.send(_write_segment(command, local.derived, channel, snapshots, process_memory))
-        elif isinstance(command, FilterRange):
-            channel.send(_filter_range(command, range_filter))
-
-
-def _filter_range(command: FilterRange, range_filter: RangeFilter) -> FromWorker:
-    """Return the next rows for a move, or the failure."""
-    try:
-        return range_filter.run(command)
-    except Exception as error:
-        return _failure_of(error)
 
 
 def _write_segment(

@@ -172,13 +172,9 @@ class SnapshotSource:
         channel.send(LogWarning(f"no snapshot in {_ATTEMPTS_MAX} attempts: data files are missing or change too fast"))
         return None
 
-    def open_instance(self) -> ReadOnlyInstance:
-        """Open a new instance on the node's state; raises `EngineError`."""
-        return ReadOnlyInstance(self._data / "data", self._data / "queries", binding=self._binding)
-
     def _open(self) -> ReadOnlyInstance:
         if self._state is None:
-            self._state = self.open_instance()
+            self._state = ReadOnlyInstance(self._data / "data", self._data / "queries", binding=self._binding)
         return self._state
 
     def _placement_at(self, epoch: int, channel: Channel) -> Placement | None:

@@ -15,17 +15,17 @@ import pytest
 
 from server.tests.unit.backup.transfer import back_up, restore, why_full
 from server.tests.unit.inprocess import prefix, urn, uuid
+from server.tests.unit.moving import move_service
 from server.tests.unit.series_node import SeriesNode
 from themis_server._generated.urn import split_urn, uuid_from_bytes, uuid_to_bytes
 from themis_server.backup.repository import Repository, open_repository
-from themis_server.clock import ManualClock, SystemClock
+from themis_server.clock import ManualClock
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.read_session import query_collection
 from themis_server.gateway.series.executor import SeriesRequest
 from themis_server.maintenance.moves.salvage import salvage
-from themis_server.maintenance.moves.service import MoveService
 from themis_server.metadata import moves
 from themis_server.metadata.topology import Pace, Topology, shard_id
 from themis_server.shard.read_guard import STRONG, Consistency
@@ -52,7 +52,6 @@ class Node(SeriesNode):
         super().__init__()
         self.model: Model = {name: {} for name in (*_MODELS, "points")}
         self.chance = random.Random(seed)
-        self.scan = None
         self.after_step: Callable[[], Awaitable[object]] = partial(asyncio.sleep, 0)
 
     async def _change(self, transition: Callable[[Topology], Topology]) -> Topology:
@@ -73,7 +72,7 @@ class Node(SeriesNode):
             return result
 
         self.shards.move = step
-        service = MoveService(self.shards, self._change, self.state.snapshot, SystemClock(), lambda: self.scan)
+        service = move_service(self, self._change)
         service.salvage = partial(salvage, self.gateway)
         await service._drive(begun.epoch)
         assert self.topology.current.move(begun.epoch).state == "done"

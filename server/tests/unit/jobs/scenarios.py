@@ -24,6 +24,7 @@ from themis_server.config import Backup
 from themis_server.conversion.resumer import ConversionResumer
 from themis_server.errors import ErrorCode
 from themis_server.maintenance.moves.service import MoveService
+from themis_server.maintenance.moves.workers import MoveWorkers
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import stored_ids
 from themis_server.metadata.fencing import Fence
@@ -199,7 +200,8 @@ class Rebalance(Scenario):
             topology = property(lambda _: world.topology.current)
 
         manager = TopologyManager(world.store, world.topology, Fence(), lambda: world.me)
-        moves = MoveService(world.shards, manager.change, world.state.snapshot, world.clock)
+        workers = MoveWorkers(world.ingestion, world.state.snapshot, world.clock)
+        moves = MoveService(world.shards, manager.change, world.state.snapshot, world.clock, workers)
         self.records, health = RebalanceRecords(world.store, manager), Health(is_ready=lambda _: True)
         self.operations = RebalanceOperations(self.records, None, health, world.clock)
         progress = ProgressReader(health, moves.progress, world.clock)

@@ -17,7 +17,7 @@ from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.indexes.secondary.entries import Index
 from themis_server.maintenance.moves import service
-from themis_server.maintenance.moves.mover import StepSize
+from themis_server.maintenance.moves.effects import StepSize
 from themis_server.metadata import moves
 from themis_server.metadata.topology import Pace
 from themis_server.statemachine import idempotency, move_manifest, move_rows, rules

@@ -5,7 +5,7 @@ from msgspec.structs import replace
 
 from server.tests.unit.backup.test_moves import Node
 from server.tests.unit.maintenance.test_constraint_recovery import lose
-from themis_server.maintenance.moves.mover import Interrupted
+from themis_server.maintenance.moves.effects import Interrupted
 from themis_server.statemachine import move_rows
 from themis_server.statemachine.move_commands import (
     AdoptRanges,

@@ -16,7 +16,7 @@ from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.resolve import Action
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.maintenance.moves import service
-from themis_server.maintenance.moves.mover import StepSize
+from themis_server.maintenance.moves.effects import RunSize, StepSize
 from themis_server.metadata import moves
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine import moves as participant
@@ -29,7 +29,7 @@ NUMBERS = range(1, 121)
 
 @pytest.fixture(autouse=True)
 def small_steps(monkeypatch):
-    monkeypatch.setattr(service, "_STEP", StepSize(8, 1000))
+    monkeypatch.setattr(service, "_STEP", StepSize(8, 1000, RunSize(12, 1000, rows_min=8)))
 
 
 async def fill(node):

@@ -10,15 +10,36 @@ replica of the source, and two movers may even run at once. The reasons are in d
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
-from typing import Any, Final, NamedTuple, TypeAlias, TypeVar
+from typing import Final, NamedTuple
 
+from msgspec.structs import replace
+
+from themis_server.indexes.secondary import layouts
+from themis_server.maintenance.moves import tasks
+from themis_server.maintenance.moves.effects import (
+    AwaitSeal,
+    AwaitSend,
+    ChangeTopology,
+    Ingest,
+    Interrupted,
+    ProduceRun,
+    ReadSource,
+    Rest,
+    Salvage,
+    Send,
+    StartSend,
+    Steps,
+    StepSize,
+)
 from themis_server.maintenance.moves.index_costs import IndexCosts
-from themis_server.maintenance.moves.range_scan import RangeScan
+from themis_server.maintenance.moves.range_scan import RangeScan, end_of_collection
+from themis_server.maintenance.moves.tasks import Export, Segment, Tombstones
 from themis_server.metadata import moves
 from themis_server.metadata.topology import Move, Topology, shard_id
-from themis_server.statemachine import move_manifest, move_rows
+from themis_server.statemachine import collection_stats, move_manifest, move_rows, rules
+from themis_server.statemachine.ingest_commands import OpenIngest
 from themis_server.statemachine.machine import load_state
 from themis_server.statemachine.move_commands import (
     AbortMove,
@@ -29,11 +50,13 @@ from themis_server.statemachine.move_commands import (
     ConfirmCopy,
     ExtendManifest,
     ImportRows,
+    ImportRun,
     MoveCommand,
     MoveRecord,
     MoveResult,
     Phase,
     PurgeRows,
+    PurgeRun,
     ReleaseRanges,
     ReportMove,
     Row,
@@ -41,100 +64,18 @@ from themis_server.statemachine.move_commands import (
     Tally,
     Unseal,
 )
-from themis_server.storage import keys
+from themis_server.storage import keys, ownership
 from themis_server.storage.engine import ReadView
-from themis_server.storage.hash_ranges import HashRanges, Ranges
-from themis_server.worker.range_messages import FilteredRows
-
-T = TypeVar("T")
+from themis_server.storage.hash_ranges import HashRanges
+from themis_server.storage.placement import slot_of
 
 _SLICES_PER_IMPORT: Final = 32
 """A small range has few rows in each slice of the source, and an import has a fixed cost."""
 _IMPORTS_PER_CHECKPOINT: Final = 8
+_STEPS_PER_TALLY: Final = 8
+_RUNS_PER_PURGE: Final = 4
+"""Tombstones are small, and the clients of the source wait for each ingestion."""
 _NAMED_MAX: Final = 5
-
-
-class Send(NamedTuple):
-    """Propose a command to a shard. The result is a `MoveResult`, or None if the outcome is unknown."""
-
-    group: int
-    command: MoveCommand
-    is_urgent: bool = False
-    """Writes are waiting: give up soon."""
-
-
-class StartSend(NamedTuple):
-    """Like `Send`, but the mover may go on reading. It takes the result from `AwaitSend` before it sends again."""
-
-    group: int
-    command: MoveCommand
-
-
-class AwaitSend(NamedTuple):
-    """Wait for the result of `StartSend`."""
-
-
-class ChangeTopology(NamedTuple):
-    """Apply a transition. The result is the stored `Topology` after it, or None if the outcome is unknown."""
-
-    transition: Callable[[Topology], Topology]
-
-
-class ReadSource(NamedTuple):
-    """Take a view of the local replica of the source. The result is a `ReadView`, valid until the next such effect."""
-
-
-class AwaitSeal(NamedTuple):
-    """Wait briefly for the source to drain its locks."""
-
-
-class Rest(NamedTuple):
-    """Pause after some work. The result is the `StepSize` of the next step."""
-
-    sent_bytes: int = 0
-    is_behind: bool = False
-    """Clients write to the range faster than the move catches up: it must not pause."""
-
-
-class StepSize(NamedTuple):
-    """The limits of one step."""
-
-    rows: int
-    size_bytes: int
-
-    def halved(self) -> StepSize:
-        """Return the limits of a step that reads on the event loop."""
-        return StepSize(-(-self.rows // 2), -(-self.size_bytes // 2))
-
-
-class ScanEntities(NamedTuple):
-    """Find the next entities in the ranges off the event loop, in any state of the local replica since the move began.
-
-    The result is `FilteredRows`, or None if the mover must read them itself.
-    """
-
-    ranges: Ranges
-    start: bytes
-    end: bytes
-    size: StepSize
-
-
-class EndScans(NamedTuple):
-    """Free what `ScanEntities` holds."""
-
-
-class Salvage(NamedTuple):
-    """Write the source's rows in the ranges to the target again, as ordinary writes."""
-
-
-Effect: TypeAlias = (
-    Send | StartSend | AwaitSend | ChangeTopology | ReadSource | ScanEntities | EndScans | AwaitSeal | Rest | Salvage
-)
-Steps: TypeAlias = Generator[Effect, Any, T]
-
-
-class Interrupted(Exception):
-    """The move cannot go on right now; the message says why. Call `advance` again, with the latest `Move`."""
 
 
 class _Mismatch(Exception):
@@ -163,6 +104,8 @@ class _Mover:
         """The target's latest answer."""
         self._size = StepSize(1, 1)
         self._has_manifest = False
+        self._share = 1.0
+        """Of the source's hashes that move."""
 
     def run(self) -> Steps[None]:
         if self._move.state == "copying":
@@ -188,12 +131,12 @@ class _Mover:
         self._size = yield Rest()
         self._target = yield from self._begin(move.target, is_source=False)
         source = yield from self._begin(move.source, is_source=True)
-        self._has_manifest = move_manifest.exists((yield from self._view()).reader, move.source)
+        reader = (yield from self._view()).reader
+        self._has_manifest = move_manifest.exists(reader, move.source)
+        self._share = self._ranges.share / ownership.load(reader, move.source).ranges.share
         cursor = (source if self._has_manifest else self._target).record.cursor
         while cursor is not None:
             cursor = yield from self._copy(cursor)
-            if cursor is None or not cursor.startswith(move_rows.ENTITY):
-                yield EndScans()
         yield from self._catch_up()
         if not (yield from self._view()).record.is_verified:
             yield from self._verify()
@@ -209,14 +152,58 @@ class _Mover:
         return result
 
     def _copy(self, start: bytes) -> Steps[bytes | None]:
+        """Copy the next rows, and return the cursor after them. Commands take what a run cannot."""
+        segment = self._next_segment((yield from self._view()), start)
+        if segment is not None and (cursor := (yield from self._copy_run(segment))) is not None:
+            return cursor
+        return (yield from self._copy_rows(start, stops_for_run=segment is None))
+
+    def _next_segment(self, source: _Source, cursor: bytes) -> Segment | None:
+        """Return the next entities if they can travel as a run, and enough of their collection moves."""
+        move, size, high_water = self._move, self._size.run, self._target.high_water
+        if size is None or not self._has_manifest or high_water is None or cursor < high_water:
+            return None
+        if (key := self._scan.next_entity(source.reader, cursor)) is None:
+            return None
+        collection = move_rows.collection_of(key)
+        stats = collection_stats.decode(source.reader.get(keys.count(move.source, collection)))
+        share = max(self._share, 1 / tasks.SCANNED_PER_EXPORTED) if slot_of(collection) is None else 1
+        if math.ceil(stats.entities * share) < size.rows_min and stats.size_bytes * share < size.bytes_min:
+            return None
+        return Segment(move.id, move.source, cursor, end_of_collection(key), size.rows, size.size_bytes)
+
+    def _copy_run(self, segment: Segment) -> Steps[bytes | None]:
+        """Return the cursor after the run; None if it was not ingested."""
+        move, target = self._move, self._target.record
+        if self._target.is_indexing:  # it would reject the run, and the cutover has to wait anyway
+            raise Interrupted(f"{shard_id(move.target)} is building an index")
+        export: Export | None = yield ProduceRun(partial(tasks.export, move.ranges, segment))
+        if export is None:
+            return None
+        if export.run.rows:
+            source = yield from self._view()  # only now: it must not be older than the worker's
+            read_at = source.record.logged
+            run = ImportRun(move.id, target.step, segment.start, export.cursor, read_at, source.version, export.tally)
+            if not (yield Ingest(move.target, OpenIngest(segment.collection, export.run, run))):
+                return None
+            target = replace(target, step=target.step + 1, read_at=read_at)
+            self._target = replace(self._target, record=target, high_water=export.cursor)
+        for command in export.manifest:
+            yield from self._extend_manifest(command)
+        self._size = yield Rest(export.tally.size_bytes)
+        return export.cursor
+
+    def _copy_rows(self, start: bytes, *, stops_for_run: bool) -> Steps[bytes | None]:
         """Import the next rows, reading ahead while the target stores them; then list them in the manifest."""
         move, copied, initial = self._move, list[bytes](), dict[int, Tally]()
         cursor: bytes | None = start
         for number in range(_IMPORTS_PER_CHECKPOINT):
             if cursor is None:
                 break
-            first = cursor
-            source, rows, cursor = yield from self._next_rows(first)
+            first, source = cursor, (yield from self._view())
+            if number and stops_for_run and self._next_segment(source, first):
+                break
+            rows, cursor = yield from self._read_rows(source, first, stops_for_run=stops_for_run)
             if self._has_manifest:
                 copied += [key for key, _ in rows if key.startswith(move_rows.DATA)]
                 move_rows.count(initial, rows)
@@ -229,30 +216,24 @@ class _Mover:
                 self._size = yield Rest(move_rows.size_of(rows[batch]))
         self._on_import((yield AwaitSend()))
         if self._has_manifest:
-            result = yield from self._send(move.source, ExtendManifest(move.id, start, cursor, tuple(copied), initial))
-            if not result.is_applied:
-                raise Interrupted(f"{shard_id(move.source)} has gone on meanwhile")
+            yield from self._extend_manifest(ExtendManifest(move.id, start, cursor, tuple(copied), initial))
         return cursor
 
-    def _next_rows(self, cursor: bytes) -> Steps[tuple[_Source, list[Row], bytes | None]]:
-        """Return a view of the source, the rows of one import as they are in it, and the cursor after them."""
-        found: FilteredRows | None = None
-        if self._has_manifest and (bounds := self._scan.large_remainder(cursor)):
-            found = yield ScanEntities(self._move.ranges, *bounds, self._size)
-        source = yield from self._view()  # only now: it must not be older than the view of the scan
-        if found is None or found.cursor is None:
-            rows, after = yield from self._read_rows(source, cursor)
-        else:
-            rows, after, _ = self._scan.refresh(source.reader, cursor, found.rows, found.cursor, *self._size.halved())
-        return source, rows, after
+    def _extend_manifest(self, command: ExtendManifest) -> Steps[None]:
+        if not (yield from self._send(self._move.source, command)).is_applied:
+            raise Interrupted(f"{shard_id(self._move.source)} has gone on meanwhile")
 
-    def _read_rows(self, source: _Source, cursor: bytes) -> Steps[tuple[list[Row], bytes | None]]:
+    def _read_rows(
+        self, source: _Source, cursor: bytes, *, stops_for_run: bool
+    ) -> Steps[tuple[list[Row], bytes | None]]:
         rows, size = list[Row](), 0
         for _ in range(_SLICES_PER_IMPORT):
             found = self._scan.read(source.reader, move_rows.ALL, cursor, *self._size.halved())
             rows += found.rows
             size += found.weight_bytes
             if found.cursor is None or len(rows) >= self._size.rows or size >= self._size.size_bytes:
+                break
+            if stops_for_run and self._next_segment(source, found.cursor):
                 break
             cursor, self._size = found.cursor, (yield Rest())
         return rows, found.cursor
@@ -340,6 +321,8 @@ class _Mover:
         if not self._has_manifest:
             result = yield from self._send(move.target, ChecksumRows(move.id, cursor, limit))
             return result, result.cursor
+        if self._size.run is not None and self._target.high_water is not None:  # its node asks a worker
+            limit *= _STEPS_PER_TALLY
         listed = move_manifest.next_keys(source.reader, move.source, cursor, limit)
         result = yield from self._send(move.target, ChecksumKeys(move.id, tuple(listed)))
         return result, result.cursor or (listed[-1] + b"\0" if len(listed) == limit else None)
@@ -444,9 +427,32 @@ class _Mover:
         move_id = self._move.id
         while record.id == move_id and record.phase == Phase.PURGING:
             self._size = yield Rest()
-            limit = self._purge_limit((yield ReadSource()), group, record.cursor or b"")
+            reader = yield ReadSource()
+            if group == self._move.source and (cursor := (yield from self._purge_run(reader, record))) is not None:
+                record = replace(record, cursor=cursor)
+                continue
+            limit = self._purge_limit(reader, group, record.cursor or b"")
             record = (yield from self._send(group, PurgeRows(move_id, limit))).record
         yield ChangeTopology(partial(moves.end, move_id=move_id))
+
+    def _purge_run(self, reader: ReadView, record: MoveRecord) -> Steps[bytes | None]:
+        """Have the source ingest tombstones if many entities of one collection are next; return the new cursor."""
+        move, size, start = self._move, self._size.run, record.cursor or b""
+        if size is None or load_state(reader, move.source).rules < rules.SORTED_RUNS:
+            return None
+        listed = move_manifest.next_keys(reader, move.source, start, size.rows_min)
+        if len(listed) < size.rows_min or not listed[0].startswith(move_rows.ENTITY):
+            return None
+        limits = size.rows * _RUNS_PER_PURGE, size.size_bytes * _RUNS_PER_PURGE
+        segment = Segment(move.id, move.source, start, end_of_collection(listed[0]), *limits)
+        is_ready = move_rows.load_record(reader, move.source) == record and _takes_runs(reader, segment)
+        if listed[-1] >= segment.end or not is_ready:
+            return None
+        found: Tombstones | None = yield ProduceRun(partial(tasks.tombstones, segment))
+        if found is None:
+            return None
+        request = OpenIngest(segment.collection, found.run, PurgeRun(move.id, start, found.cursor, found.layout))
+        return found.cursor if (yield Ingest(move.source, request)) else None
 
     def _purge_limit(self, reader: ReadView, group: int, cursor: bytes) -> int:
         source, limit = self._move.source, self._size.rows
@@ -479,3 +485,10 @@ class _Mover:
         if move is None:
             raise Interrupted("the metadata is unavailable" if topology is None else "the move has ended")
         self._move = move
+
+
+def _takes_runs(reader: ReadView, segment: Segment) -> bool:
+    """Whether the collection of a segment still exists, and has only complete indexes."""
+    layout = layouts.decode(reader.get(keys.indexes(segment.shard, segment.collection)))
+    is_dropped = reader.get(keys.dropped(segment.shard, segment.collection)) is not None
+    return not is_dropped and all([built.is_complete for built in layout.built])

@@ -13,22 +13,23 @@ from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.shards import Shards
 from themis_server.maintenance.moves import mover
-from themis_server.maintenance.moves.mover import (
+from themis_server.maintenance.moves.effects import (
     AwaitSeal,
     AwaitSend,
     ChangeTopology,
     Effect,
-    EndScans,
+    Ingest,
     Interrupted,
+    ProduceRun,
     ReadSource,
     Rest,
+    RunSize,
     Salvage,
-    ScanEntities,
     Send,
     StartSend,
     StepSize,
 )
-from themis_server.maintenance.moves.worker_scan import WorkerScan
+from themis_server.maintenance.moves.workers import MoveWorkers
 from themis_server.metadata.topology import Move, Pace, Topology, shard_id
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
@@ -36,7 +37,6 @@ from themis_server.shard.read_guard import is_state_intact
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.move_commands import AdoptRanges, MoveResult, Phase, ReportMove, Seal, Unseal
 from themis_server.storage.engine import EngineError, ReadView
-from themis_server.worker.range_messages import FilteredRows
 
 _POLL_S: Final = 0.05
 """How soon a new leader of a source shard takes over. A cutover may be waiting for it."""
@@ -45,9 +45,13 @@ _DRAIN_S: Final = 0.1
 """How long the first attempt at a cutover waits for locks; each later one waits longer."""
 _DRAIN_MAX_S: Final = 1.0
 _URGENT_TIMEOUT_S: Final = 1.0
-_STEP: Final = StepSize(1000, 512 << 10)
-_THROTTLED_STEP: Final = StepSize(400, 256 << 10)
-"""Blocks the Raft thread for about three milliseconds."""
+_STEP: Final = StepSize(1000, 512 << 10, RunSize(64_000, 64 << 20))
+_THROTTLED_STEP: Final = StepSize(400, 256 << 10, RunSize(32_000, 32 << 20))
+"""Such a command blocks the Raft thread for about three milliseconds."""
+_RUN_BURST_S: Final = 4
+"""A run holds at most so many seconds of the rate limit; a command holds one."""
+_RUN_PAUSE_MAX_S: Final = 8.0
+"""A run takes seconds, so the usual pause would not keep a move to its share."""
 _THROTTLED_BELOW: Final = 0.5
 _STATUS_TIMEOUT_S: Final = 2.0
 _log = get_logger(__name__)
@@ -81,10 +85,10 @@ class MoveService:
         change: ChangeFunction,
         take_view: Callable[[], ReadView],
         clock: Clock,
-        new_scan: Callable[[], WorkerScan | None] = lambda: None,
+        workers: MoveWorkers,
     ) -> None:
-        """Without `new_scan`, all rows are read on the event loop."""
-        self.new_scan = new_scan
+        shards.routing.local_host.tally_copy = workers.tally_copy
+        self.workers = workers
         self.shards = shards
         self.change = change
         self.take_view = take_view
@@ -96,6 +100,10 @@ class MoveService:
 
     async def run(self) -> None:
         """Drive moves until canceled."""
+        with closing(self.workers):
+            await self._start_movers()
+
+    async def _start_movers(self) -> None:
         topology, running = self.shards.routing.topology, dict[int, asyncio.Task[None]]()
         async with asyncio.TaskGroup() as tasks:
             while True:
@@ -118,7 +126,10 @@ class MoveService:
         size = _THROTTLED_STEP if share < _THROTTLED_BELOW else _STEP
         if not pace.bytes_per_s:
             return 0.0, size
-        return sent_bytes / pace.bytes_per_s, StepSize(size.rows, min(size.size_bytes, pace.bytes_per_s))
+        run = size.run and size.run._replace(size_bytes=min(size.run.size_bytes, _RUN_BURST_S * pace.bytes_per_s))
+        if run is not None and run.size_bytes < run.bytes_min:
+            run = None
+        return sent_bytes / pace.bytes_per_s, StepSize(size.rows, min(size.size_bytes, pace.bytes_per_s), run)
 
     async def _drive(self, move_id: int) -> None:
         topology, retry_s = self.shards.routing.topology, _POLL_S
@@ -157,14 +168,14 @@ class _Run:
         self._move = move
         self._source = source
         self._view: ReadView | None = None
-        self._scan = service.new_scan()
-        self._installs = source.view.installs
         self._pacer = service.shards.routing.pacer("move", (move.source, move.target))
         self._share = 1.0
         self._limited_s = service.now_s()
         """When the rate limit last let it go on."""
         self._sending: asyncio.Task[MoveResult | None] | None = None
         self._sealed_s: float | None = None
+        self._has_produced = False
+        """Whether the step since the last rest was a run."""
 
     async def to_end(self) -> None:
         result: object = None
@@ -174,7 +185,7 @@ class _Run:
                     result = await self._perform(steps.send(result))
         finally:
             self._release_view()
-            self._end_scans()
+            self._service.workers.discard(self._source)
             if self._sending is not None:
                 self._sending.cancel()
 
@@ -193,11 +204,11 @@ class _Run:
                 return await self._change(effect)
             case ReadSource():
                 return self._read_source()
-            case ScanEntities():
-                return await self._scan_entities(effect)
-            case EndScans():
-                self._end_scans()
-                return None
+            case ProduceRun():
+                self._has_produced = True
+                return await self._service.workers.produce(self._source, effect.task)
+            case Ingest():
+                return await self._service.workers.ingest(self._source, *effect)
             case AwaitSeal():
                 drain_s = min(_DRAIN_S * self._move.attempt, _DRAIN_MAX_S)
                 return await self._source.await_phase_change(Phase.DRAINING, drain_s)
@@ -242,16 +253,6 @@ class _Run:
         self._move = topology.move(self._move.id) or self._move
         return topology
 
-    async def _scan_entities(self, effect: ScanEntities) -> FilteredRows | None:
-        found = None if self._scan is None else await self._scan.read(effect)
-        if not is_state_intact(self._source.view, self._installs):
-            raise Interrupted("the state of the local replica was replaced")
-        return found
-
-    def _end_scans(self) -> None:
-        if self._scan is not None:
-            self._scan.close()
-
     def _read_source(self) -> ReadView:
         self._release_view()
         installs = self._source.view.installs
@@ -267,7 +268,11 @@ class _Run:
 
     async def _rest(self, work: Rest) -> StepSize:
         service, pace = self._service, self._current_pace(work)
-        if pace.gradual:
+        was_run, self._has_produced = self._has_produced, False
+        if pace.gradual and was_run:
+            await self._pacer.pause(at_most_s=_RUN_PAUSE_MAX_S)
+            pace = self._current_pace(work)
+        elif pace.gradual:
             await self._pacer.pause()
         else:
             await self._pacer.give_way()

@@ -28,6 +28,10 @@ class Workspace(Protocol):
         """Like `state`, for a reader that chooses the size of each page."""
         ...
 
+    def recent_state(self, since_s: float) -> PagedReader:
+        """Like `state`, but it may reuse a view that was opened after a reading of `time.monotonic`."""
+        return self.state()
+
     def bulk_load(self, name: str) -> BulkLoad:
         """Start a bulk load, discarding any previous one of that name."""
         ...
