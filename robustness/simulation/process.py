@@ -20,7 +20,7 @@ from robustness.simulation.rpc import Call, Response, SimulatedCalls
 from robustness.simulation.serving import RequestHandler
 from robustness.simulation.transfers import make_transfers
 from themis_server.peer.hello import VERSION_MAX
-from themis_server.peer.identity import Identity
+from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.driver import Driver
 from themis_server.replication.envelope import NODE_HEARTBEAT
 from themis_server.replication.group import Group, RaftTiming
@@ -29,6 +29,7 @@ from themis_server.replication.log import Log
 from themis_server.replication.outcome import Busy, Completion, Proposal
 from themis_server.replication.snapshot.recover import recover
 from themis_server.replication.work import DriverLimits, Work
+from themis_server.shard.confirmation import TERMS, LeaderConfirmer
 from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.pending import PendingRequests
 from themis_server.shard.read_guard import Level
@@ -196,6 +197,17 @@ class Process:
             refresh_interval_s=self.world.plan.proven_every_s,
         )
         pending.connect(self)
+        confirmer = LeaderConfirmer(
+            self.id,
+            lambda: self.driver.views,
+            pending.applied,
+            self.calls,
+            lambda node: PeerAddress(f"n{node}", node, "simulated", 1),
+            RaftTiming().heartbeat_ticks * TICK_MS / 1000,
+        )
+        self.calls.handlers[TERMS] = confirmer.serve
+        if not self.world.plan.lease_reads:
+            pending.barrier.confirm = confirmer.begin
         return pending
 
     # -- groups -------------------------------------------------------------------------------------------------

@@ -214,6 +214,34 @@
   seeds: 300
   needs: [queries]
 
+- name: silence confirms a leader
+  about: A voter that does not answer counts as being in the leader's term.
+  changes:
+    - function: themis_server.shard.confirmation:LeaderConfirmer._ask
+      old: 'await self._fetch_terms(peer, request)'
+      new: 'await self._fetch_terms(peer, request) or check.terms[self._me]'
+  caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
+  seeds: 300
+
+- name: terms of an earlier barrier
+  about: A leader reuses the terms that a voter reported before the read began.
+  changes:
+    - function: themis_server.shard.confirmation:LeaderConfirmer._ask
+      old: 'await self._fetch_terms(peer, request)'
+      new: 'vars(self)[str(request)] = vars(self).get(str(request)) or await self._fetch_terms(peer, request)'
+  caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
+  seeds: 300
+
+- name: one voter confirms a leader
+  about: A leader of five voters goes on after the first answer.
+  changes:
+    - function: themis_server.shard.confirmation:LeaderConfirmer._ask
+      old: 'not is_confirmed(group, leadership, check.terms)'
+      new: 'check.terms[peer].get(group) != leadership.term'
+  caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
+  seeds: 300
+  needs: [minority]
+
 - name: barrier ends with its first group
   about: A read of several groups goes on when one of them is confirmed.
   changes:

@@ -57,7 +57,7 @@ from themis_server.node.leaders import LeaderTracker
 from themis_server.node.maintenance import ShardMaintenance
 from themis_server.node.membership import MembershipMonitor
 from themis_server.node.metadata_service import MetadataService, NodeCallbacks
-from themis_server.node.peer_port import PeerAuthorizer, PeerPort, addresses_of, bind
+from themis_server.node.peer_port import AddressBook, PeerAuthorizer, PeerPort, bind
 from themis_server.node.preflight import check_start
 from themis_server.node.reload import reload_config
 from themis_server.node.repair import RepairComponents
@@ -369,7 +369,7 @@ class Node:
             if self._replication.snapshots is not None:
                 self._port.handlers |= self._replication.snapshots.handlers()
                 self._port.handlers |= {**self._repair.handlers, **self._replication.ingestion.handlers()}
-                self._replication.address = lambda node: addresses_of(self._view.current).get(node)
+                self._replication.address = AddressBook(self._view).get
             await self._port.open(thread)
             if self._is_new and config.cluster.contacts:
                 await self._enroll(self._enrollment, listener)

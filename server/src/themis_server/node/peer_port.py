@@ -19,7 +19,7 @@ from themis_server.config.addresses import format_host_port
 from themis_server.errors import StartRefusedError
 from themis_server.metadata import releases
 from themis_server.metadata.join import METHOD as JOIN
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology import Topology, TopologyView
 from themis_server.node.founding import INIT, SEED
 from themis_server.observability.log import get_logger
 from themis_server.peer import (
@@ -321,6 +321,21 @@ def addresses_of(topology: Topology) -> dict[int, PeerAddress]:
     return addresses
 
 
+class AddressBook:
+    """The peer addresses of the current topology, parsed once for each of its versions."""
+
+    def __init__(self, view: TopologyView) -> None:
+        self._view = view
+        self._topology: Topology | None = None
+        self._addresses: dict[int, PeerAddress] = {}
+
+    def get(self, node: int) -> PeerAddress | None:
+        """Return the address of a node by raft id."""
+        if (topology := self._view.current) is not self._topology:
+            self._addresses, self._topology = addresses_of(topology), topology
+        return self._addresses.get(node)
+
+
 def bind(host: str, port: int) -> socket.socket:
     """Return a socket bound for clients; raises `StartRefusedError`."""
     try:
@@ -341,4 +356,4 @@ def seeds(join: tuple[str, ...]) -> list[PeerAddress]:
     return [PeerAddress.of("", address) for address in join]
 
 
-__all__ = ["PeerAuthorizer", "PeerPort", "addresses_of", "bind", "seeds"]
+__all__ = ["AddressBook", "PeerAuthorizer", "PeerPort", "addresses_of", "bind", "seeds"]

@@ -34,6 +34,7 @@ from themis_server.replication.snapshot.transfer import SnapshotTransfers, Trans
 from themis_server.replication.thread import DriverThread
 from themis_server.replication.views import GroupStatus
 from themis_server.replication.work import DriverLimits
+from themis_server.shard.confirmation import TERMS, LeaderConfirmer
 from themis_server.shard.ingestion.context import IngestionContext
 from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.pending import PendingRequests
@@ -107,6 +108,17 @@ class ReplicationService:
         transport = None
         if port is not None:
             transport = port.make_streams(lambda: self.thread)
+            confirmer = LeaderConfirmer(
+                self._me,
+                lambda: self.thread.views,
+                self.pending.applied,
+                port.calls,
+                lambda node: self.address(node),
+                groups.timing.heartbeat_ticks * groups.timing.tick_s,
+            )
+            port.handlers[TERMS] = confirmer.serve
+            if not raft.lease_reads:  # only a round grants a lease
+                self.pending.barrier.confirm = confirmer.begin
             self.snapshots = SnapshotTransfers(
                 stores.log,
                 stores.coherent,

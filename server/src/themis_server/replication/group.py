@@ -199,6 +199,7 @@ class Group:
 
     def members_changed(self) -> None:
         """Recompute everything that depends on the active membership."""
+        self.view.leadership = None
         state = self.raft.conf_state()
         self.members = active_members(state)
         self.others = self.members.all - {self.node_id}
@@ -533,6 +534,7 @@ class Group:
         self.view.version_ahead = self.machine.state.last_version
         self.view.ownership_ahead = self.machine.ownership
         self.view.index_dependencies = self.machine.index_dependencies
+        self.view.commit_ahead = self.raft.commit
         self.view.claim = None
         self.view.has_unapplied_commits = bool(self.others)
 
@@ -540,18 +542,23 @@ class Group:
         """Publish the term and the leader's claim, before messages are sent and after a state write."""
         view, raft = self.view, self.raft
         term = view.term_ahead = raft.term if self.members.voters else 0
-        is_applied = raft.commit == view.applied
+        commit = view.commit_ahead = raft.commit
+        is_applied = commit == view.applied
         view.has_unapplied_commits = not is_applied and bool(self.others)
-        is_current = is_applied and self.machine.state.applied_term == term
-        may_claim = is_current and raft.role == "leader" and len(self.halves) == 1
-        view.claim = LeaderClaim(term, self.halves[0]) if may_claim else None
+        if raft.role != "leader":
+            view.leadership = None
+        elif view.leadership is None or view.leadership.term != term:
+            is_stable = len(self.halves) == 1 and self.machine.state.applied_term == term
+            view.leadership = LeaderClaim(term, self.halves[0]) if is_stable else None
+        view.claim = view.leadership if is_applied else None
 
     def publish_applied(self) -> None:
         """Publish the applied index and version, after the state write."""
         state = self.machine.state
         self.view.intents = self.machine.intents
         self.view.ownership, self.view.move_phase = self.machine.ownership, self.machine.move_phase
-        self.view.applied, self.view.version, self.view.rules = state.applied_index, state.last_version, state.rules
+        self.view.version, self.view.rules = state.last_version, state.rules
+        self.view.applied = state.applied_index  # last: a barrier that waits for it relies on the others
         if self.needed or self.view.awaited_ticket:
             self.view.awaited_ticket = self.needed.ticket.number if self.needed else 0
             self.refresh_lease()

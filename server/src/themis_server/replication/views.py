@@ -33,6 +33,7 @@ class GroupView:
         "applied",
         "awaited_ticket",
         "claim",
+        "commit_ahead",
         "config_epoch",
         "fresh_at_s",
         "group",
@@ -44,6 +45,7 @@ class GroupView:
         "interim_members",
         "is_leader",
         "leader",
+        "leadership",
         "lease_until_s",
         "members",
         "move_phase",
@@ -70,8 +72,14 @@ class GroupView:
         self.term = 0
         self.term_ahead = 0
         """Like `term`, but raised before any message of the new term is sent; 0 while the replica has no log."""
+        self.commit_ahead = 0
+        """The commit index, raised before another node or a reader of the state can learn of it."""
+        self.leadership: LeaderClaim | None = None
+        """The claim that holds once `commit_ahead` is applied. It is one object until the term or the members change,
+        and is withdrawn before either shows. None for a new leader, and in a joint configuration.
+        """
         self.claim: LeaderClaim | None = None
-        """Withdrawn before another node can learn of a commit that is not visible here, or of a later term."""
+        """`leadership`, but withdrawn before another node can learn of a commit that is not visible here."""
         self.is_leader = False
         self.applied = 0
         """Index of the last log entry whose effects are visible in the state."""

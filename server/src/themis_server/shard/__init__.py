@@ -7,6 +7,7 @@ or rejects a peer's request itself and never forwards it. Reads and writes here 
     read_guard             the rule for whether a replica may serve a read; pure
     replica, replicas      one local replica, and all of them
     barriers, freshness    shared read barriers; periodic barriers that keep the reported lag low
+    confirmation           passes the barriers of stable leaders between event loops, by the rule of `leadership`
     pending                in-flight proposals and their limits
     snapshot_views         this node's part of a snapshot; with `write_hold`, `snapshot_intents`, `snapshot_wire`
     lock_queue             where commands wait for the locks of transactions

@@ -1,4 +1,6 @@
-"""The node's read barrier: the waiting reads of all its replicas share one hand-off to the Raft thread, and one round.
+"""The node's read barrier: the waiting reads of all its replicas share one confirmation of leadership.
+
+Stable leaders get that between event loops (`confirmation`), all others by a round of the Raft thread.
 
 A barrier covers a read only if it began after the read did. Reads are therefore batched until the next event loop
 iteration, and those that arrive during a barrier wait for the next one. A read waits only for its own groups.
@@ -10,6 +12,7 @@ import asyncio
 import sys
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import Any, Final, TypeAlias
 
 from themis_server.replication.outcome import Busy, NotLeader, OutcomeUnknown, Stalled, Stopped
@@ -35,6 +38,8 @@ Failures: TypeAlias = Mapping[int, Rejected]
 """The groups that have not passed a barrier."""
 Finish: TypeAlias = Callable[[asyncio.Future[Any], Failures], None]
 """Completes the future of a read, at once or later."""
+Conclude: TypeAlias = Callable[[Collection[int], Collection[int]], None]
+"""Takes some groups that have passed a barrier, and some that need a round of the Raft thread after all."""
 _Read: TypeAlias = tuple[Collection[int], asyncio.Future[Any], Finish, float]
 """Its groups, its future, and its timeout in seconds."""
 _NONE: Final[Failures] = {}
@@ -43,13 +48,14 @@ _NONE: Final[Failures] = {}
 class _Batch:
     """The reads that share one barrier."""
 
-    __slots__ = ("began_s", "failures", "reads", "unconfirmed")
+    __slots__ = ("began_s", "failures", "needs_round", "reads", "unconfirmed")
 
     def __init__(self) -> None:
         self.reads: list[_Read] = []
         self.unconfirmed: set[int] = set()
         self.failures: dict[int, Rejected] = {}
         self.began_s = 0.0
+        self.needs_round = False
 
 
 Handle: TypeAlias = tuple[_Batch, int]
@@ -65,6 +71,8 @@ class NodeBarrier:
         self._loop = loop
         self._submit = submit
         self._timeout_s = timeout_s
+        self.confirm: Callable[[Collection[int], Conclude], bool] = lambda groups, conclude: False
+        """Begins a barrier without the Raft thread, or returns False (see `LeaderConfirmer.begin`)."""
         self._next = _Batch()
         self._in_flight: list[_Batch] = []
         self._wanted = 1
@@ -98,6 +106,10 @@ class NodeBarrier:
             self._loop.call_soon(self._begin)
         return future
 
+    def require_round(self) -> None:
+        """Have the Raft thread run the next barrier, since only its rounds advance `GroupView.fresh_at_s`."""
+        self._next.needs_round = True
+
     def _begin(self) -> None:
         self._is_beginning = False
         self._stop_timer()
@@ -110,8 +122,15 @@ class NodeBarrier:
         self._in_flight.append(batch)
         if self._sweeper is None:
             self._sweeper = self._loop.call_later(_SWEEP_S, self._sweep)
-        for group in batch.unconfirmed:
+        if batch.needs_round or not self.confirm(batch.unconfirmed, partial(self._conclude, batch)):
+            self._conclude(batch, (), batch.unconfirmed)
+
+    def _conclude(self, batch: _Batch, passed: Collection[int], needing_round: Collection[int]) -> None:
+        for group in needing_round:
             self._submit(group, (batch, group))
+        if passed and batch.reads:
+            batch.unconfirmed.difference_update(passed)
+            self._schedule_next(self._complete(batch))
 
     def settle(self, outcomes: Iterable[tuple[Any, object]]) -> None:
         """Take the Raft thread's outcome for some handles, and complete the reads that have all of theirs."""
@@ -123,7 +142,9 @@ class NodeBarrier:
             batch.unconfirmed.discard(group)
             if isinstance(outcome, Exception):
                 batch.failures[group] = _rejection(outcome)
-        completed = sum([self._complete(batch) for batch in touched if batch.reads])
+        self._schedule_next(sum([self._complete(batch) for batch in touched if batch.reads]))
+
+    def _schedule_next(self, completed: int) -> None:
         if not completed:
             return
         self._stop_timer()

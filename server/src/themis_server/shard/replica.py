@@ -345,6 +345,8 @@ class Replica:
             )
         # A session can be ahead of the view: another read may have seen an entry that is still being applied.
         if not self.view.intents or not self.has_lease or self.view.version < need.version:
+            if need.level != Level.STRONG:
+                self.barrier.require_round()
             return self.barrier.join_then((self.group,), partial(self._await_intents, need), timeout_s)
         barrier: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._await_intents(need, barrier, {})  # the lease already shows that the replica is fresh
