@@ -41,6 +41,7 @@ class Faults:
             "bridge": self._bridge,
             "raft_lost": self._raft_lost,
             "minority": self._minority,
+            "depose": self._minority,
             "loss": self._loss,
             "delay": self._delay,
             "duplicates": self._duplicates,

@@ -53,6 +53,9 @@ _AMBUSH_SHARE = 0.5
 
 MINORITY = "minority"
 """Two of five voters miss an election together: drawn in all runs that have five voters and queries."""
+DEPOSE = "depose"
+"""The same as the only fault of a run without leases, since other faults mostly prevent the election."""
+_DEPOSE_SHARE = 0.03
 
 _MOVES_SHARE = 0.6
 """Of the runs with transactions."""
@@ -229,6 +232,10 @@ def draw(
         upgrade_us=upgrade.choice((0, upgrade.randint(1_000_000, 4_000_000))),
         faults=faults or ("crash", "isolate"),
     )
+    if Random(f"depose {seed}").random() < _DEPOSE_SHARE:
+        plan = replace(
+            plan, nodes=5, voters=5, lease_reads=False, queries=False, faults=(DEPOSE,), fault_gap_us=2_000_000
+        )
     if placement:
         plan = replace(plan, nodes=5, voters=5, shards=2, placement=placement)
         return _with_moves(_with_transactions(plan, range_reads), share=1.0)

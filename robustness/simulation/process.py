@@ -201,7 +201,7 @@ class Process:
             self.id,
             lambda: self.driver.views,
             pending.applied,
-            self.calls,
+            self.calls.begin,
             lambda node: PeerAddress(f"n{node}", node, "simulated", 1),
             RaftTiming().heartbeat_ticks * TICK_MS / 1000,
         )

@@ -7,9 +7,11 @@ from random import Random
 from typing import TYPE_CHECKING, Final
 
 from robustness.simulation.invariants import require
+from themis_server.replication.views import GroupView
 from themis_server.shard.barriers import Failures
 from themis_server.shard.leadership import current_terms, is_confirmed, leader_claim
 from themis_server.shard.read_guard import is_state_intact
+from themis_server.storage.keys import METADATA_GROUP
 
 if TYPE_CHECKING:
     from robustness.simulation.process import Process
@@ -37,6 +39,17 @@ class QueryWorkload:
         if world.now_us < world.plan.fault_us:
             world.after(int(self._random.expovariate(1 / _GAP_US)), self.begin)
 
+    def read_rival_leaders(self) -> None:
+        """Keep reading at all leaders of a group that has several, which clients rarely hit in time."""
+        world, floors = self._world, self._floors()
+        hosts = [(node.process, node.process.driver.views) for node in world.nodes.values() if node.process is not None]
+        for group in sorted(floors.keys() - {METADATA_GROUP}):  # which would take all reads to the Raft thread
+            leaders = [(process, views[group]) for process, views in hosts if group in views and views[group].is_leader]
+            for process, view in leaders if len(leaders) > 1 else ():
+                process.loop.call_soon(self._read, process, {group: view}, floors)
+        if world.now_us < world.plan.fault_us:
+            world.after(_GAP_US, self.read_rival_leaders)
+
     def _floors(self) -> dict[int, int]:
         return {group: chronicle.floor for group, chronicle in self._world.checks.chronicles.items()}
 
@@ -61,8 +74,9 @@ class QueryWorkload:
                     _check(f"the claim of n{process.id} in g{group}", view.applied, floors[group])
 
     def _read_replicas(self, process: Process, floors: dict[int, int], turn: int = 0) -> None:
-        views = process.driver.views
+        self._follow_up(process, self._read(process, process.driver.views, floors), floors, turn)
 
+    def _read(self, process: Process, views: dict[int, GroupView], floors: dict[int, int]) -> asyncio.Future[Failures]:
         def read(barrier: asyncio.Future[Failures]) -> None:
             for group, view in views.items():
                 if group not in barrier.result() and is_state_intact(view, view.installs):
@@ -70,7 +84,7 @@ class QueryWorkload:
 
         barrier = process.pending.barrier.join(list(views))
         barrier.add_done_callback(read)
-        self._follow_up(process, barrier, floors, turn)
+        return barrier
 
     def _answer(self, node: int, group: int, index: int, floor: int) -> None:
         _check(f"a query at n{node} in g{group}", index, floor)

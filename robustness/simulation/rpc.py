@@ -79,6 +79,10 @@ class SimulatedCalls:
         finally:
             self._waiting.pop(number, None)
 
+    def begin(self, to: PeerAddress, method: str, payload: bytes, timeout_s: float) -> asyncio.Future[bytes]:
+        """Make a call without waiting for it."""
+        return self._loop.create_task(self.call(to, method, payload, timeout_s=timeout_s))
+
     def arrived(self, message: Call | Response) -> None:
         """Take a call, or the answer to one. On the loop."""
         if isinstance(message, Call):

@@ -160,8 +160,10 @@ class World:
         self.after(_WARM_UP_US, self.faults.begin)
         if self.plan.moves:
             self.after(_WARM_UP_US, self.moving.look)
+        queries = QueryWorkload(self, self._random("queries"))
+        self.after(_WARM_UP_US, queries.read_rival_leaders)
         if self.plan.queries:
-            self.after(_WARM_UP_US, QueryWorkload(self, self._random("queries")).begin)
+            self.after(_WARM_UP_US, queries.begin)
         if self.plan.sorted_runs:
             self.after(_WARM_UP_US, self.ingesting.look)
         if self.plan.indexes:

@@ -217,30 +217,32 @@
 - name: silence confirms a leader
   about: A voter that does not answer counts as being in the leader's term.
   changes:
-    - function: themis_server.shard.confirmation:LeaderConfirmer._ask
-      old: 'await self._fetch_terms(peer, request)'
-      new: 'await self._fetch_terms(peer, request) or check.terms[self._me]'
+    - function: themis_server.shard.confirmation:LeaderConfirmer._on_answer
+      old: 'self._terms_in(peer, response)'
+      new: 'self._terms_in(peer, response) or check.terms[self._me]'
   caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
   seeds: 300
+  needs: [depose]
 
 - name: terms of an earlier barrier
   about: A leader reuses the terms that a voter reported before the read began.
   changes:
-    - function: themis_server.shard.confirmation:LeaderConfirmer._ask
-      old: 'await self._fetch_terms(peer, request)'
-      new: 'vars(self)[str(request)] = vars(self).get(str(request)) or await self._fetch_terms(peer, request)'
+    - function: themis_server.shard.confirmation:LeaderConfirmer._on_answer
+      old: 'self._terms_in(peer, response)'
+      new: 'vars(self).setdefault(str((peer, *check.undecided)), self._terms_in(peer, response))'
   caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
   seeds: 300
+  needs: [depose]
 
 - name: one voter confirms a leader
   about: A leader of five voters goes on after the first answer.
   changes:
-    - function: themis_server.shard.confirmation:LeaderConfirmer._ask
+    - function: themis_server.shard.confirmation:LeaderConfirmer._on_answer
       old: 'not is_confirmed(group, leadership, check.terms)'
       new: 'check.terms[peer].get(group) != leadership.term'
   caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
   seeds: 300
-  needs: [minority]
+  needs: [depose]
 
 - name: barrier ends with its first group
   about: A read of several groups goes on when one of them is confirmed.

@@ -16,7 +16,7 @@ from typing import Self
 import pytest
 
 from themis_server import __version__
-from themis_server._generated.urn import UrnPrefix, split_urn
+from themis_server._generated.urn import UrnPrefix, split_urn, uuid_to_bytes
 from themis_server.clock import Clock, ManualClock, SystemClock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges
@@ -50,7 +50,7 @@ from themis_server.shard.ingestion.context import IngestionContext, IngestionLim
 from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.local import LocalHost
 from themis_server.shard.pending import PendingRequests
-from themis_server.shard.read_guard import STRONG, Consistency
+from themis_server.shard.read_guard import STRONG, Consistency, ReadRequirement
 from themis_server.shard.remote import Calls
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
@@ -62,6 +62,7 @@ from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.indexes import BackfillProgress
 from themis_server.statemachine.machine import Machine
 from themis_server.storage.memory import MemoryEngine
+from themis_server.storage.placement import placement_text
 from themis_server.worker.bulk import InlineTasks
 
 SHARDS = 4
@@ -392,5 +393,9 @@ class InProcess:
 
     def document(self, name: str) -> bytes | None:
         """Return the stored form of the entity of a URN, as the leader here has it."""
-        found = self.entities.read_local(BACKGROUND, *split_urn(name))
-        return None if found is None else found.stored
+        text, key = split_urn(name)
+        if (handle := self.resolver.resolve_cached(BACKGROUND, text, Action.READ)) is None:
+            return None
+        shard_id = self.router.shard_of(placement_text(handle.collection.id, key))
+        hit = self.shards.get_local(shard_id, handle.collection.id, uuid_to_bytes(key), ReadRequirement())
+        return None if hit is None else hit[0]

@@ -11,7 +11,7 @@ from collections import deque
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, TypeVar
 
 import msgspec
 
@@ -90,7 +90,7 @@ _READ_BYTES_MAX: Final = 8 << 20
 """The size limit of one response from another node; the remainder is requested again."""
 
 
-class Entity(NamedTuple):
+class Entity(msgspec.Struct, frozen=True, gc=False):
     """A stored form (None if absent), the serving replica, and whether the shard has dropped the collection."""
 
     stored: bytes | None

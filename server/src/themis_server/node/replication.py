@@ -112,7 +112,7 @@ class ReplicationService:
                 self._me,
                 lambda: self.thread.views,
                 self.pending.applied,
-                port.calls,
+                port.calls.begin,
                 lambda node: self.address(node),
                 groups.timing.heartbeat_ticks * groups.timing.tick_s,
             )

@@ -9,11 +9,13 @@ from __future__ import annotations
 import asyncio
 import random
 from collections.abc import Callable
-from typing import Final, Literal, NamedTuple, TypeAlias
+from typing import Final, Literal, TypeAlias
+
+import msgspec
 
 from themis_server.peer.backoff import Backoff
 from themis_server.peer.counters import Counters
-from themis_server.peer.errors import PeerBusy, PeerLost, PeerRefused, PeerUnreachable
+from themis_server.peer.errors import PeerBusy, PeerFailed, PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.frames import MalformedFrame
 from themis_server.peer.hello import AdmittedPeer, Rejection
 from themis_server.peer.identity import PeerAddress
@@ -98,9 +100,15 @@ class PeerCalls:
         except PeerUnreachable:
             self.counters.calls_unreachable += 1
             raise
-        except PeerLost:
-            self.counters.calls_lost += 1
-            raise
+
+    def begin(self, to: PeerAddress, method: str, payload: bytes, timeout_s: float) -> asyncio.Future[bytes]:
+        """Like `call`, for a short request that is never cancelled. On an idle link it needs no task."""
+        lane = self._lanes.get((to, "calls"))
+        response = None if lane is None else lane.send_now(method, payload, timeout_s)
+        if response is None:
+            return asyncio.create_task(self.call(to, method, payload, timeout_s=timeout_s))
+        self.counters.calls += 1
+        return response
 
     def _lane(self, to: PeerAddress, lane: Lane) -> _Lane:
         if self._loop is None:
@@ -122,10 +130,11 @@ class PeerCalls:
                 del self._lanes[key]
 
 
-class _PendingCall(NamedTuple):
+class _PendingCall(msgspec.Struct):
     response: asyncio.Future[bytes]
     end_bytes: int
     """The offset in the link's output stream at which the call ends."""
+    timer: asyncio.TimerHandle
 
 
 class _Lane:
@@ -164,18 +173,36 @@ class _Lane:
             frame = encode_call(call_id, deadline_s - loop.time(), method, payload)
             self._check_size(link, len(frame))
             link.send_soon(frame)
-            response: asyncio.Future[bytes] = loop.create_future()
-            self._waiting[call_id] = _PendingCall(response, link.outbox.enqueued_bytes)
-            timer = loop.call_at(deadline_s, self._on_timeout, call_id)
             try:
-                return await response
+                return await self._expect(call_id, link.outbox.enqueued_bytes, deadline_s)
             finally:
-                timer.cancel()
                 # The entry remains only if the caller was cancelled; a response removes it.
-                if self._waiting.pop(call_id, None) is not None:
+                if (cancelled := self._waiting.pop(call_id, None)) is not None:
+                    cancelled.timer.cancel()
                     link.send_soon(encode_cancel(call_id))
         finally:
             self._in_flight -= 1
+
+    def send_now(self, method: str, payload: bytes, timeout_s: float) -> asyncio.Future[bytes] | None:
+        link = self._link
+        if link is None or not link.open or link.outbox.queued_bytes:
+            return None
+        call_id, self._used_s = self._next_id(), self._loop.time() + timeout_s
+        response = self._expect(call_id, 0, self._used_s)  # first, because a failed write closes the link
+        link.send(encode_call(call_id, timeout_s, method, payload))
+        return response
+
+    def _expect(self, call_id: int, end_bytes: int, deadline_s: float) -> asyncio.Future[bytes]:
+        response: asyncio.Future[bytes] = self._loop.create_future()
+        timer = self._loop.call_at(deadline_s, self._on_timeout, call_id)
+        self._waiting[call_id] = _PendingCall(response, end_bytes, timer)
+        return response
+
+    def _fail(self, call: _PendingCall, error: PeerFailed) -> None:
+        call.timer.cancel()
+        if not call.response.done():
+            self._calls.counters.calls_lost += isinstance(error, PeerLost)
+            call.response.set_exception(error)
 
     def idle_since(self, before_s: float) -> bool:
         return not self._in_flight and self._used_s < before_s
@@ -207,7 +234,7 @@ class _Lane:
     def _on_timeout(self, call_id: int) -> None:
         waiting = self._waiting.pop(call_id, None)
         if waiting is not None:
-            _fail(waiting.response, PeerLost(f"{self._name} did not respond in time"))
+            self._fail(waiting, PeerLost(f"{self._name} did not respond in time"))
 
     # --- connecting
 
@@ -280,6 +307,7 @@ class _Lane:
             if message.id > self._last_id:
                 raise MalformedFrame("response to a call that was never made")
             return  # the caller timed out or was cancelled
+        waiting.timer.cancel()
         if waiting.response.done():
             return
         if isinstance(message, Response):
@@ -289,7 +317,7 @@ class _Lane:
         elif isinstance(message, Busy):
             waiting.response.set_exception(PeerBusy(f"{self._name}: {message.detail}"))
         else:
-            waiting.response.set_exception(PeerLost(f"{self._name}: {message.detail}"))
+            self._fail(waiting, PeerLost(f"{self._name}: {message.detail}"))
 
     def closed(self, link: Link, reason: CloseReason) -> None:
         self._calls.keepalive.links.discard(link)
@@ -300,11 +328,6 @@ class _Lane:
         waiting, self._waiting = self._waiting, {}
         for call in waiting.values():
             if call.end_bytes > link.outbox.attempted_bytes:
-                _fail(call.response, PeerUnreachable(f"{self._name}: {reason.detail}, before the call was sent"))
+                self._fail(call, PeerUnreachable(f"{self._name}: {reason.detail}, before the call was sent"))
             else:
-                _fail(call.response, PeerLost(f"{self._name}: {reason.detail}, before it responded"))
-
-
-def _fail(response: asyncio.Future[bytes], error: Exception) -> None:
-    if not response.done():
-        response.set_exception(error)
+                self._fail(call, PeerLost(f"{self._name}: {reason.detail}, before it responded"))

@@ -498,7 +498,8 @@ class Link:
         while written < _WRITE_BUDGET_BYTES:
             chunk = outbox.chunk()
             if chunk is None:
-                self._unblock()
+                if self._blocked:
+                    self._unblock()
                 return
             try:
                 sent = self._sock.send(chunk)

@@ -35,7 +35,7 @@ from themis_server.peer.messages import (
 )
 from themis_server.peer.sockets import KIND_BULK, KIND_CALLS
 
-__all__ = ["Handler", "PeerService"]
+__all__ = ["Handler", "InlineHandler", "PeerService"]
 
 Handler: TypeAlias = Callable[[Identity, bytes], Awaitable[bytes]]
 """Takes the caller's identity and the request, and returns the response; raises ThemisServerError to reject."""
@@ -45,6 +45,17 @@ _log = log.get_logger(__name__).limited()
 _UNKNOWN_METHOD: Final = "unknown_method"
 _SHORT_BYTES: Final = 1 << 10
 """Responses up to this size are always queued: they may acknowledge a write, and cost little more than a failure."""
+
+
+class InlineHandler:
+    """A `Handler` that never waits and has a short response. The service calls it without a task or a timer."""
+
+    def __init__(self, respond: Callable[[Identity, bytes], bytes]) -> None:
+        self.respond = respond
+
+    async def __call__(self, peer: Identity, payload: bytes) -> bytes:
+        """Return the response."""
+        return self.respond(peer, payload)
 
 
 class PeerService:
@@ -202,7 +213,9 @@ class _Connection:
             link.send_soon(encode_busy(message.id, f"{queued_bytes} bytes of responses are still unread"))
         else:
             handler = self._handler(link, message)
-            if handler is not None:
+            if isinstance(handler, InlineHandler):
+                self._serve_inline(link, message, handler)
+            elif handler is not None:
                 task = self._loop.create_task(self._serve(link, message, handler))
                 self.tasks[message.id] = task
                 task.add_done_callback(partial(self._done, message.id))
@@ -229,6 +242,22 @@ class _Connection:
             link.send_soon(encode_error(call.id, _UNKNOWN_METHOD, f"this node has no method {call.method}", {}))
         return handler
 
+    def _serve_inline(self, link: Link, call: Call, handler: InlineHandler) -> None:
+        assert link.identity is not None, "the handshake is complete"
+        try:
+            response = encode_response(call.id, handler.respond(link.identity, call.payload))
+        except Exception as error:
+            response = self._encode_exception(link.identity, call, error)
+        self._service.counters.calls_served += 1
+        link.send(response)
+
+    def _encode_exception(self, peer: Identity, call: Call, error: Exception) -> bytes:
+        if isinstance(error, ThemisServerError):
+            return encode_error(call.id, str(error.code), error.detail, error.fields)
+        self._service.counters.handlers_crashed += 1
+        _log.error("peer.handler_failed", method=call.method, peer=peer.node_id, exc=error)
+        return encode_failure(call.id, "the handler failed")
+
     async def _serve(self, link: Link, call: Call, handler: Handler) -> None:
         assert link.identity is not None, "the handshake is complete"
         counters = self._service.counters
@@ -239,14 +268,10 @@ class _Connection:
             unsendable = self._unsendable(link, len(response))
             if unsendable:
                 response = encode_failure(call.id, unsendable)
-        except ThemisServerError as error:
-            response = encode_error(call.id, str(error.code), error.detail, error.fields)
         except asyncio.CancelledError:
             response = encode_failure(call.id, "the call timed out")
         except Exception as error:
-            counters.handlers_crashed += 1
-            _log.error("peer.handler_failed", method=call.method, peer=link.identity.node_id, exc=error)
-            response = encode_failure(call.id, "the handler failed")
+            response = self._encode_exception(link.identity, call, error)
         finally:
             timer.cancel()
         counters.calls_served += 1

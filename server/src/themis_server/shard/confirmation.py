@@ -12,19 +12,19 @@ from __future__ import annotations
 import asyncio
 import math
 from collections.abc import Callable, Collection, Mapping
-from dataclasses import dataclass
+from functools import lru_cache, partial
 from typing import Final
 
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.peer.errors import PeerFailed, PeerRefused
+from themis_server.peer.errors import PeerFailed, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import Identity, PeerAddress
+from themis_server.peer.service import InlineHandler
 from themis_server.replication.views import GroupView, LeaderClaim
 from themis_server.shard.apply_notifier import ApplyNotifier
 from themis_server.shard.barriers import Conclude
 from themis_server.shard.leadership import current_term, is_confirmed
-from themis_server.shard.remote import Calls
 from themis_server.storage.keys import METADATA_GROUP
 
 TERMS: Final = "raft.terms"
@@ -36,8 +36,7 @@ _decode_groups: Final = msgspec.msgpack.Decoder(list[int]).decode
 _decode_terms: Final = msgspec.msgpack.Decoder(tuple[int, dict[int, int]]).decode
 
 
-@dataclass(slots=True)
-class _Check:
+class _Check(msgspec.Struct):
     """The confirmation of one barrier."""
 
     undecided: dict[int, tuple[GroupView, LeaderClaim, int]]
@@ -56,7 +55,7 @@ class LeaderConfirmer:
         raft_id: int,
         views: Callable[[], Mapping[int, GroupView]],
         applied: ApplyNotifier,
-        calls: Calls,
+        call: Callable[[PeerAddress, str, bytes, float], asyncio.Future[bytes]],
         address: Callable[[int], PeerAddress | None],
         timeout_s: float,
     ) -> None:
@@ -65,14 +64,15 @@ class LeaderConfirmer:
         self._me = raft_id
         self._views = views
         self._applied = applied
-        self._calls = calls
+        self._call = call
         self._address = address
         self._timeout_s = timeout_s
         self._suspects: dict[int, float] = {}
         """The peers whose last call failed, and when each is probed next."""
-        self._tasks: set[asyncio.Task[object]] = set()
+        self.serve = InlineHandler(self._report_terms)
+        """The handler of `TERMS`."""
 
-    async def serve(self, peer: Identity, payload: bytes) -> bytes:
+    def _report_terms(self, peer: Identity, payload: bytes) -> bytes:
         """Return this node's Raft id, and its terms in the requested groups."""
         try:
             groups, views = _decode_groups(payload), self._views()
@@ -94,53 +94,39 @@ class LeaderConfirmer:
             electorates.add(leadership.voters)
         if self._suspects:
             self._probe_suspects(frozenset().union(*electorates))
-        peers = self._select_peers(electorates)
-        check, request = _Check(undecided, {self._me: own_terms}, peers, conclude), _encode(list(groups))
+        peers = _select_peers(self._me, frozenset(electorates), frozenset(self._suspects))
+        check, request = _Check(undecided, {self._me: own_terms}, set(peers), conclude), _encode(list(groups))
         for peer in peers:
-            self._retain(self._loop.create_task(self._ask(peer, request, check)))
+            self._ask(peer, request).add_done_callback(partial(self._on_answer, check, peer))
         return bool(peers)
-
-    def _select_peers(self, electorates: Collection[frozenset[int]]) -> set[int]:
-        """Return few peers that complete a majority of each set of voters; none if the trusted ones cannot."""
-        me = self._me
-        selected = {me}
-        for voters in electorates:
-            missing = len(voters) // 2 + 1 - len(voters & selected)
-            if missing > 0:
-                # Each node starts with its successor, which spreads the load evenly.
-                others = sorted(voters.difference(selected, self._suspects), key=lambda peer: (peer < me, peer))
-                if len(others) < missing:
-                    return set()
-                selected.update(others[:missing])
-        return selected - {me}
 
     def _probe_suspects(self, voters: frozenset[int]) -> None:
         for peer in voters:
             if self._suspects.get(peer, math.inf) <= self._loop.time():
                 self._suspects[peer] = math.inf
-                self._retain(self._loop.create_task(self._fetch_terms(peer, _encode([]))))
+                self._ask(peer, _encode([])).add_done_callback(partial(self._terms_in, peer))
 
-    def _retain(self, task: asyncio.Task[object]) -> None:
-        self._tasks.add(task)
-        task.add_done_callback(self._tasks.discard)
-
-    async def _fetch_terms(self, peer: int, request: bytes) -> dict[int, int]:
-        """Return a peer's terms; none if it does not answer in time, which makes it a suspect."""
-        responder, terms = 0, {}
+    def _ask(self, peer: int, request: bytes) -> asyncio.Future[bytes]:
         if (address := self._address(peer)) is not None:
-            try:
-                response = await self._calls.call(address, TERMS, request, timeout_s=self._timeout_s)
-                responder, terms = _decode_terms(response)
-            except (PeerFailed, PeerRefused, msgspec.DecodeError):
-                pass  # the round that follows reports what persists
+            return self._call(address, TERMS, request, self._timeout_s)
+        unsent: asyncio.Future[bytes] = self._loop.create_future()
+        unsent.set_exception(PeerUnreachable("its address is not known"))
+        return unsent
+
+    def _terms_in(self, peer: int, response: asyncio.Future[bytes]) -> dict[int, int]:
+        """Return a peer's terms; none if it has not answered in time, which makes it a suspect."""
+        try:
+            responder, terms = _decode_terms(response.result())
+        except (PeerFailed, PeerRefused, msgspec.DecodeError, asyncio.CancelledError):
+            responder, terms = 0, {}  # the round that follows reports what persists
         if responder != peer:  # a node that has replaced it at its address does not know how it voted
             self._suspects[peer] = self._loop.time() + _PROBE_S
             return {}
         self._suspects.pop(peer, None)
         return terms
 
-    async def _ask(self, peer: int, request: bytes, check: _Check) -> None:
-        check.terms[peer] = await self._fetch_terms(peer, request)
+    def _on_answer(self, check: _Check, peer: int, response: asyncio.Future[bytes]) -> None:
+        check.terms[peer] = self._terms_in(peer, response)
         check.unanswered.remove(peer)
         passed, failed = [], []
         for group, (view, leadership, index) in list(check.undecided.items()):
@@ -151,16 +137,32 @@ class LeaderConfirmer:
             elif _has_reached(view, leadership, index):
                 passed.append(group)
             else:
-                self._retain(self._loop.create_task(self._await_index(view, leadership, index, check.conclude)))
+                self._await_index(view, leadership, index, check.conclude)
             del check.undecided[group]
         check.conclude(passed, failed)
 
-    async def _await_index(self, view: GroupView, leadership: LeaderClaim, index: int, conclude: Conclude) -> None:
-        await self._applied.watch(lambda: view.applied >= index, self._timeout_s)
-        if _has_reached(view, leadership, index):
-            conclude([view.group], [])
-        else:
-            conclude([], [view.group])
+    def _await_index(self, view: GroupView, leadership: LeaderClaim, index: int, conclude: Conclude) -> None:
+        def finish(_: object) -> None:
+            if _has_reached(view, leadership, index):
+                conclude([view.group], [])
+            else:
+                conclude([], [view.group])
+
+        self._applied.watch(lambda: view.applied >= index, self._timeout_s).add_done_callback(finish)
+
+
+@lru_cache(maxsize=1024)
+def _select_peers(me: int, electorates: frozenset[frozenset[int]], suspects: frozenset[int]) -> tuple[int, ...]:
+    """Return few peers that complete a majority of each set of voters; none if that would take a suspect."""
+    selected = {me}
+    for voters in sorted(electorates, key=sorted):
+        missing = max(len(voters) // 2 + 1 - len(voters & selected), 0)
+        # Each node starts with its successor, which spreads the load evenly.
+        others = sorted(voters - selected - suspects, key=lambda peer: (peer < me, peer))
+        if len(others) < missing:
+            return ()
+        selected.update(others[:missing])
+    return tuple(sorted(selected - {me}))
 
 
 def _has_reached(view: GroupView, leadership: LeaderClaim, index: int) -> bool:

@@ -100,6 +100,9 @@ class ReadRequirement(NamedTuple):
     """`Shard.ranges_since` in the topology that routed the read; 0 if it may be served whatever the shard owns."""
 
 
+_STRONG_READ: Final = ReadRequirement()
+
+
 def is_strong(consistency: Consistency) -> bool:
     """Whether a read is strong; a bounded read with a lag of 0 is too."""
     level = consistency.level
@@ -108,6 +111,8 @@ def is_strong(consistency: Consistency) -> bool:
 
 def requirement_for(shard_id: str, consistency: Consistency) -> ReadRequirement:
     """Return the consistency required of one shard."""
+    if consistency is STRONG:
+        return _STRONG_READ
     level = Level.STRONG if is_strong(consistency) else consistency.level
     return ReadRequirement(level, consistency.max_lag_ms, consistency.session.get(shard_id, 0))
 

@@ -256,7 +256,14 @@ class Replica:
             ThemisServerError: `Rejected` if another replica, or this one later, may serve the read.
         """
         done = self.read_now(read_storage, need)
-        return done if done is not None else await self._read_with_barrier(read_storage, need, timeout_s)
+        if done is not None:
+            return done
+        barrier = self.begin_barrier(need)
+        if need.level == Level.STRONG and timeout_s is None:
+            await barrier
+        else:
+            await wait_for_barriers([barrier], barrier_timeout_s(need.level, timeout_s))
+        return self.read_after(barrier, read_storage, need)
 
     def read_now(self, read_storage: Callable[[], T], need: ReadRequirement) -> tuple[T, ReadGrant] | None:
         """Like `read`, without waiting; None if the read needs a barrier."""
@@ -312,16 +319,6 @@ class Replica:
         """Have periodic barriers run for a while, because a read relied on the replica's freshness."""
         if not self.has_lease:
             self._pending.refresher.on_read()
-
-    async def _read_with_barrier(
-        self, read_storage: Callable[[], T], need: ReadRequirement, timeout_s: float | None
-    ) -> tuple[T, ReadGrant]:
-        barrier = self.begin_barrier(need)
-        if need.level == Level.STRONG and timeout_s is None:
-            await barrier
-        else:
-            await wait_for_barriers([barrier], barrier_timeout_s(need.level, timeout_s))
-        return self.read_after(barrier, read_storage, need)
 
     def begin_barrier(
         self, need: ReadRequirement, *, must_lead: bool = True, timeout_s: float | None = None

@@ -97,8 +97,8 @@ async def get(node):
 
 
 async def get_local(node):
-    found = node.entities.read_local(BACKGROUND, USERS, uuid(1))
-    return DECLINED if found is None else generation(found.stored)
+    stored = node.document(urn(1))
+    return DECLINED if stored is None else generation(stored)
 
 
 async def batch_get(node):

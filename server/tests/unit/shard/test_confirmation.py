@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 import pytest
 
-from server.tests.unit.inprocess import InProcess, uuid
+from server.tests.unit.inprocess import InProcess
 from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, document, get, leads_all, put
 from themis_server.errors import ThemisServerError
 from themis_server.peer.errors import PeerLost, PeerRefused
@@ -16,7 +16,8 @@ from themis_server.replication.views import GroupView, LeaderClaim
 from themis_server.shard import confirmation
 from themis_server.shard.apply_notifier import ApplyNotifier
 from themis_server.shard.confirmation import TERMS, LeaderConfirmer
-from themis_server.shard.read_guard import STRONG, Level, ReadRequirement
+from themis_server.shard.read_guard import Level, ReadRequirement
+from themis_server.shard.remote import Calls
 
 TERM = 7
 CALLER = Identity("themis", "node-1", 1, "0" * 32, 1, "test")
@@ -24,6 +25,10 @@ CALLER = Identity("themis", "node-1", 1, "0" * 32, 1, "test")
 
 def address(node: int) -> PeerAddress:
     return PeerAddress(f"node-{node}", node, "127.0.0.1", 1)
+
+
+def in_tasks(calls: Calls) -> Callable[[PeerAddress, str, bytes, float], asyncio.Future[bytes]]:
+    return lambda to, method, payload, seconds: asyncio.create_task(calls.call(to, method, payload, timeout_s=seconds))
 
 
 async def turn() -> None:
@@ -43,7 +48,7 @@ class World:
             self.views[1][group].leadership = LeaderClaim(TERM, frozenset(voters))
         self.applied = ApplyNotifier(asyncio.get_running_loop())
         self.nodes = {
-            node: LeaderConfirmer(node, views.copy, self.applied, self, address, 60)
+            node: LeaderConfirmer(node, views.copy, self.applied, in_tasks(self), address, 60)
             for node, views in self.views.items()
         }
         self.errors: dict[int, Exception] = {}
@@ -152,7 +157,9 @@ async def stable_leader(cluster: InProcessCluster) -> InProcess:
     leader = await leads_all(cluster)
     for name, node in cluster.nodes.items():
         views = node.driver.views.copy
-        confirmer = LeaderConfirmer(node.me.raft_id, views, node.pending.applied, cluster.wires[name], address, 60)
+        confirmer = LeaderConfirmer(
+            node.me.raft_id, views, node.pending.applied, in_tasks(cluster.wires[name]), address, 60
+        )
         node.handlers = {**node.handlers, TERMS: confirmer.serve}
         node.pending.barrier.confirm = confirmer.begin
     return leader
@@ -161,13 +168,12 @@ async def stable_leader(cluster: InProcessCluster) -> InProcess:
 async def test_a_strong_read_on_a_stable_leader_wakes_no_raft_thread() -> None:
     async with InProcessCluster() as cluster:
         leader = await stable_leader(cluster)
-        handle = leader.handle((await get(leader, 1)).collection)
         for node in cluster.nodes.values():
             node.held = True  # no driver runs from here on
         calls = cluster.wires["node-1"].calls
         calls.clear()
 
-        found = await asyncio.gather(*[leader.entities._read(handle, uuid(number), STRONG) for number in NUMBERS])
+        found = await asyncio.gather(*[get(leader, number) for number in NUMBERS])
 
         assert [document(one) for one in found] == [b"{}"] * len(NUMBERS)
         assert calls == [("node-2", TERMS)]

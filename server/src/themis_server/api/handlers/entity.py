@@ -87,10 +87,8 @@ class EntityHandlers:
         if consistency is not STRONG and consistency.level == Level.SNAPSHOT:
             consistency = STRONG  # one entity is always one state
         context = self._context(consistency, call.principal)
-        found = self._entities.read_local(context, prefix, uuid) if consistency is STRONG else None
-        if found is None:
-            routed_by = "" if consistency is STRONG else routing_key(call, uuid)
-            found = await self._entities.read(context, prefix, uuid, routed_by)
+        routed_by = "" if consistency is STRONG else routing_key(call, uuid)
+        found = await self._entities.read(context, prefix, uuid, routed_by)
         stored = found.stored
         if stored is None:
             raise ErrorWithHeaders(entity_not_found(prefix + uuid), read_headers(found.served))
