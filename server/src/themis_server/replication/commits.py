@@ -3,7 +3,8 @@
 Followers normally learn the commit index from the next entries. A separate message for each commit would cost as much
 as the entries themselves: another iteration and a response from every follower. So the leader records what it
 committed, and `notify` later informs only the followers that still lag. A follower waiting for a read barrier is
-informed with the response, and a transfer target before it campaigns.
+informed with the response, and a transfer target before it campaigns. Followers acknowledge a notification with their
+next envelope, at the latest after a tick.
 """
 
 from __future__ import annotations

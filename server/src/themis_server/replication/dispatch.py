@@ -20,7 +20,7 @@ from themis_server.replication.replica_tasks import ReplicaTasks
 from themis_server.replication.work import ReceivedSnapshot
 
 _VOTES = (Kind.REQUEST_VOTE, Kind.REQUEST_PRE_VOTE)
-_NOT_BY_ENVELOPE = (Kind.SNAPSHOT, 0)
+_RESTRICTED = frozenset({*_VOTES, Kind.SNAPSHOT, 0})
 """A snapshot must arrive with its content, and a message without a recognizable type could be one."""
 
 
@@ -99,13 +99,18 @@ class MessageDispatcher:
     def _step(self, group: Group, sender: int, messages: list[bytes]) -> None:
         # Raft messages are never forwarded, so the sender in a message must be the sending node.
         address = address_fields(sender, group.node_id)
-        admitted = [
-            message
-            for message in messages
-            if message.startswith(address, ADDRESS_OFFSET) and self._is_admitted(group, sender, kind_of(message))
-        ]
+        admitted, kinds = [], set()
+        for message in messages:
+            kind = kind_of(message)
+            if message.startswith(address, ADDRESS_OFFSET) and (
+                kind not in _RESTRICTED or (kind in _VOTES and self._may_vote(group, sender))
+            ):
+                admitted.append(message)
+                kinds.add(kind)
+            else:
+                self.counters.refused += 1
         if admitted:
-            self._quiescence.received(group, sender, admitted)
+            self._quiescence.received(group, sender, kinds)
             rejections = group.raft.step(admitted)
             rejected = len(rejections) - rejections.count(None)
             self.counters.refused += rejected
@@ -115,14 +120,11 @@ class MessageDispatcher:
             elif rejected or group.view.has_lost_entries:
                 _detect_lost_entries(group, admitted, rejections)
             self._dirty[group.id] = group
-        self.counters.refused += len(messages) - len(admitted)
 
-    def _is_admitted(self, group: Group, sender: int, kind: int) -> bool:
-        if kind in _VOTES:
-            # Notify an apparent non-member, but do not reject its request: it may know more than this replica.
-            self._reconciler.notify_if_removed(group, sender)
-            return self._peers.ticks >= group.votes_from_tick and not group.is_waiting
-        return kind not in _NOT_BY_ENVELOPE
+    def _may_vote(self, group: Group, sender: int) -> bool:
+        # Notify an apparent non-member, but do not reject its request: it may know more than this replica.
+        self._reconciler.notify_if_removed(group, sender)
+        return self._peers.ticks >= group.votes_from_tick and not group.is_waiting
 
     def _notices(self, sender: int, envelope: Envelope) -> None:
         for group_id, term, commit in envelope.quiesce:
@@ -159,12 +161,17 @@ class MessageDispatcher:
         for response in envelope.read_responses:
             read_index.on_read_response(sender, response)
 
-    def post(self, group: Group, to: int, message: bytes) -> None:
-        """Queue an outgoing Raft message."""
-        if kind_of(message) == Kind.SNAPSHOT:
-            self._tasks.send(group, to, message)
-        else:
-            self._peers.outgoing.to(to).add(group.id, message)
+    def post(self, group: Group, messages: list[tuple[int, bytes]], *, defers_acks: bool = False) -> None:
+        """Queue outgoing Raft messages. No write waits for the acknowledgment of a commit, so it can be deferred."""
+        outgoing = self._peers.outgoing
+        for to, message in messages:
+            kind = kind_of(message)
+            if kind == Kind.SNAPSHOT:
+                self._tasks.send(group, to, message)
+            elif defers_acks and kind == Kind.APPEND_RESPONSE:
+                outgoing.later_to(to).add(group.id, message)
+            else:
+                outgoing.to(to).add(group.id, message)
 
     def snapshot(self, received: ReceivedSnapshot) -> None:
         """Step the Raft message of a snapshot whose content has arrived."""
@@ -182,7 +189,7 @@ class MessageDispatcher:
         if kind_of(message) != Kind.SNAPSHOT or not message.startswith(address, ADDRESS_OFFSET):
             self.counters.refused += 1
             return
-        self._quiescence.received(group, received.sender, [message])
+        self._quiescence.received(group, received.sender, {Kind.SNAPSHOT})
         group.raft.step([message])
         self._dirty[group.id] = group
 

@@ -367,7 +367,7 @@ class Driver:
             self._tick(done)
         if work.proposals or work.barriers or work.refresh:
             self._take_proposals(work, done)
-        if self._commits and (work.notify_commits or work.ticks):
+        if work.notify_commits or work.ticks:
             for group in self._commits.notify():
                 self._dirty[group.id] = group
         if self._tasks:
@@ -459,8 +459,8 @@ class Driver:
         for group in busy:
             ready = group.raft.ready()
             group.publish_leadership()
-            for to, message in ready.messages:
-                self._dispatcher.post(group, to, message)
+            if messages := ready.messages:
+                self._dispatcher.post(group, messages)
             if group.leader == group.node_id != 0 and ready.role != "leader":
                 done += group.lost_leadership()
             if ready.leader != group.leader:
@@ -487,17 +487,17 @@ class Driver:
 
         overlay = Overlay(self._state)
         reconfigured: list[Group] = []
-        applied = 0
+        applied: dict[Group, int] = {}
         started_s = self._clock.monotonic_s()
         for group, ready in readies:
-            for to, message in ready.persisted_messages:
-                self._dispatcher.post(group, to, message)
+            if messages := ready.persisted_messages:
+                self._dispatcher.post(group, messages, defers_acks=not ready.must_sync and bool(ready.committed))
             advanced = group.raft.advance()
-            for to, message in advanced.messages:
-                self._dispatcher.post(group, to, message)
+            if messages := advanced.messages:
+                self._dispatcher.post(group, messages)
             committed = ready.committed + advanced.committed
             if committed or group.retries_held:
-                applied += len(committed)
+                applied[group] = len(committed)
                 try:
                     ended, changed = group.apply(committed, overlay)
                 except CorruptionError:
@@ -521,14 +521,15 @@ class Driver:
             self._peers.flush()  # messages that waited for the log sync need not wait for the state write
         if overlay:
             self._disk.apply(overlay)
-        if applied:
+        if count := sum(applied.values()):
             self.applied_something = True
-            self._observer.applied(applied, self._clock.monotonic_s() - started_s)
+            self._observer.applied(count, self._clock.monotonic_s() - started_s)
         for group, ready in readies:
             if group.id in self.quarantined:
                 continue
             view = group.view
-            group.publish_applied()
+            if group in applied or ready.snapshot is not None:
+                group.publish_applied()
             if group.needed:
                 self._tasks.ingestions.hold(group, group.needed)
             if ready.leader != view.leader or ready.term != view.term or ready.role != view.role:

@@ -130,70 +130,55 @@ ENVELOPE_BYTES: Final = 4 << 20
 class EnvelopeBuffer:
     """Buffers outgoing messages per peer until they are sent."""
 
-    __slots__ = ("_peers",)
+    __slots__ = ("_deferred", "due")
 
     def __init__(self) -> None:
-        self._peers: dict[int, _PendingEnvelope] = {}
-
-    def __bool__(self) -> bool:
-        return bool(self._peers)
+        self.due: dict[int, _PendingEnvelope] = {}
+        self._deferred: dict[int, _PendingEnvelope] = {}
 
     def to(self, peer: int) -> _PendingEnvelope:
         """Return the pending envelope for `peer`, for the caller to add to."""
-        pending = self._peers.get(peer)
+        pending = self.due.get(peer)
         if pending is None:
-            pending = self._peers[peer] = _PendingEnvelope()
+            pending = self.due[peer] = self._deferred.pop(peer, None) or _PendingEnvelope()
         return pending
 
+    def later_to(self, peer: int) -> _PendingEnvelope:
+        """Like `to`, for what is not worth an envelope: it leaves with the next one, or after `release`."""
+        return self.due.get(peer) or self._deferred.setdefault(peer, _PendingEnvelope())
+
+    def release(self) -> None:
+        """Make the deferred envelopes due."""
+        self.due.update(self._deferred)
+        self._deferred.clear()
+
     def take(self) -> list[tuple[int, bytes]]:
-        """Return the encoded envelopes, usually one per peer, and clear the buffer."""
-        buffered, self._peers = self._peers, {}
+        """Return the encoded envelopes that are due, usually one per peer, and remove them."""
+        buffered, self.due = self.due, {}
         return [(peer, envelope) for peer, pending in buffered.items() for envelope in pending.encoded()]
 
 
-class _PendingEnvelope:
-    __slots__ = (
-        "_full",
-        "_size",
-        "gone",
-        "leader_acks",
-        "leader_checks",
-        "led",
-        "lost",
-        "messages",
-        "quiesce",
-        "read_requests",
-        "read_responses",
-        "trimmed",
-        "wake",
-    )
-
-    def __init__(self) -> None:
-        self.messages: dict[int, list[bytes]] = {}
-        self.quiesce: list[tuple[int, int, int]] = []
-        self.led: list[tuple[int, int]] | None = None
-        self.wake: list[int] = []
-        self.gone: list[tuple[int, int, int]] = []
-        self.trimmed: list[tuple[int, int]] = []
-        self.lost: list[int] = []
-        self.leader_checks: list[LeaderCheck] = []
-        self.leader_acks: list[LeaderAck] = []
-        self.read_requests: list[ReadIndexRequest] = []
-        self.read_responses: list[ReadIndexResponse] = []
-        self._full: list[bytes] = []
-        self._size = 0
+class _PendingEnvelope(msgspec.Struct):
+    messages: dict[int, list[bytes]] = {}
+    quiesce: list[tuple[int, int, int]] = []
+    led: list[tuple[int, int]] | None = None
+    wake: list[int] = []
+    gone: list[tuple[int, int, int]] = []
+    trimmed: list[tuple[int, int]] = []
+    lost: list[int] = []
+    leader_checks: list[LeaderCheck] = []
+    leader_acks: list[LeaderAck] = []
+    read_requests: list[ReadIndexRequest] = []
+    read_responses: list[ReadIndexResponse] = []
+    _full: list[bytes] = []
+    _size: int = 0
 
     def add(self, group: int, message: bytes) -> None:
-        if self._size + len(message) > ENVELOPE_BYTES and self.messages:
-            self._full.append(encode(Envelope(list(self.messages.items()))))
-            self.messages = {}
-            self._size = 0
         self._size += len(message)
-        queued = self.messages.get(group)
-        if queued is None:
-            self.messages[group] = [message]
-        else:
-            queued.append(message)
+        if self._size > ENVELOPE_BYTES and self.messages:
+            self._full.append(encode(Envelope(list(self.messages.items()))))
+            self.messages, self._size = {}, len(message)
+        self.messages.setdefault(group, []).append(message)
 
     def encoded(self) -> list[bytes]:
         messages = list(self.messages.items())

@@ -13,7 +13,7 @@ from math import inf
 import themis_native
 from themis_server.replication.barriers import ReadBarriers
 from themis_server.replication.elections import RaftTiming, election_timeout
-from themis_server.replication.log import HardState, Log, LogStart, RecoveredLog
+from themis_server.replication.log import HardState, Log, LogStart, RecoveredLog, check_applied
 from themis_server.replication.membership import Members, active_members, halves_of, is_settled
 from themis_server.replication.outcome import (
     Busy,
@@ -144,7 +144,7 @@ class Group:
             )
         last = start.index + len(initial.entries)
         applied = machine.state.applied_index or min(start.index, _GENESIS_INDEX)
-        self._check(applied, start, last, lost=recovered is None)
+        check_applied(group_id, applied, start, last, lost=recovered is None)
         self.start = start
         self.hard_state = persisted
         self._hard_state_saved = True
@@ -176,19 +176,6 @@ class Group:
         if not self.is_waiting:
             self._check_removed()
         self.refresh_view()
-
-    def _check(self, applied: int, start: LogStart, last: int, *, lost: bool) -> None:
-        if lost and applied > start.index:
-            raise CorruptionError(f"group {self.id} has applied entry {applied}, but its log is missing")
-        if applied < start.index:
-            raise CorruptionError(
-                f"group {self.id} has applied up to entry {applied}, but its log begins after {start.index}: "
-                "the entries in between are in neither the state nor the log"
-            )
-        if applied > last:
-            raise CorruptionError(
-                f"group {self.id} has applied up to entry {applied}, but its log ends at entry {last}"
-            )
 
     def log_genesis(self, write: Overlay) -> None:
         """Add the initial log start and hard state of a new group to `write`."""
@@ -356,7 +343,7 @@ class Group:
                     break
             applied.append((index, term, results))
         completions: list[Completion] = []
-        for index, term, results in applied:
+        for index, term, results in applied if self.proposals else ():
             completions += self.proposals.applied(index, term, results, leader)
         if applied:
             self.raft.applied_to(applied[-1][0])

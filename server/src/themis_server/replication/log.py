@@ -167,6 +167,19 @@ class Log:
         self._engine.sync()
 
 
+def check_applied(group: int, applied: int, start: LogStart, last: int, *, lost: bool) -> None:
+    """Raise `CorruptionError` unless the applied index of a group's state lies within its log."""
+    if lost and applied > start.index:
+        raise CorruptionError(f"group {group} has applied entry {applied}, but its log is missing")
+    if applied < start.index:
+        raise CorruptionError(
+            f"group {group} has applied up to entry {applied}, but its log begins after {start.index}: "
+            "the entries in between are in neither the state nor the log"
+        )
+    if applied > last:
+        raise CorruptionError(f"group {group} has applied up to entry {applied}, but its log ends at entry {last}")
+
+
 def _checked(stored: bytes, group: int, index: int) -> bytes:
     checksum, encoded = stored[:_CHECKSUM_BYTES], stored[_CHECKSUM_BYTES:]
     if zlib.crc32(encoded).to_bytes(_CHECKSUM_BYTES) != checksum:

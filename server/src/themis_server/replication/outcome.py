@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+import msgspec
+
 from themis_server.statemachine.command import Result
 
 
@@ -35,7 +37,7 @@ class Stopped(Exception):
     """The node is stopping; the request had no effect."""
 
 
-class Proposal(NamedTuple):
+class Proposal(msgspec.Struct, frozen=True):
     """An encoded command, and the handle under which its result is handed back."""
 
     command: bytes

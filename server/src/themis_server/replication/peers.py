@@ -91,7 +91,7 @@ class Peers:
 
     def flush(self) -> None:
         """Send each peer its buffered messages in one envelope."""
-        if not self.outgoing:
+        if not self.outgoing.due:
             return
         for peer, envelope in self.outgoing.take():
             self._send(peer, envelope)
@@ -106,6 +106,7 @@ class Peers:
     def tick(self) -> None:
         """Advance one tick, and send a node heartbeat to neighbors that got nothing for a heartbeat interval."""
         self.ticks += 1
+        self.outgoing.release()
         due = self.ticks - self._heartbeat_ticks
         for peer, sent in self._sent_tick.items():
             if sent <= due:

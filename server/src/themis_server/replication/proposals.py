@@ -12,14 +12,14 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Sequence
-from dataclasses import dataclass
+
+import msgspec
 
 from themis_server.replication.outcome import Completion, NotLeader, OutcomeUnknown, Proposal
 from themis_server.statemachine.command import Result
 
 
-@dataclass(frozen=True, slots=True)
-class _Waiting:
+class _Waiting(msgspec.Struct, frozen=True):
     index: int
     term: int
     handles: list[object]
@@ -41,7 +41,8 @@ class PendingProposals:
 
     def expect(self, first: int, term: int, handles: list[list[object]]) -> None:
         """Register the handles that wait for the entries from index `first` on."""
-        self._waiting.extend(_Waiting(first + offset, term, part) for offset, part in enumerate(handles))
+        for index, part in enumerate(handles, first):
+            self._waiting.append(_Waiting(index, term, part))
 
     def applied(self, index: int, term: int, results: Sequence[Result], leader: int) -> list[Completion]:
         """Return the completions that applying the entry at `index` decides."""

@@ -16,14 +16,14 @@ heartbeats and quiesces again later. See docs/adr/0024-quiescence.md.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 
 from themis_server.replication.elections import RaftTiming
-from themis_server.replication.envelope import Kind, kind_of
+from themis_server.replication.envelope import Kind
 from themis_server.replication.group import Group
 from themis_server.replication.peers import Peers
 
-_IDLE_KINDS = (Kind.HEARTBEAT, Kind.HEARTBEAT_RESPONSE, Kind.APPEND_RESPONSE)
+_IDLE_KINDS = frozenset({Kind.HEARTBEAT, Kind.HEARTBEAT_RESPONSE, Kind.APPEND_RESPONSE})
 
 
 class Quiescence:
@@ -69,14 +69,12 @@ class Quiescence:
         group.asleep = group.view.quiesced = True
         self.awake.pop(group.id, None)
 
-    def received(self, group: Group, sender: int, messages: Iterable[bytes]) -> None:
-        """Account for incoming Raft messages. Heartbeat responses do not wake the leader."""
+    def received(self, group: Group, sender: int, kinds: set[int]) -> None:
+        """Account for the kinds of incoming Raft messages. Heartbeat responses do not wake the leader."""
         if sender == group.raft.leader:
             group.silent_ticks = 0
-        kinds = {kind_of(message) for message in messages}
         if group.is_leader:
-            kinds.difference_update(_IDLE_KINDS)
-            if kinds:
+            if not kinds <= _IDLE_KINDS:
                 self.wake(group)
         elif group.asleep or kinds - {Kind.HEARTBEAT}:
             self.wake(group)

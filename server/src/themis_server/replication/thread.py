@@ -17,6 +17,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from typing import Any, NamedTuple, TypeVar
 
+import msgspec
 import uvloop
 
 from themis_server.replication.driver import Driver
@@ -43,7 +44,7 @@ extra cost. With fewer, an iteration starts as soon as anything arrives.
 T = TypeVar("T")
 
 
-class _Propose(NamedTuple):
+class _Propose(msgspec.Struct):
     group: int
     proposal: Proposal
 

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import NamedTuple
+
+import msgspec
 
 from themis_server.replication.envelope import Envelope, decode
 from themis_server.replication.group import Proposal
@@ -19,21 +21,20 @@ class ReceivedSnapshot(NamedTuple):
     staged: StagedContent
 
 
-@dataclass
-class Work:
+class Work(msgspec.Struct):
     """Everything that arrived since the last iteration."""
 
-    proposals: dict[int, list[Proposal]] = field(default_factory=dict)
-    barriers: list[tuple[int, object]] = field(default_factory=list)
+    proposals: dict[int, list[Proposal]] = {}
+    barriers: list[tuple[int, object]] = []
     refresh: bool = False
     """Whether to run a read barrier on every group, for upcoming reads."""
-    envelopes: list[tuple[int, Envelope]] = field(default_factory=list)
+    envelopes: list[tuple[int, Envelope]] = []
     """(sender, envelope), in order of arrival; filled by `add_envelope`."""
-    connected: list[tuple[int, int]] = field(default_factory=list)
+    connected: list[tuple[int, int]] = []
     """(peer, negotiated protocol version) of each newly established stream."""
-    disconnected: list[int] = field(default_factory=list)
+    disconnected: list[int] = []
     """Peers whose stream broke; the most recent messages may be lost."""
-    snapshots: list[ReceivedSnapshot] = field(default_factory=list)
+    snapshots: list[ReceivedSnapshot] = []
     ticks: int = 0
     notify_commits: bool = False
     """Whether delayed commit notifications are due (see `commits`)."""

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from math import inf
 
 import pytest
+from msgspec.structs import replace
 
 from server.tests.unit.replication.harness import succeeded
 from server.tests.unit.replication.network import TIMING, Member, Network, put_command

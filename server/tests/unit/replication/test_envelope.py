@@ -108,7 +108,7 @@ def test_a_peer_gets_one_envelope_with_all_groups_in_it() -> None:
 
     assert decode(sent[2]) == Envelope([(1, [b"a", b"c"]), (5, [b"b"])])
     assert decode(sent[3]) == Envelope(wake=[9])
-    assert not mail
+    assert not mail.due
     assert mail.take() == []
 
 
