@@ -118,6 +118,8 @@ x-themis-every-operation:
       $ref: '#/components/headers/Themis-Topology-Epoch'
     Themis-Placement:
       $ref: '#/components/headers/Themis-Placement'
+    Themis-Multiplex:
+      $ref: '#/components/headers/Themis-Multiplex'
     Cache-Control:
       $ref: '#/components/headers/Cache-Control'
 
@@ -355,6 +357,46 @@ paths:
               examples:
                 deleted: {$ref: '#/components/examples/WriteResult'}
 
+  /multiplex:
+    post:
+      operationId: multiplex
+      tags: [Entities]
+      summary: Send several requests for single entities at once.
+      description: |
+        The SDKs use it for concurrent calls. Each part is authorized, charged to quotas, audited and answered like a
+        request of its own. The parts run concurrently and in no order, and each response is sent as soon as it is ready.
+        After a status of 400 to 499, no part was carried out.
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: any_user}
+      x-themis-errors: [$every, $body, not_ready, too_many_requests]
+      requestBody:
+        description: The requests.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/MultiplexRequest'}
+            examples:
+              read:
+                summary: One read.
+                value:
+                  requests:
+                    - method: GET
+                      target: /entity/urn:themis:document:default:airports:0e3a1c4b-6d1f-5c8e-9b57-2f4d8a1b7c60
+      responses:
+        '200':
+          description: One frame for each part, in the order in which they end.
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                description: |
+                  A frame begins with a line of four numbers: the index of the part, the status of its response, and the
+                  bytes of its headers and of its body. Then follow the headers, separated by CRLF, and the body.
+              examples:
+                read:
+                  value: "0 200 9 2\nETag: \"7\"{}"
   /batch/get:
     post:
       operationId: batchGet
@@ -6343,6 +6385,11 @@ components:
       required: true
       schema: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991}
       example: 42
+    Themis-Multiplex:
+      description: How many requests this node takes in one `POST /multiplex`. Without it, the SDKs send each call alone.
+      required: false
+      schema: {type: integer, format: int32, minimum: 1}
+      example: 64
     Themis-Placement:
       description: |
         `namespace=key` for each namespace of the request (at most 16) whose placement differs from the request's header of
@@ -6564,6 +6611,40 @@ components:
           description: The version that this write gave to the entity.
           $ref: '#/components/schemas/Version'
 
+    MultiplexRequest:
+      type: object
+      description: Requests that share one HTTP request.
+      additionalProperties: false
+      required: [requests]
+      properties:
+        requests:
+          type: array
+          description: The parts.
+          minItems: 1
+          maxItems: 64
+          items: {$ref: '#/components/schemas/MultiplexPart'}
+    MultiplexPart:
+      type: object
+      description: A request for one entity.
+      additionalProperties: false
+      required: [method, target]
+      properties:
+        method:
+          type: string
+          description: GET, HEAD, PUT, PATCH or DELETE.
+        target:
+          type: string
+          description: The path, which begins with `/entity/`, and the query; percent-encoded.
+          maxLength: 8192
+        headers:
+          type: object
+          description: |
+            Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session` and
+            `X-Request-Id`, in this spelling. All other headers are those of the HTTP request.
+          additionalProperties: {}
+        body:
+          type: string
+          description: The body, as text.
     BatchGetRequest:
       type: object
       description: What to read.

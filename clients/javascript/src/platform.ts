@@ -3,6 +3,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { ClientOptions } from "./options.js";
 import type { Scope } from "./scope.js";
+import { CoalescingTransport } from "./transport/coalescing.js";
 import type { Transport } from "./transport/message.js";
 import { FEED_POOL_SIZE, NodeTransport } from "./transport/node.js";
 
@@ -11,7 +12,7 @@ export const LONG_POLLS_MAX = FEED_POOL_SIZE - 8;
 
 /** Creates the default transport. Throws ConfigurationError. */
 export function defaultTransport({ tls, poolSize, connectTimeout }: Partial<ClientOptions>): Transport {
-  return new NodeTransport({ tls, poolSize, connectTimeout });
+  return new CoalescingTransport(new NodeTransport({ tls, poolSize, connectTimeout }));
 }
 
 /** A scope that follows a function across `await`. */

@@ -203,6 +203,7 @@ _BODIES = [
 ]
 
 _BATCHES = [
+    Case("multiplex", 200, lambda stage: call({"requests": [{"method": "GET", "target": f"/entity/{stage.entity}"}]})),
     Case("batchGet", 200, lambda stage: call({"urns": [stage.entity, urn(), "x", OTHER_MODEL, MISSING_NAMESPACE]})),
     Case("batchGet", 200, lambda stage: call({"urns": []})),
     Case("batchPut", 200, lambda stage: call({"items": [{"urn": urn(), "doc": {"a": 1}, "if_match": 0}]})),
@@ -432,6 +433,7 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "putByKey": ({}, {"namespace": "spec", "collection": "docs", "key": "nobody"}),
     "patchByKey": ({}, {"namespace": "spec", "collection": "docs", "key": "nobody"}),
     "insertEntity": ({}, {"namespace": "spec", "collection": "docs"}),
+    "multiplex": ({"requests": [{"method": "GET", "target": "/entity/x"}]}, {}),
     "batchGet": ({"urns": []}, {}),
     "batchPut": ({"items": []}, {}),
     "batchDelete": ({"urns": []}, {}),

@@ -635,6 +635,31 @@ export interface WriteResult {
   readonly version: number;
 }
 
+/** A request for one entity. */
+export interface MultiplexPart {
+  /** GET, HEAD, PUT, PATCH or DELETE. */
+  readonly method: string;
+
+  /** The path, which begins with `/entity/`, and the query; percent-encoded. */
+  readonly target: string;
+
+  /**
+   * Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`,
+   * `Themis-Placement`, `Themis-Session` and `X-Request-Id`, in this spelling.
+   * All other headers are those of the HTTP request.
+   */
+  readonly headers?: Record<string, unknown>;
+
+  /** The body, as text. */
+  readonly body?: string;
+}
+
+/** Requests that share one HTTP request. */
+export interface MultiplexRequest {
+  /** The parts. */
+  readonly requests: readonly MultiplexPart[];
+}
+
 /** What to read. */
 export interface BatchGetRequest {
   /** The entities to read. A repeated URN is returned repeatedly. */

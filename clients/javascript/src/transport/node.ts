@@ -21,6 +21,7 @@ import {
   type TransportRequest,
   type TransportResponse,
 } from "./message.js";
+import type { Batch } from "./multiplex.js";
 import { defaultCaFile, tlsContext } from "./tls.js";
 
 /** Connections per endpoint for change feeds. By default a node accepts 200 from one address. */
@@ -53,7 +54,8 @@ interface Pool {
 
 /** HTTP/1.1 over pooled connections. */
 export class NodeTransport implements Transport {
-  readonly #poolSize: number;
+  /** Maximum number of connections per endpoint. */
+  readonly poolSize: number;
   readonly #connectTimeoutMs: number;
   readonly #tls: https.AgentOptions | undefined;
   readonly #pools = new Map<string, Pool>();
@@ -61,16 +63,16 @@ export class NodeTransport implements Transport {
 
   /** @throws ConfigurationError if an option is invalid or a TLS file is unreadable. */
   constructor({ tls, poolSize = 32, connectTimeout = 5000 }: NodeTransportOptions = {}) {
-    this.#poolSize = checkCount(poolSize, "poolSize");
+    this.poolSize = checkCount(poolSize, "poolSize");
     this.#connectTimeoutMs = checkTimeout(connectTimeout, "connectTimeout");
     this.#tls = tls === undefined && defaultCaFile() === undefined ? undefined : tlsContext(tls);
   }
 
-  /** Sends a request and reads the whole response. */
-  send(request: TransportRequest, options: SendOptions): Promise<TransportResponse> {
+  /** Sends a request and reads the whole response. A batch supplies the body, and is fed that of the response. */
+  send(request: TransportRequest, options: SendOptions, batch?: Batch): Promise<TransportResponse> {
     const pool = this.#pool(request.endpoint, options.changeFeed === true);
     return new Promise<TransportResponse>((resolve, reject) => {
-      new Exchange(pool, request, options, this.#connectTimeoutMs, resolve, reject).begin();
+      new Exchange(pool, request, options, this.#connectTimeoutMs, resolve, reject).begin(batch);
     }).finally(() => {
       if (this.#closed) {
         dropIdle(pool);
@@ -93,7 +95,7 @@ export class NodeTransport implements Transport {
     if (known !== undefined) {
       return known;
     }
-    const size = isForFeeds ? FEED_POOL_SIZE : this.#poolSize;
+    const size = isForFeeds ? FEED_POOL_SIZE : this.poolSize;
     const settings = {
       keepAlive: true,
       maxSockets: size,
@@ -121,6 +123,7 @@ class Exchange {
   readonly #connectTimeoutMs: number;
   readonly #resolve: (response: TransportResponse) => void;
   readonly #reject: (error: Error) => void;
+  #batch: Batch | undefined;
   #client: http.ClientRequest | undefined;
   #socket: Duplex | undefined;
   #connected = false;
@@ -147,7 +150,8 @@ class Exchange {
     this.#reject = reject;
   }
 
-  begin(): void {
+  begin(batch: Batch | undefined): void {
+    this.#batch = batch;
     const { signal, timeoutMs, background } = this.#options;
     if (signal?.aborted === true) {
       this.#reject(reasonOf(signal));
@@ -162,7 +166,8 @@ class Exchange {
         agent: this.#pool.agent,
         method,
         path: endpoint.basePath + target,
-        headers: headerList(this.#request, body),
+        // Unlike a list, an object lets Node add the length of a body that is not known yet.
+        headers: batch === undefined ? headerList(this.#request, body) : this.#request.headers,
       });
     } catch (error) {
       // Node rejects invalid headers and paths. Its message does not include the header's value.
@@ -182,7 +187,20 @@ class Exchange {
     if (background === true) {
       this.#timer.unref();
     }
-    client.end(body === "" ? undefined : body);
+    if (batch === undefined) {
+      client.end(body === "" ? undefined : body);
+    } else {
+      batch.abort = () => {
+        this.#fail("timeout", "no call waits for the response");
+      };
+    }
+  }
+
+  #onConnected(): void {
+    this.#connected = true;
+    if (this.#batch !== undefined && !this.#settled) {
+      this.#client?.end(this.#batch.seal());
+    }
   }
 
   readonly #onSocket = (socket: Duplex & { connecting?: boolean; bytesRead?: number; unref?: () => void }): void => {
@@ -195,11 +213,11 @@ class Exchange {
     this.#reused = (this.#client as http.ClientRequest).reusedSocket;
     this.#bytesBefore = socket.bytesRead ?? 0;
     if (socket.connecting !== true) {
-      this.#connected = true;
+      this.#onConnected();
       return;
     }
     socket.once(this.#request.endpoint.scheme === "https" ? "secureConnect" : "connect", () => {
-      this.#connected = true;
+      this.#onConnected();
       clearTimeout(this.#connectTimer);
     });
     this.#connectTimer = setTimeout(() => {
@@ -214,6 +232,12 @@ class Exchange {
     const chunks: Uint8Array[] = [];
     let bytes = 0;
     response.on("data", (chunk: Buffer) => {
+      if (this.#batch !== undefined && response.statusCode === 200) {
+        if (!this.#batch.feed(chunk)) {
+          this.#fail("protocol", "the multiplexed response is malformed");
+        }
+        return;
+      }
       bytes += chunk.length;
       if (bytes > RESPONSE_BYTES_MAX) {
         this.#fail("protocol", `the response exceeds ${String(RESPONSE_BYTES_MAX)} bytes`);

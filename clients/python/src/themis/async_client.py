@@ -28,8 +28,8 @@ from themis.queries import CursorReader, merge_params
 from themis.retry import RetryBudget, RetryPolicy
 from themis.row_stream import AsyncRowStream
 from themis.transaction import AsyncTransactionStarter
+from themis.transport.coalescing import CoalescingStreamTransport
 from themis.transport.message import AsyncTransport
-from themis.transport.streams import StreamTransport
 from themis.transport.tls import TlsOptions
 
 if TYPE_CHECKING:
@@ -156,7 +156,7 @@ class AsyncThemisClient(
             fill_keys=fill_keys,
         )
         if transport is None:
-            transport = StreamTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)
+            transport = CoalescingStreamTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)
         self._driver = AsyncDriver(self._core, _adapt_transport(transport))
 
     def iterate(

@@ -28,8 +28,8 @@ from themis.retry import RetryBudget, RetryPolicy
 from themis.row_stream import RowStream
 from themis.sync_driver import SyncDriver
 from themis.transaction import TransactionStarter
+from themis.transport.coalescing import CoalescingSocketTransport
 from themis.transport.message import Transport
-from themis.transport.sockets import SocketTransport
 from themis.transport.tls import TlsOptions
 
 if TYPE_CHECKING:
@@ -160,7 +160,7 @@ class ThemisClient(
             fill_keys=fill_keys,
         )
         if transport is None:
-            transport = SocketTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)
+            transport = CoalescingSocketTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)
         self._driver = SyncDriver(self._core, _adapt_transport(transport))
 
     def iterate(

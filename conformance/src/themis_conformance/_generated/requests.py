@@ -12,6 +12,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "putEntity": ("PUT", "/entity/{urn}"),
     "patchEntity": ("PATCH", "/entity/{urn}"),
     "deleteEntity": ("DELETE", "/entity/{urn}"),
+    "multiplex": ("POST", "/multiplex"),
     "batchGet": ("POST", "/batch/get"),
     "batchPut": ("POST", "/batch/put"),
     "batchDelete": ("POST", "/batch/delete"),

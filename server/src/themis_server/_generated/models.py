@@ -156,6 +156,8 @@ __all__ = [
     "MergePatch",
     "MetadataStatus",
     "Model",
+    "MultiplexPart",
+    "MultiplexRequest",
     "Namespace",
     "NamespaceAlter",
     "NamespaceCreate",
@@ -445,6 +447,31 @@ class WriteResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     version: int
     """The version that this write gave to the entity."""
+
+
+class MultiplexPart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A request for one entity."""
+
+    method: str
+    """GET, HEAD, PUT, PATCH or DELETE."""
+
+    target: Annotated[str, msgspec.Meta(max_length=8192)]
+    """The path, which begins with `/entity/`, and the query; percent-encoded."""
+
+    headers: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
+    """Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session`
+    and `X-Request-Id`, in this spelling. All other headers are those of the HTTP request.
+    """
+
+    body: str | msgspec.UnsetType = msgspec.UNSET
+    """The body, as text."""
+
+
+class MultiplexRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
+    """Requests that share one HTTP request."""
+
+    requests: Annotated[list[MultiplexPart], msgspec.Meta(min_length=1)]
+    """The parts."""
 
 
 class BatchGetRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):

@@ -23,6 +23,7 @@ from themis_server.api.gate import ADMINISTRATION, Gate
 from themis_server.api.hosts import LocalHosts
 from themis_server.api.listener import Listener
 from themis_server.api.metering import Meter
+from themis_server.api.multiplexer import Multiplexer
 from themis_server.api.overload import OverloadGuard
 from themis_server.api.placement import PlacementHints
 from themis_server.api.problems import problem
@@ -78,7 +79,8 @@ class Edge:
         self._overload = OverloadGuard(config.limits.waiting_requests_max, instruments, gate.tenant_of)
         self._limits = config.limits
         self._slow_s = config.log.slow_request_ms / 1000 or math.inf
-        self._routes = Routes(handlers, instruments)
+        multiplexer = Multiplexer(self, self._overload, strict=config.limits.strict_json)
+        self._routes = Routes({**handlers, "multiplex": multiplexer.serve}, instruments)
         self._unmatched = instruments.operation(_UNMATCHED)
         self._console = Console(config.http.console_dir)
         self._console_metrics = instruments.operation("console")
@@ -166,7 +168,7 @@ class Edge:
 
     # Requests
 
-    async def handle(self, request: Request) -> Response:
+    async def handle(self, request: Request, large_bytes: int = _LARGE_RESPONSE_BYTES) -> Response:
         """Return the response to any request; the caller must call `finish` once it has been sent."""
         self.in_flight += 1
         started_s = perf_counter()
@@ -227,7 +229,7 @@ class Edge:
                 is_audited = operation.operation_id in self._auditor.data_operations
                 response = await (self._auditor.track(call, handler) if is_audited else handler(call))
                 size = len(response.body)
-                if size >= _LARGE_RESPONSE_BYTES and operation.idempotent:  # a write's result is never dropped
+                if size >= large_bytes and operation.idempotent:  # a write's result is never dropped
                     self._response_budget.reserve(size)
                     response.reserved_bytes = size
         except ThemisServerError as error:

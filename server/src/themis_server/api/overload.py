@@ -57,13 +57,22 @@ class OverloadGuard:
         self._operations = list(map(instruments.operation, sorted(LIMITED)))
         self._tenant_of = tenant_of
         self._watcher: asyncio.Task[None] | None = None
+        self._multiplexed_until_s = 0.0
         self.is_active = False
         """Whether requests must go through `run`."""
 
     def watch(self) -> None:
         """Watch the load for as long as there are enough connections to overload the node."""
-        if self._watcher is None and self._instruments.http_connections.value > LIMIT_MIN:
+        if self._watcher is None and self._may_overload():
             self._watcher = asyncio.create_task(self._watch(), name="overload")
+
+    def watch_multiplexed(self) -> None:
+        """Watch the load for a while, since a few connections can carry many requests."""
+        self._multiplexed_until_s = time.monotonic() + _CALM_S
+        self.watch()
+
+    def _may_overload(self) -> bool:
+        return self._instruments.http_connections.value > LIMIT_MIN or time.monotonic() < self._multiplexed_until_s
 
     def close(self) -> None:
         """Stop watching."""
@@ -87,7 +96,7 @@ class OverloadGuard:
     async def _watch(self) -> None:
         limiter, instruments = self._limiter, self._instruments
         mean_lag_s, active_until_s, excess_s = 0.0, 0.0, self._excess_s()
-        while self.is_active or instruments.http_connections.value > LIMIT_MIN:
+        while self.is_active or self._may_overload():
             began_s, cpu_s, earlier_excess_s = time.monotonic(), time.process_time(), excess_s
             await asyncio.sleep(_INTERVAL_S)
             now_s, excess_s = time.monotonic(), self._excess_s()

@@ -18,11 +18,14 @@ from themis_server.api.request import Request
 
 JSON: Final = "application/json"
 PROBLEM_JSON: Final = "application/problem+json"
+PARTS_MAX: Final = 64
+"""The limit of a multiplexed request. Every response announces it, so that an SDK need not probe for the operation."""
 
 Stream: TypeAlias = Callable[[Callable[[bytes], Awaitable[None]]], Awaitable[bool]]
 """Sends a body in pieces through the given callback, and returns whether the body was complete."""
 
 _LARGE_BYTES: Final = 256 << 10
+_LAST_HEADERS: Final = f"\r\nThemis-Multiplex: {PARTS_MAX}\r\nServer: themis\r\n\r\n"
 _STATUS_LINES: Final = {status.value: f"HTTP/1.1 {status.value} {status.phrase}\r\n" for status in HTTPStatus}
 
 
@@ -69,4 +72,4 @@ class Response(msgspec.Struct, eq=False):
         # Without this, a cache may store a 404 heuristically (RFC 9111, section 4.2.2).
         cache = "" if "Cache-Control: " in self.head else "Cache-Control: no-store\r\n"
         line, date = _STATUS_LINES[self.status], rfc822_formatted_time()
-        return f"{line}{self.head}{cache}{entity}{connection}Date: {date}\r\nServer: themis\r\n\r\n".encode("latin-1")
+        return f"{line}{self.head}{cache}{entity}{connection}Date: {date}{_LAST_HEADERS}".encode("latin-1")

@@ -200,6 +200,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "putEntity": lambda s: Request({"a": 1}, at={"urn": s.new_urn()}),
     "patchEntity": lambda s: Request({"a": 1}, at={"urn": s.new_urn()}),
     "deleteEntity": lambda s: Request(at={"urn": s.new_urn()}),
+    "multiplex": lambda s: Request({"requests": [{"method": "HEAD", "target": f"/entity/{s.urn()}"}]}),
     "batchGet": lambda s: Request({"urns": [s.urn()]}),
     "batchPut": lambda s: Request({"items": [{"urn": s.new_urn(), "doc": {}}]}),
     "batchDelete": lambda s: Request({"urns": [s.new_urn()]}),

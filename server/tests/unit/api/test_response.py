@@ -20,6 +20,7 @@ def test_a_response_is_a_status_line_headers_and_a_body() -> None:
     assert headers.pop("Date").endswith(" GMT")
     assert headers == {
         "ETag": '"5"',
+        "Themis-Multiplex": "64",
         "Server": "themis",
         "Cache-Control": "no-store",
         "Content-Type": "application/json",

@@ -154,6 +154,8 @@ __all__ = [
     "MergePatch",
     "MetadataStatus",
     "Model",
+    "MultiplexPart",
+    "MultiplexRequest",
     "Namespace",
     "NamespaceAlter",
     "NamespaceCreate",
@@ -443,6 +445,31 @@ class WriteResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     version: int
     """The version that this write gave to the entity."""
+
+
+class MultiplexPart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A request for one entity."""
+
+    method: str
+    """GET, HEAD, PUT, PATCH or DELETE."""
+
+    target: str
+    """The path, which begins with `/entity/`, and the query; percent-encoded."""
+
+    headers: dict[str, Any] | None = None
+    """Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session`
+    and `X-Request-Id`, in this spelling. All other headers are those of the HTTP request.
+    """
+
+    body: str | None = None
+    """The body, as text."""
+
+
+class MultiplexRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
+    """Requests that share one HTTP request."""
+
+    requests: list[MultiplexPart]
+    """The parts."""
 
 
 class BatchGetRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):

@@ -4,7 +4,8 @@ A transport sends a `Request` to an endpoint and returns the `Response`, or rais
 whether the request may have reached the server. Retries, routing and encoding live above it, shared by the sync and
 async clients.
 
-The default transports (`SocketTransport`, `StreamTransport`) speak HTTP/1.1 over pooled connections. Any object that
+The default transports (`SocketTransport`, `StreamTransport`) speak HTTP/1.1 over pooled connections, and the
+clients extend them by `coalescing`, so that concurrent calls share requests. Any object that
 implements `Transport` or `AsyncTransport` can replace them, as can an httpx transport (`HttpxTransport`).
 """
 

@@ -7,6 +7,7 @@ the connection, and all sizes are limited.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Final
 
 import httptools
@@ -40,6 +41,7 @@ class ResponseParser:
     """Parses one response. Call `feed` until it returns True, then `response()`.
 
     Parsers are single-use: a new one costs a microsecond and carries no state from the previous response.
+    `sink` gets the body of a 200 response as it arrives, instead of `response()`.
     """
 
     __slots__ = (
@@ -51,12 +53,14 @@ class ResponseParser:
         "_headers_complete",
         "_keep_alive",
         "_parser",
+        "_sink",
         "_size",
         "_status",
         "_surplus",
     )
 
-    def __init__(self, method: str) -> None:
+    def __init__(self, method: str, sink: Callable[[bytes], None] | None = None) -> None:
+        self._sink = sink
         self._expects_body = method != "HEAD"
         self._parser = httptools.HttpResponseParser(self)
         self._headers: dict[str, str] = {}
@@ -160,6 +164,9 @@ class ResponseParser:
         """A piece of the body."""
         if self._complete:
             self._surplus = True
+            return
+        if self._sink is not None and self._status == 200:
+            self._sink(body)
             return
         self._size += len(body)
         if self._size > RESPONSE_BYTES_MAX:

@@ -24,6 +24,7 @@ from themis.transport.addresses import connect
 from themis.transport.http1 import ResponseParser, request_head
 from themis.transport.liveness import WAIT_S_MAX, LivenessWatch
 from themis.transport.message import Endpoint, FailureKind, Request, Response, TransportFailure
+from themis.transport.multiplex import Batch
 from themis.transport.tls import TlsOptions
 
 __all__ = ["SocketTransport"]
@@ -115,10 +116,15 @@ class _Connection:
         return False
 
     def exchange(
-        self, request: Request, head: bytes, deadline: float, receive: Callable[[], bytes] | None = None
+        self,
+        request: Request,
+        head: bytes,
+        deadline: float,
+        receive: Callable[[], bytes] | None = None,
+        sink: Callable[[bytes], None] | None = None,
     ) -> tuple[Response, bool]:
         """Return the response, and whether the connection is reusable. `receive` reads without the deadline."""
-        parser = ResponseParser(request.method)
+        parser = ResponseParser(request.method, sink)
         sock = self.sock
         try:
             try:
@@ -155,12 +161,17 @@ class _Connection:
             raise TransportFailure(FailureKind.LOST, _describe(error), sent=True, reused=stale) from error
 
     def poll(
-        self, request: Request, head: bytes, deadline: float, cancellation: CancellationToken
+        self,
+        request: Request,
+        head: bytes,
+        deadline: float,
+        cancellation: CancellationToken,
+        sink: Callable[[bytes], None] | None = None,
     ) -> tuple[Response, bool]:
         """An exchange that another thread can interrupt. Raises WaitCanceled."""
         try:
             with cancellation.interrupting(self._shut_down):
-                return self.exchange(request, head, deadline)
+                return self.exchange(request, head, deadline, sink=sink)
         finally:
             cancellation.raise_if_canceled()
 
@@ -231,6 +242,22 @@ class SocketTransport:
         except TransportFailure as failure:
             if failure.reused:
                 # What closed this idle connection (a restart, a proxy's limit) has likely closed its neighbours too.
+                self._drop_idle(connection.pool)
+            raise
+        finally:
+            self._release(connection, reusable)
+        return response
+
+    def send_batch(self, batch: Batch, cancellation: CancellationToken) -> Response:
+        """Send the parts of a batch that still wait when a connection is ready, and feed it the response."""
+        connection = self._acquire(batch.head, batch.deadline)
+        reusable = False
+        try:
+            request = batch.seal()
+            head = request_head(request)
+            response, reusable = connection.poll(request, head, batch.deadline, cancellation, batch.feed)
+        except TransportFailure as failure:
+            if failure.reused:
                 self._drop_idle(connection.pool)
             raise
         finally:

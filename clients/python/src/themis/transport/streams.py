@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import socket
 import ssl
+import time
 from collections import deque
 from typing import cast
 
@@ -16,6 +17,7 @@ from themis.errors import ClientClosed, ConfigurationError
 from themis.transport.addresses import aconnect
 from themis.transport.http1 import ResponseParser, request_head
 from themis.transport.message import Endpoint, FailureKind, Request, Response, TransportFailure
+from themis.transport.multiplex import Batch
 from themis.transport.tls import TlsOptions
 
 __all__ = ["StreamTransport"]
@@ -65,10 +67,10 @@ class _Connection(asyncio.Protocol):
         self._waiter: asyncio.Future[bool] | None = None
 
     async def exchange(
-        self, request: Request, head: bytes, deadline: float, loop: asyncio.AbstractEventLoop
+        self, request: Request, head: bytes, parser: ResponseParser, deadline: float, loop: asyncio.AbstractEventLoop
     ) -> tuple[Response, bool]:
         transport = cast("asyncio.Transport", self._transport)
-        parser = self._parser = ResponseParser(request.method)
+        self._parser = parser
         waiter = self._waiter = loop.create_future()
         timer = loop.call_at(deadline, self._expire)
         try:
@@ -104,11 +106,12 @@ class _Connection(asyncio.Protocol):
             self.abort()
             return
         try:
-            if parser.feed(data):
+            if parser.feed(data) and not waiter.done():  # a batch may cancel its exchange while it is fed
                 waiter.set_result(parser.reusable)
         except TransportFailure as failure:
             self.abort()
-            waiter.set_exception(failure)
+            if not waiter.done():
+                waiter.set_exception(failure)
 
     def eof_received(self) -> bool:
         """The server closed its side: that ends the connection for us too."""
@@ -172,13 +175,24 @@ class StreamTransport:
 
     async def asend(self, request: Request, timeout: float) -> Response:
         """Send one request within `timeout` seconds. Raises TransportFailure."""
+        return await self._send(request, timeout, None)
+
+    async def asend_batch(self, batch: Batch) -> Response:
+        """Send the parts of a batch that still wait when a connection is ready, and feed it the response."""
+        return await self._send(batch.head, batch.deadline - time.monotonic(), batch)
+
+    async def _send(self, request: Request, timeout: float, batch: Batch | None) -> Response:
         loop = asyncio.get_running_loop()
         deadline = loop.time() + timeout
         head = request_head(request)
         connection = await self._acquire(request, deadline, loop)
         reusable = False
         try:
-            response, reusable = await connection.exchange(request, head, deadline, loop)
+            if batch is not None:
+                request = batch.seal()
+                head = request_head(request)
+            parser = ResponseParser(request.method, None if batch is None else batch.feed)
+            response, reusable = await connection.exchange(request, head, parser, deadline, loop)
         except TransportFailure as failure:
             if failure.reused:
                 # What closed this idle connection (a restart, a proxy's limit) has likely closed its neighbours too.

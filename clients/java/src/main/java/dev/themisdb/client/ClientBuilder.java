@@ -11,6 +11,7 @@ import dev.themisdb.client.core.PasswordLogin;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.hooks.Hooks;
+import dev.themisdb.client.transport.CoalescingTransport;
 import dev.themisdb.client.transport.Endpoint;
 import dev.themisdb.client.transport.HttpTransport;
 import dev.themisdb.client.transport.TlsOptions;
@@ -499,7 +500,8 @@ public final class ClientBuilder<C> {
     if (transport != null) {
       return transport;
     }
-    return new HttpTransport(trusting(tls, System.getenv("THEMIS_CA")), poolSize, connectTimeout);
+    return new CoalescingTransport(
+        new HttpTransport(trusting(tls, System.getenv("THEMIS_CA")), poolSize, connectTimeout));
   }
 
   /** Adds the CA file from THEMIS_CA, unless the options specify one. */

@@ -78,6 +78,20 @@ public enum Operation {
       Routing.URN,
       false),
 
+  /** Send several requests for single entities at once. */
+  MULTIPLEX(
+      "multiplex",
+      "POST",
+      "/multiplex",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/octet-stream",
+      List.of(200),
+      Routing.ANY,
+      false),
+
   /** Read many entities. */
   BATCH_GET(
       "batchGet",

@@ -57,6 +57,7 @@ final class Exchange
 
   private final Endpoint endpoint;
   private final byte[] body;
+  private final @Nullable Batch batch;
   private final long deadline;
   private final boolean reused;
   private final AtomicInteger transmissions = new AtomicInteger();
@@ -64,16 +65,19 @@ final class Exchange
   private final List<ByteBuffer> pieces = new ArrayList<>(1);
   private long size;
   private volatile boolean started;
+  private volatile int status;
   private volatile Flow.@Nullable Subscription subscription;
 
   /**
    * Creates an exchange.
    *
    * @param request the request
+   * @param batch gets the body of a 200 response as it arrives; null to buffer it
    * @param deadline in nanoseconds of System.nanoTime
    * @param reused whether it probably goes over a connection that was used before
    */
-  Exchange(Request request, long deadline, boolean reused) {
+  Exchange(Request request, @Nullable Batch batch, long deadline, boolean reused) {
+    this.batch = batch;
     this.endpoint = request.endpoint();
     this.body = request.body();
     this.deadline = deadline;
@@ -100,6 +104,7 @@ final class Exchange
   @Override
   public HttpResponse.BodySubscriber<byte[]> apply(HttpResponse.ResponseInfo info) {
     started = true;
+    status = info.statusCode();
     return this;
   }
 
@@ -117,6 +122,16 @@ final class Exchange
 
   @Override
   public void onNext(List<ByteBuffer> buffers) {
+    if (batch != null && status == 200) {
+      try {
+        for (ByteBuffer buffer : buffers) {
+          batch.feed(buffer);
+        }
+      } catch (ProtocolException e) {
+        fail(e);
+      }
+      return;
+    }
     for (ByteBuffer buffer : buffers) {
       size += buffer.remaining();
       pieces.add(buffer);

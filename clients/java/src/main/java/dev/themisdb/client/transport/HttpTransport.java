@@ -66,7 +66,7 @@ public final class HttpTransport implements Transport {
     if (!bypassesPool(request) && !limiter.acquire(timeout.toNanos())) {
       throw poolTimeout(request);
     }
-    Exchange exchange = new Exchange(request, deadline, limiter.takeIdle());
+    Exchange exchange = new Exchange(request, null, deadline, limiter.takeIdle());
     try {
       HttpResponse<byte[]> response =
           client(request.endpoint()).send(buildRequest(request, exchange, deadline), exchange);
@@ -80,6 +80,11 @@ public final class HttpTransport implements Transport {
 
   @Override
   public CompletableFuture<Response> sendAsync(Request request, Duration timeout) {
+    return sendAsync(request, timeout, null);
+  }
+
+  /** A batch supplies the body once the pool has room, and is fed the response as it arrives. */
+  CompletableFuture<Response> sendAsync(Request request, Duration timeout, @Nullable Batch batch) {
     long deadline = System.nanoTime() + timeout.toNanos();
     CompletableFuture<Response> result = new CompletableFuture<>();
     ConnectionLimiter limiter;
@@ -90,7 +95,7 @@ public final class HttpTransport implements Transport {
     }
     CompletableFuture<Boolean> permit = bypassesPool(request) ? null : limiter.acquire();
     if (permit == null) {
-      begin(request, deadline, limiter, result);
+      begin(request, batch, deadline, limiter, result);
       return result;
     }
     var unused = result.whenComplete((response, error) -> limiter.abandonIfWaiting(permit));
@@ -100,7 +105,7 @@ public final class HttpTransport implements Transport {
             .whenComplete(
                 (granted, error) -> {
                   if (error == null) {
-                    begin(request, deadline, limiter, result);
+                    begin(request, batch, deadline, limiter, result);
                   } else if (error instanceof TimeoutException) {
                     limiter.forget(permit);
                     // Leave the JVM's shared timer thread.
@@ -115,6 +120,7 @@ public final class HttpTransport implements Transport {
   /** Sends a request with an acquired permit, and releases the permit on completion. */
   private void begin(
       Request request,
+      @Nullable Batch batch,
       long deadline,
       ConnectionLimiter limiter,
       CompletableFuture<Response> result) {
@@ -122,7 +128,8 @@ public final class HttpTransport implements Transport {
       release(limiter, request);
       return;
     }
-    Exchange exchange = new Exchange(request, deadline, limiter.takeIdle());
+    Request whole = batch == null ? request : batch.seal();
+    Exchange exchange = new Exchange(whole, batch, deadline, limiter.takeIdle());
     CompletableFuture<HttpResponse<byte[]>> sent;
     try {
       sent =
@@ -150,6 +157,10 @@ public final class HttpTransport implements Transport {
                 sent.cancel(true);
               }
             });
+  }
+
+  int poolSize() {
+    return poolSize;
   }
 
   // A long poll idles for seconds, so holding a permit would stall other requests.
