@@ -151,7 +151,7 @@ def _application(folder: Path, load: Load, both: Sequence[Cluster]) -> Iterator[
             if request.written_before and answers[0] != answers[1]:
                 raise servers.ServerError(f"{request.name}: the releases answer differently")
             ratios.append(paired_ratio(our_ms, their_ms))
-            yield _row(request.name, our_ms, their_ms)
+            yield ratio_row(request.name, our_ms, their_ms)
     yield "geometric mean", "", "", number(statistics.geometric_mean(ratios)), ""
 
 
@@ -172,10 +172,11 @@ def _transactions(load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
     if violations := ours.violations():
         raise servers.ServerError(f"the data is inconsistent: {'; '.join(violations)}")
     for form, our_ms in zip(Form, taken, strict=True):
-        yield _row(f"{_TPCC}, {form}", our_ms, their_ms)
+        yield ratio_row(f"{_TPCC}, {form}", our_ms, their_ms)
 
 
-def _row(name: str, our_ms: Sequence[float], their_ms: Sequence[float]) -> Row:
+def ratio_row(name: str, our_ms: Sequence[float], their_ms: Sequence[float]) -> Row:
+    """Return the medians of paired rounds, their ratio and its range."""
     ratios = [ours / theirs for ours, theirs in zip(our_ms, their_ms, strict=True)]
     figures = statistics.median(our_ms), statistics.median(their_ms), paired_ratio(our_ms, their_ms)
     return name, *map(number, figures), f"{number(min(ratios))} to {number(max(ratios))}"
