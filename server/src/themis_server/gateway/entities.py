@@ -28,7 +28,7 @@ from themis_server.gateway.validation import (
 )
 from themis_server.gateway.write import WriteOptions, WritePath, bound_to
 from themis_server.metadata.catalog import Collection
-from themis_server.shard.read_guard import ROLES, STRONG, ReadRequirement
+from themis_server.shard.read_guard import ROLES, STRONG, Consistency, ReadRequirement
 from themis_server.statemachine.command import SUCCEEDED, Status, Write, WriteOp
 from themis_server.storage.placement import placement_text
 
@@ -89,24 +89,25 @@ class Entities:
         handle = self._resolver.resolve_cached(context, prefix, _READ)
         if handle is None:
             handle = await self._resolver.resolve(context, prefix, _READ)
-        consistency, shards, binary = context.consistency, self._shards, uuid_to_bytes(uuid)
-        while True:
-            collection = handle.collection
-            key = placement_text(collection.id, uuid)
-            if consistency is STRONG:
-                shard_id = self._router.shard_of(key)
-                if hit := shards.get_local(shard_id, collection.id, binary, _STRONG):
-                    return Found(collection, *hit)
-            else:
-                shard_map = shards.routing.shard_map_for(consistency)
-                shard_id = shard_map.shard_of(key)
-                # After a conversion, `session.since_conversions` gives each shard an entry that was not sent.
-                if routed_by and routed_by != key and consistency.session.get(shard_id, 0) <= shard_map.min_version:
-                    consistency = STRONG
-            entity = await shards.read_one(shard_id, collection.id.to_bytes(4) + binary, consistency)
-            if not entity.dropped or (replacement := await self._resolver.replacement(handle)) is None:
-                return Found(collection, entity.stored, entity.served)
-            handle = replacement
+        return await self._read(handle, uuid, context.consistency, routed_by)
+
+    async def _read(self, handle: CollectionHandle, uuid: str, consistency: Consistency, routed_by: str = "") -> Found:
+        collection, binary = handle.collection, uuid_to_bytes(uuid)
+        key = placement_text(collection.id, uuid)
+        if consistency is STRONG:
+            shard_id = self._router.shard_of(key)
+            if hit := self._shards.get_local(shard_id, collection.id, binary, _STRONG):
+                return Found(collection, *hit)
+        else:
+            shard_map = self._shards.routing.shard_map_for(consistency)
+            shard_id = shard_map.shard_of(key)
+            # After any conversion, `session.since_conversions` gives every shard an entry that the client did not send.
+            if routed_by and routed_by != key and consistency.session.get(shard_id, 0) <= shard_map.min_version:
+                consistency = STRONG
+        entity = await self._shards.read_one(shard_id, collection.id.to_bytes(4) + binary, consistency)
+        if entity.dropped and (replacement := await self._resolver.replacement(handle)) is not None:
+            return await self._read(replacement, uuid, consistency, routed_by)
+        return Found(collection, entity.stored, entity.served)
 
     async def write(
         self,

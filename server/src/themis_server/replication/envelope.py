@@ -140,7 +140,7 @@ class EnvelopeBuffer:
         """Return the pending envelope for `peer`, for the caller to add to."""
         pending = self.due.get(peer)
         if pending is None:
-            pending = self.due[peer] = self._deferred.pop(peer, None) or _PendingEnvelope()
+            pending = self.due[peer] = self._deferred.pop(peer) if peer in self._deferred else _PendingEnvelope()
         return pending
 
     def later_to(self, peer: int) -> _PendingEnvelope:

@@ -151,7 +151,7 @@ class CoalescingStreamTransport(StreamTransport):
     ) -> Response | None:
         waiter: asyncio.Future[Outcome] = loop.create_future()
         is_first = not queue.batches
-        part = queue.add(request, timeout, lambda outcome: waiter.done() or waiter.set_result(outcome))
+        part = queue.add(request, timeout, lambda outcome: None if waiter.done() else waiter.set_result(outcome))
         if part is None:
             return None
         if is_first:

@@ -81,8 +81,16 @@ final class Batch {
     return parts.stream().anyMatch(part -> !part.outcome.isDone());
   }
 
-  /** Returns the request, without the parts that were withdrawn while it waited for the pool. */
-  Request seal() {
+  /** A single part is sent as the request that it is. */
+  boolean isAlone() {
+    return parts.size() == 1;
+  }
+
+  /** Returns the request, without the parts that were withdrawn meanwhile; null if all were. */
+  @Nullable Request seal() {
+    if (isAlone()) {
+      return parts.get(0).markSent() ? parts.get(0).request : null;
+    }
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     body.writeBytes("{\"requests\":[".getBytes(StandardCharsets.UTF_8));
     for (Part part : parts) {
@@ -93,6 +101,9 @@ final class Batch {
         body.writeBytes(part.encoded);
         unanswered.put(unanswered.size(), part);
       }
+    }
+    if (unanswered.isEmpty()) {
+      return null;
     }
     body.writeBytes("]}".getBytes(StandardCharsets.UTF_8));
     return new Request("POST", head.endpoint(), head.target(), head.headers(), body.toByteArray());

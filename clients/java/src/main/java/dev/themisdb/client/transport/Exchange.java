@@ -122,7 +122,7 @@ final class Exchange
 
   @Override
   public void onNext(List<ByteBuffer> buffers) {
-    if (batch != null && status == 200) {
+    if (batch != null && !batch.isAlone() && status == 200) {
       try {
         for (ByteBuffer buffer : buffers) {
           batch.feed(buffer);

@@ -124,16 +124,16 @@ public final class HttpTransport implements Transport {
       long deadline,
       ConnectionLimiter limiter,
       CompletableFuture<Response> result) {
-    if (result.isDone()) {
+    Request whole = batch == null ? request : batch.seal();
+    if (result.isDone() || whole == null) {
       release(limiter, request);
       return;
     }
-    Request whole = batch == null ? request : batch.seal();
     Exchange exchange = new Exchange(whole, batch, deadline, limiter.takeIdle());
     CompletableFuture<HttpResponse<byte[]>> sent;
     try {
       sent =
-          client(request.endpoint()).sendAsync(buildRequest(request, exchange, deadline), exchange);
+          client(request.endpoint()).sendAsync(buildRequest(whole, exchange, deadline), exchange);
     } catch (RuntimeException e) {
       release(limiter, request);
       result.completeExceptionally(e);

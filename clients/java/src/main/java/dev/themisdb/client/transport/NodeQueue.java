@@ -137,22 +137,14 @@ final class NodeQueue {
   }
 
   private void send(Batch batch) {
-    boolean isAlone = batch.parts.size() == 1;
-    Part first = batch.parts.get(0);
-    if (isAlone && !first.markSent()) {
-      return;
-    }
-    CompletableFuture<Response> exchange =
-        isAlone
-            ? transport.sendAsync(first.request, batch.timeLeft())
-            : transport.sendAsync(batch.head, batch.timeLeft(), batch);
+    CompletableFuture<Response> exchange = transport.sendAsync(batch.head, batch.timeLeft(), batch);
     batch.cancelWhenAbandoned(exchange);
     var unused =
         exchange.whenComplete(
             (response, error) -> {
               if (error != null) {
                 onFailure(batch, error);
-              } else if (isAlone) {
+              } else if (batch.isAlone()) {
                 batch.completeRest(Optional.of(observe(response)));
               } else if (batch.hasWaitingParts()) {
                 onRefused(batch, response);
