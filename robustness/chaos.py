@@ -19,10 +19,10 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from robustness import network_setup, rounds
 from robustness import report as reports
-from robustness import rounds
 from robustness.checkers import Verdict, second_opinion
-from robustness.cluster import Cluster, StartOverrides
+from robustness.cluster import Cluster
 from robustness.faults import Fault, FaultContext, Requirement
 from robustness.faults.moves import Moves
 from robustness.faults.registry import all_faults, missing
@@ -31,9 +31,7 @@ from robustness.model_based.coverage import PLANTED_RANGE_FAULTS, Coverage
 from robustness.model_based.data import NAMESPACE as MODEL_NAMESPACE
 from robustness.model_based.nodes import SharedNodes
 from robustness.model_based.run import LENGTHS, Options
-from robustness.network import Network
 from robustness.placement import PLACEMENTS, create_namespace
-from robustness.proxy.control import LinkProxy
 from robustness.report import Report
 from robustness.suites import RoundSetup, Suite, moves
 from robustness.suites.keys import KeySuite
@@ -50,7 +48,6 @@ from tools.progress import Step
 RESULTS = tree.CACHE / "chaos"
 _ROUND_S = 20.0
 _MOVES = 50
-_PORT_SHIFT = 2000
 _BASE_PORT = 8180
 _SUITES: dict[str, Callable[[RoundSetup], Suite]] = {
     "keys": KeySuite,
@@ -272,19 +269,19 @@ async def _chaos(options: argparse.Namespace, cluster: Cluster, undo: Undo) -> R
     with Recorder(history) as recorder:
         cluster.wait_settled()  # Use this thread: existing threads would not enter the network namespace.
         if any(Requirement.NETWORK in fault.needs or Requirement.PROXIES in fault.needs for fault in chosen):
-            _enter_network(stage)
+            network_setup.enter_namespaces(stage)
         watcher = asyncio.create_task(watch(cluster, timeline))
         try:
             for number, fault in enumerate(chosen, start=1):
                 if Requirement.PROXIES in fault.needs and not stage.proxies:
-                    await _interpose(stage)
+                    await asyncio.to_thread(network_setup.insert_proxies, stage)
                 elif Requirement.PROXIES not in fault.needs and stage.proxies:
-                    await _withdraw(stage)
+                    await asyncio.to_thread(network_setup.remove_proxies, stage)
                 done.append(await _round(number, len(chosen), fault, stage, recorder, timeline, timing, suite))
         finally:
             watcher.cancel()
             await asyncio.wait([watcher])
-            await _withdraw(stage)
+            await asyncio.to_thread(network_setup.remove_proxies, stage)
         overall = [] if options.no_porcupine or options.suite != "keys" else [_second_opinion(history, recorder)]
         found = Report(len(cluster.nodes), seed, time.monotonic() - begun_s, done, skipped, overall, reports.machine())
         reports.write(found, timeline, recorder.entries, options.out)
@@ -326,45 +323,6 @@ async def _round(
         # At once, because a long run may be interrupted before its report.
         print("\n".join(reports.problems(done)), file=sys.stderr)
     return done
-
-
-def _enter_network(stage: FaultContext) -> None:
-    """Restart the nodes in network namespaces, and move this thread, with the load, into the clients' one."""
-    cluster = stage.cluster
-    stage.network = Network({node.id: node.host for node in cluster.nodes.values()}, stage.undo)
-    stage.network.create()
-    cluster.move_into(stage.network)
-    cluster.wait_settled()
-
-
-async def _interpose(stage: FaultContext) -> None:
-    """Put a proxy in front of each peer port: it takes the node's old port, and the node another."""
-    cluster = stage.cluster
-    await asyncio.to_thread(cluster.stop_all)
-    for node in cluster.nodes.values():
-        behind = node.peer_port + _PORT_SHIFT
-        settings = {"peer.port": str(behind), "peer.advertise": node.state.peer}
-        node.always = node.always.and_also(StartOverrides(settings=settings))
-        control = Path(tempfile.gettempdir()) / f"themis-proxy-{node.pid}-{node.id}"
-        proxy = LinkProxy(node.state.peer, f"{node.host}:{behind}", control, stage.undo)
-        proxy.start(stage.network.command(node.id, ()) if stage.network is not None else ())
-        stage.proxies[node.id] = proxy
-    await asyncio.to_thread(cluster.start_all)
-    await asyncio.to_thread(cluster.wait_settled)
-
-
-async def _withdraw(stage: FaultContext) -> None:
-    """Take the proxies away again."""
-    if not stage.proxies:
-        return
-    cluster = stage.cluster
-    await asyncio.to_thread(cluster.stop_all)
-    for node in cluster.nodes.values():
-        stage.proxies.pop(node.id).stop()
-        settings = {name: value for name, value in node.always.settings.items() if not name.startswith("peer.")}
-        node.always = StartOverrides(node.always.wrapper, node.always.environment, settings)
-    await asyncio.to_thread(cluster.start_all)
-    await asyncio.to_thread(cluster.wait_settled)
 
 
 def _second_opinion(history: Path, recorder: Recorder) -> Verdict:

@@ -1,4 +1,4 @@
-"""The soak test: a long run of five nodes with every feature on, whose resource usage must level off.
+"""The soak test of a real cluster: its `availability` during failures and restarts, and resource `leaks` in a long run.
 
-Invariant: the data, the request rate and all retentions are bounded, so whatever keeps growing is a leak.
+Invariant: both see the nodes only as users do, through the SDK, the admin interfaces and the operating system.
 """

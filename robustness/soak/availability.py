@@ -1,0 +1,105 @@
+"""Plays events on three nodes with default settings, and measures what a client with default settings loses."""
+
+from __future__ import annotations
+
+import asyncio
+import random
+import shutil
+import tempfile
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Final
+
+import msgspec
+
+from robustness.checkers import logs, verdict
+from robustness.cluster import Cluster, StartFailed
+from robustness.faults import FaultContext
+from robustness.faults.registry import missing
+from robustness.network import NetworkUnavailable
+from robustness.soak.availability_report import AvailabilityReport, EventLoss, EventResult
+from robustness.soak.events import UPGRADE, Event, wait_recovered
+from robustness.soak.open_loop import OpenLoop
+from robustness.undo import Undo
+from themis import AsyncThemisClient, ThemisClient, ThemisError
+from tools import ports, previous, tree
+from tools.cluster import forming
+from tools.cluster.state import ClusterError
+
+RATE_PER_S: Final = 100.0
+REPORT_FILE: Final = "availability.json"
+_COLLECTION: Final = "soak"
+_BEFORE_S: Final = 2.0
+_AFTER_S: Final = 5.0
+"""The load goes on while leaders return to the recovered node."""
+_RUN_ERRORS: Final = (ClusterError, NetworkUnavailable, previous.PreviousError, StartFailed, ThemisError, TimeoutError)
+
+
+def run(events: Sequence[Event], rate_per_s: float, out: Path, *, may_skip: bool = False) -> AvailabilityReport:
+    """Write the report and the logs to `out`. Unless `may_skip`, an event that cannot be played here is a failure."""
+    report, load = AvailabilityReport(rate_per_s), OpenLoop(rate_per_s)
+    try:
+        program = str(previous.prepare().program) if events[0].name == UPGRADE else ""
+        with _cluster(program, report, out) as context:
+            lacking = missing(context.cluster)
+            for event in events:
+                if reasons := [lacking[need] for need in event.needs if need in lacking]:
+                    report.skipped[event.name] = ", ".join(reasons)
+                    continue
+                print(f"{event.name}: {event.about}", flush=True)
+                if event.prepare is not None:
+                    event.prepare(context)
+                wait_recovered(context.cluster)
+                # A new loop each time, because only new threads follow this one into a network namespace.
+                asyncio.run(_measure(event, replace(context, notes=[]), load, report))
+    except _RUN_ERRORS as error:
+        report.verdicts.append(verdict("run", [repr(error)], 1))
+    if report.skipped and not may_skip:
+        report.verdicts.append(verdict("run", [f"{name} was skipped" for name in report.skipped], 1))
+    (out / REPORT_FILE).write_bytes(msgspec.json.encode(report))
+    return report
+
+
+@contextmanager
+def _cluster(program: str, report: AvailabilityReport, out: Path) -> Iterator[FaultContext]:
+    with tempfile.TemporaryDirectory(prefix="soak-", dir=tree.CACHE) as scratch, Undo() as undo:
+        plan = forming.Plan(
+            directory=Path(scratch), base_port=ports.block(), hosts="each", program=program, encrypted=False
+        )
+        cluster = Cluster(forming.form(plan, print), undo, disposable=True)
+        context = FaultContext(cluster, undo, random.Random())
+        try:
+            with ThemisClient(cluster.endpoints) as db:
+                db.create_collection(_COLLECTION, "document")
+            yield context
+        finally:
+            report.verdicts.append(logs.check({name: node.said(0) for name, node in cluster.nodes.items()}, ()))
+            for node in cluster.nodes.values():
+                node.kill()
+                shutil.copyfile(node.log, out / f"availability-{node.log.name}")
+            for proxy in context.proxies.values():
+                proxy.stop()
+            if context.network is not None:
+                context.network.leave()
+
+
+async def _measure(event: Event, context: FaultContext, load: OpenLoop, report: AvailabilityReport) -> None:
+    async with AsyncThemisClient(context.cluster.endpoints) as db:
+        collection, stop, recovery_s = db.collection(_COLLECTION), asyncio.Event(), 0.0
+        began_at = datetime.now(UTC)
+        sending = asyncio.create_task(load.send(collection, stop))
+        try:
+            await asyncio.sleep(_BEFORE_S)
+            for _ in range(event.repeats):
+                recovery_s = max(recovery_s, await event.play(context))
+                await asyncio.sleep(_AFTER_S)
+        finally:
+            stop.set()
+            outcomes = await sending
+        loss = EventLoss.of(outcomes, load.rate_per_s, event.repeats)
+        report.add(EventResult(event.name, event.about, event.is_planned, began_at, context.notes, recovery_s, loss))
+        writes = await load.verify(collection)
+        report.verdicts.append(replace(writes, checker=f"{event.name}: {writes.checker}"))

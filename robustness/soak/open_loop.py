@@ -1,0 +1,83 @@
+"""An open-loop client: requests start on schedule whether or not earlier ones have returned.
+
+Latency counts from the scheduled time, so a stall cannot hide the requests that it delays (coordinated omission).
+"""
+
+from __future__ import annotations
+
+import asyncio
+import random
+import uuid
+from typing import Any, Final
+
+import msgspec
+
+from robustness.checkers import Verdict, verdict
+from themis import AsyncCollectionHandle, ThemisError
+
+LATENCY_S_MAX: Final = 1.0
+
+
+class RequestOutcome(msgspec.Struct, frozen=True):
+    """One SDK call, with all its retries."""
+
+    at_s: float
+    latency_s: float
+    is_write: bool
+    error: str = ""
+
+    @property
+    def is_missed(self) -> bool:
+        """Whether it counts against availability."""
+        return bool(self.error) or self.latency_s > LATENCY_S_MAX
+
+
+class OpenLoop:
+    """Alternates between writing a new document of 1 KB and a strong read of an acknowledged one."""
+
+    def __init__(self, rate_per_s: float) -> None:
+        self.rate_per_s = rate_per_s
+        self._acknowledged: list[str] = []
+        self._problems: list[str] = []
+
+    async def send(self, collection: AsyncCollectionHandle[Any], stop: asyncio.Event) -> list[RequestOutcome]:
+        """Send until `stop` is set, and wait for all responses."""
+        now_s = asyncio.get_running_loop().time
+        began_s = now_s()
+
+        async def timed(number: int) -> RequestOutcome:
+            at_s, is_write, failure = number / self.rate_per_s, number % 2 == 0 or not self._acknowledged, ""
+            try:
+                await (self._write(collection) if is_write else self._read(collection))
+            except ThemisError as error:
+                failure = repr(error)
+            return RequestOutcome(at_s, now_s() - began_s - at_s, is_write, failure)
+
+        requests: list[asyncio.Task[RequestOutcome]] = []
+        while not stop.is_set():
+            await asyncio.sleep(began_s + len(requests) / self.rate_per_s - now_s())
+            due = int((now_s() - began_s) * self.rate_per_s) + 1
+            requests += [asyncio.create_task(timed(number)) for number in range(len(requests), due)]
+        return await asyncio.gather(*requests)
+
+    async def verify(self, collection: AsyncCollectionHandle[Any]) -> Verdict:
+        """Judge the reads since the last call, and read back every write that was ever acknowledged."""
+        problems, self._problems = self._problems, []
+        stored = zip(self._acknowledged, await collection.batch_get(self._acknowledged), strict=True)
+        problems += [f"the acknowledged write of {key} is lost" for key, found in stored if found != _document(key)]
+        return verdict("acknowledged writes", problems, len(self._acknowledged))
+
+    async def _write(self, collection: AsyncCollectionHandle[Any]) -> None:
+        key = str(uuid.uuid4())
+        await collection.put(key, _document(key))
+        self._acknowledged.append(key)
+
+    async def _read(self, collection: AsyncCollectionHandle[Any]) -> None:
+        # Not a recent key: during an outage, those are all in the shards that still work.
+        key = random.choice(self._acknowledged)
+        if await collection.get(key) != _document(key):
+            self._problems.append(f"a read missed the acknowledged write of {key}")
+
+
+def _document(key: str) -> dict[str, str]:
+    return {"text": key * 28}
