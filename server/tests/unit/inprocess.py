@@ -10,6 +10,7 @@ from __future__ import annotations
 import asyncio
 import secrets
 from collections.abc import Callable, Coroutine, Mapping
+from concurrent.futures import Executor, Future
 from types import TracebackType
 from typing import Self
 
@@ -112,6 +113,18 @@ class _Nothing:
 
     def stalled(self, full: bool) -> None:
         """Nobody measures here."""
+
+
+class _InlineExecutor(Executor):
+    """A `MemoryEngine` must not be used by several threads."""
+
+    def submit(self, call, /, *arguments):
+        done = Future()
+        try:
+            done.set_result(call(*arguments))
+        except Exception as error:
+            done.set_exception(error)
+        return done
 
 
 class InProcess:
@@ -255,6 +268,7 @@ class InProcess:
             self._calls,
             lambda number: PeerAddress(f"node-{number}", number, "in-process", 1),
             lambda: self.topology.current,
+            _InlineExecutor(),
             limits=IngestionLimits(retry_s=0.01, sweep_s=0.01),
         )
         self.ingestion = IngestionService(context, ingestions, self._on_driver, secrets.token_hex(4))

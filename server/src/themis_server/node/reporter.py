@@ -28,6 +28,8 @@ class NodeReporter:
     def report(self, metadata_rejection: str | None) -> NodeReport:
         """Return the current report; `metadata_rejection` is why the node refuses the stored topology, if it does."""
         reasons = self.health.problems()
+        if (behind := self.replication.ingestion.problem()) is not None:
+            reasons.append(behind)
         if metadata_rejection:
             reasons.append(metadata_rejection)
         led = [view for view in list(self.replication.thread.views.values()) if view.is_leader]

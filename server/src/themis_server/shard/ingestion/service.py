@@ -18,6 +18,7 @@ from themis_server.observability.log import get_logger
 from themis_server.peer import Handler, Identity
 from themis_server.replication.driver import Driver
 from themis_server.replication.ingestion import Ingestions
+from themis_server.replication.outcome import Busy, NotLeader
 from themis_server.replication.views import GroupView
 from themis_server.shard.ingestion.context import (
     CLOSED,
@@ -60,10 +61,12 @@ class IngestionService:
         self._proposer = Proposer(context, self._stager)
         self._sweeper = Sweeper(context, self._stager)
         self._is_closed = False
+        self._behind: set[GroupView] = set()
+        """The replicas that have met an entry without having its run, until they have caught up."""
 
     def start(self) -> None:
-        """Start removing files that are not needed."""
-        self._context.spawn(self._keep_clean())
+        """Start removing unneeded files, and giving up the leadership of replicas that are behind."""
+        self._context.spawn(self._maintain())
 
     async def close(self) -> None:
         """End all work: before the driver stops. Idempotent."""
@@ -116,12 +119,19 @@ class IngestionService:
         """Get a group what it needs to apply its next entry. Called on the driver's thread."""
         self._loop.call_soon_threadsafe(self._start_supply, view, ticket)
 
+    def problem(self) -> str | None:
+        """Say which replicas are behind. Their logs are complete, so their leaders cannot tell."""
+        shards = sorted([shard_id(view.group) for view in self._behind if view.awaited_ticket])
+        return f"its replicas of {', '.join(shards)} wait for the files of a bulk load" if shards else None
+
     def _start_supply(self, view: GroupView, ticket: Ticket) -> None:
         if not self._is_closed:
             self._context.spawn(self._supply(view, ticket))
 
     async def _supply(self, view: GroupView, ticket: Ticket) -> None:
         failures, verify = 0, ticket.file_name in self._stager.inherited
+        if ticket.file_name not in {*self._stager.names, *self._stager.staging}:
+            self._behind.add(view)
         while view.awaited_ticket == ticket.number and not view.installs & 1:
             try:
                 await asyncio.shield(self._stager.stage(ticket))
@@ -129,6 +139,7 @@ class IngestionService:
                 return
             except ThemisServerError as error:
                 failures += 1
+                self._behind.add(view)
                 _log.warning("ingestion.waiting", group=ticket.shard, why=error.detail)
                 if isinstance(error, RunLostError) and failures > 1:  # a snapshot costs far more than another try
                     await self._request_snapshot(view)
@@ -141,9 +152,21 @@ class IngestionService:
                 if await self._context.call(node, DONATE, (view.group, view.applied + 1), bool):
                     return
 
-    async def _keep_clean(self) -> None:
+    async def _hand_over(self, view: GroupView) -> None:
+        """Transfer the leadership of a replica that is behind to a voter that is further."""
+        for node in sorted(view.members.voters - {self._context.me}):
+            with suppress(ThemisServerError):
+                if 0 < view.awaited_ticket <= await self._context.call(node, CLOSED, view.group, int):
+                    await self._on_driver(partial(_transfer, view.group, node))
+                    return
+
+    async def _maintain(self) -> None:
         for number in count(1):
             await asyncio.sleep(self._context.limits.sweep_s)
+            self._behind = {view for view in self._behind if view.awaited_ticket}
+            for view in sorted(self._behind, key=lambda view: view.group):
+                if view.is_leader:
+                    await self._hand_over(view)
             try:
                 await self._sweeper.sweep()
                 if self._stager.names or number % _IDLE_SWEEPS == 0:
@@ -184,6 +207,11 @@ class IngestionService:
     async def _donate(self, sender: int, request: tuple[int, int]) -> bool:
         (group, index), donate = request, self._ingestions.donate
         return bool(await self._on_driver(lambda driver: donate(driver.groups.get(group), sender, index)))
+
+
+def _transfer(group: int, to: int, driver: Driver) -> None:
+    with suppress(NotLeader, Busy):  # it is tried again if it is still needed
+        driver.transfer_leader(group, to)
 
 
 async def _handle(serve: Callable[[int, Any], Awaitable[object]], kind: type, peer: Identity, payload: bytes) -> bytes:

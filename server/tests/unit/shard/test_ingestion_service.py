@@ -1,0 +1,67 @@
+"""Three nodes ingest a run although one of them cannot stage it."""
+
+import pytest
+
+from server.tests.unit.inprocess import refused
+from server.tests.unit.inprocess_cluster import InProcessCluster
+from themis_server.errors import ErrorCode
+from themis_server.statemachine.ingest_commands import NewEntities, OpenIngest
+from themis_server.storage import keys, values
+from themis_server.storage.engine import DiskFull
+from themis_server.storage.ownership import FIRST_EPOCH
+
+GROUP, COLLECTION = 1, 9
+KEY, VALUE = keys.entity_prefix(GROUP, COLLECTION) + bytes(16), values.pack(0, b"{}")
+
+
+@pytest.fixture
+async def cluster():
+    async with InProcessCluster() as made:
+        for node in made.nodes.values():
+            node.ingestion.start()
+        yield made
+
+
+async def ingest(node):
+    run = node.state.runs.write("tmp-a", [[(keys.without_shard(KEY), VALUE)]])
+    try:
+        return await node.ingestion.ingest(
+            GROUP, "tmp-a", OpenIngest(COLLECTION, run, NewEntities(len(VALUE), FIRST_EPOCH))
+        )
+    finally:
+        node.state.runs.remove("tmp-a")
+
+
+def no_space():
+    raise DiskFull("no space")
+
+
+def has_files(cluster):
+    return any([node.state.runs.names() or node.state.bulk_loads() for node in cluster.nodes.values()])
+
+
+async def test_a_replica_without_the_run_says_so_does_not_lead_and_catches_up(cluster):
+    submitter, full = cluster.others(leader := cluster.leader(GROUP))
+    full.state.run_files.before_write = no_space
+
+    assert await ingest(submitter)
+    await cluster.until(full.ingestion.problem)
+    term = leader.driver.views[GROUP].term
+    leader.driver.transfer_leader(GROUP, full.me.raft_id)
+    await cluster.until(lambda: leader.driver.views[GROUP].term >= term + 2)
+    assert full.state.get(KEY) is None
+
+    full.state.run_files.before_write = lambda: None
+    await cluster.until(lambda: not has_files(cluster))
+    assert full.state.get(KEY) == leader.state.get(KEY) is not None
+    assert full.ingestion.problem() is None
+
+
+async def test_without_space_on_a_majority_nothing_is_ingested_and_nothing_stays(cluster):
+    for node in cluster.others(leader := cluster.leader(GROUP)):
+        node.state.run_files.before_write = no_space
+
+    await refused(ingest(leader), ErrorCode.DISK_FULL)
+
+    await cluster.until(lambda: not has_files(cluster))
+    assert leader.state.get(KEY) is None
