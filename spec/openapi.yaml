@@ -5152,7 +5152,10 @@ paths:
       operationId: adminRestoreChunk
       tags: [Administration]
       summary: Load a chunk of a restore.
-      description: The chunks of a collection must come in order. One that was loaded before is ignored.
+      description: >-
+        The chunks of a collection must come in order. One that was loaded before is ignored. A node collects those of a
+        large collection and loads them together; if it has lost some, it ignores later ones, and the status of the
+        restore says where to go on.
       x-themis-routing: all
       x-themis-idempotent: true
       x-themis-body-limit: batch

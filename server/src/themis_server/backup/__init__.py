@@ -14,6 +14,7 @@ and a node does so only at the destination in its own configuration.
     lineage_store, history          which backup descends from which
     verification, retention         which can be restored, and which may be deleted
     plan, staging, publication      in a node: loads a backup into staging collections, then renames them
+    chunk_loader, chunk_source      in a node: loads chunks, those of large collections as sorted runs
     restore, restore_job            in a node: takes those steps for the command, and without it
     restore_state                   fences the two against each other, and against a pause or cancellation
     selection                       the part of a backup that is to be restored

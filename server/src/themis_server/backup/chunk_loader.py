@@ -69,6 +69,7 @@ decode_progress: Final = msgspec.json.Decoder(Progress).decode
 class _Batch:
     after: Progress
     chunks: list[bytes] = field(default_factory=list)
+    size_bytes: int = 0
     timer: asyncio.TimerHandle | None = None
 
     @property
@@ -77,7 +78,7 @@ class _Batch:
 
     def is_due(self, batching: Batching) -> bool:
         entities = len(self.chunks) * batching.entities // batching.chunks
-        size_bytes = sum(map(content_bytes, self.chunks)) + entities * run_loader.ENTITY_BYTES
+        size_bytes = self.size_bytes + entities * run_loader.ENTITY_BYTES
         return batching.is_scattered or self.end >= batching.chunks or size_bytes >= run_loader.BATCH_BYTES
 
 
@@ -153,6 +154,7 @@ class ChunkLoader:
             return
         if number == batch.end:
             batch.chunks.append(data)
+            batch.size_bytes += max(content_bytes(data), len(data))
         if batch.is_due(batching):
             await self._flush(key, revision, batch)
 

@@ -12,6 +12,7 @@ themis_native.
         peers          node liveness, node heartbeats, known leaders
         reconciler     membership changes and leadership transfer
         replica_tasks  incremental snapshot installation and replica removal
+        ingestion      holds a group's entries back while it ingests a sorted run; run_tasks: the worker's part
         commits        delayed commit notifications to followers
         compaction     log compaction; retention: how much log to retain
         disk           writes to the two databases, with retries on a full disk

@@ -18,6 +18,7 @@ or rejects a peer's request itself and never forwards it. Reads and writes here 
     local, remote          that interface for this node, and for another over the peer port
     service, points        the RPC handlers; reads of time-series points
     scatter                serves the index probes of queries; with `probe_reader`, `scatter_wire`
+    ingestion/             brings sorted runs to the replicas of a shard
     feed_reads             reads of the change feed
     log_reads              reads of change logs, up to their watermark
     index_sizes            measures indexes for quotas, as `point_sizes` does points

@@ -22,7 +22,12 @@ from themis_server.backup.restore import Restorer
 from themis_server.errors import ErrorCode, not_ready
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.run_loader import RunLoader
-from themis_server.statemachine.command import WriteOp
+from themis_server.indexes.secondary.entries import Index
+from themis_server.shard.index_build import IndexBuilder
+from themis_server.shard.step_sizes import StepSizes
+from themis_server.statemachine.command import SetIndexes, WriteOp, encode_command
+from themis_server.statemachine.indexes import PROVISIONAL
+from themis_server.statemachine.move_commands import BeginMove
 
 __all__ = ["ingested"]
 
@@ -163,3 +168,17 @@ async def test_nothing_is_ingested_beside_nodes_of_release_0_5(target, planned, 
 
     assert await documents(target) == USERS
     assert not ingested
+
+
+async def test_the_target_of_a_move_builds_indexes_that_the_catalog_still_lacks(source):
+    collection, replica = source.catalog.collection("app", "users").id, source.replicas.by_group[1]
+    arriving = source.topology.shard_map.ranges("shard_002").pairs
+    await replica.propose(encode_command(BeginMove(move=7, ranges=arriving, is_source=False)))
+    await replica.propose(encode_command(SetIndexes(collection, PROVISIONAL, "app", (Index(1, ("n",)),))))
+    assert not replica.indexes(collection).built[0].is_complete
+
+    builder = IndexBuilder(source.replicas, source.catalog, StepSizes())
+    while [group async for group in builder.steps()]:
+        pass
+
+    assert replica.indexes(collection).built[0].is_complete
