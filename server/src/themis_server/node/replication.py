@@ -43,6 +43,7 @@ from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import meta
 
 _FATAL_EXIT: Final = 70
+_FLUSH_AHEAD_BYTES: Final = 8 << 20
 _log = get_logger(__name__)
 
 
@@ -186,11 +187,16 @@ class ReplicationService:
             address=lambda node: self.address(node),
             topology=lambda: self.topology(),
             executor=ThreadPoolExecutor(2, "run-files"),
+            flush_ahead=self._flush_ahead,
             has_room=lambda: not self._stores.space.is_low(),
         )
         return IngestionService(
             context, ingestions, lambda call: asyncio.wrap_future(self.thread.call(call)), secrets.token_hex(8)
         )
+
+    def _flush_ahead(self) -> None:
+        if self._stores.state.unflushed_bytes > _FLUSH_AHEAD_BYTES:
+            self._stores.state.flush()
 
     def start(self) -> None:
         """Start the driver; on return, this node leads every group in which it is the only voter."""

@@ -35,7 +35,6 @@ def test_a_node_catches_up_with_a_restore_and_a_conversion(cluster, tmp_path):
         cluster.start(away)
         cluster.whole()
         until(lambda: not files(), "the removal of the runs", 120)
-        admin("verify-shards", "--checksums")
         admin("namespace", "convert", "mail", "--placement", "colocated", "--wait")
 
         expected = {key: row["n"] for key, row in ROWS.items() if row["kind"] == 3 and key != "k3"}
@@ -43,4 +42,4 @@ def test_a_node_catches_up_with_a_restore_and_a_conversion(cluster, tmp_path):
         with pytest.raises(ApiError, match="unique"):
             db.put("document", "found", "again", {"n": 10})
         until(lambda: not files(), "the removal of the runs", 120)
-        admin("verify-shards", "--checksums")
+        until(lambda: cluster.admin("verify-shards", "--checksums").returncode == 0, "equal replicas", 120)

@@ -78,6 +78,8 @@ class IngestionContext:
     topology: Callable[[], Topology | None]
     executor: Executor | None = None
     has_room: Callable[[], bool] = lambda: True
+    flush_ahead: Callable[[], None] | None = None
+    """Flushes a large memtable, which a group would otherwise wait for during its ingestion. It blocks."""
     limits: IngestionLimits = field(default_factory=IngestionLimits)
     on_failure: Callable[[BaseException], None] = lambda error: _log.error("ingestion.failed", exc=error)
     background: set[asyncio.Task[Any]] = field(default_factory=set)

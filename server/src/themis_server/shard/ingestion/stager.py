@@ -61,6 +61,8 @@ class Stager:
             with file_errors():
                 if not (await context.in_thread(context.state.bulk_loads)).get(name):
                     await self._build(ticket)
+                    if context.flush_ahead is not None:
+                        await context.in_thread(context.flush_ahead)
             return True
         finally:
             self.names.add(name)
