@@ -68,6 +68,9 @@ class FairSemaphore:
 
     async def acquire(self, tenant: Tenant, held_max: int | None = None) -> None:
         """Wait for a slot, and until the tenant holds fewer than `held_max`."""
+        if not self._queues and self.is_available(tenant, held_max):
+            self._held[tenant] += 1
+            return
         granted: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._queues.setdefault(tenant, deque()).append((granted, held_max))
         self._grant()
