@@ -322,11 +322,12 @@
 - name: snapshot without its last entity
   about: What is sent of a state lacks the last entity.
   changes:
-    - function: themis_server.replication.snapshot.source:Source._all_pairs
-      old: yield from self._view.scan(start, end)
+    - function: themis_server.storage.runs.export:_read
+      old: position = start
       new: |
-        pairs = list(self._view.scan(start, end))
-        yield from pairs[:-1] if start[:1] == b"E" else pairs
+        position = start
+        if start[:1] == b"E" and (entities := view.page(start, end, 1 << 30, 1 << 40)):
+            end = end if len(end) == len(entities[-1][0]) else entities[-1][0]
   caught_by: [equal states at equal indexes, commands match the model, reads return what was written, the same entries give the same results]
   seeds: 200
 
