@@ -110,10 +110,13 @@ nav:
       - develop/query-optimization.md
       - develop/geospatial-indexes.md
       - develop/schemas.md
+      - develop/schema-files.md
+      - develop/migrations.md
       - develop/full-text-search.md
       - develop/vector-search.md
       - develop/graphs.md
       - develop/data-frames.md
+      - develop/dashboards.md
       - develop/mcp.md
       - develop/langchain.md
       - develop/time-series.md

@@ -1677,6 +1677,95 @@ paths:
               examples:
                 dropped:
                   value: {dropped: products}
+  /namespaces/{namespace}/collections/{collection}/check/schema:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/Collection'
+    post:
+      operationId: checkSchema
+      tags: [Catalogue]
+      summary: Validate a schema without setting it.
+      description: |
+        Compiles the schema and its checks. It looks at neither documents nor the parents of foreign keys.
+        Nothing is changed, and the collection need not exist. `themis schema` checks its files with this.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, rate_limited]
+      requestBody:
+        description: The definition.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CollectionSchemaChange'}
+            examples:
+              typical:
+                value: {schema: {required: [sku]}, checks: {positive: NEW.price > 0}}
+      responses:
+        '200':
+          description: The definition is valid.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CollectionSchema'}
+              examples:
+                typical: {$ref: '#/components/examples/CollectionSchema'}
+  /namespaces/{namespace}/collections/{collection}/check/index:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/Collection'
+    post:
+      operationId: checkIndex
+      tags: [Catalogue]
+      summary: Validate an index without creating it.
+      description: |
+        Returns the index as it would be created, with its defaults and the canonical form of its expressions.
+        Nothing is changed, and the collection need not exist. `themis schema` checks its files with this.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, rate_limited]
+      requestBody:
+        description: The definition.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/IndexCreate'}
+            examples:
+              typical:
+                value: {fields: [city]}
+      responses:
+        '200':
+          description: The definition is valid.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Index'}
+              examples:
+                typical: {$ref: '#/components/examples/Index'}
+  /namespaces/{namespace}/collections/{collection}/size:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/Collection'
+    get:
+      operationId: getCollectionSize
+      tags: [Catalogue]
+      summary: Measure a collection.
+      description: Counts its documents, points and indexes as a quota does, once however many replicas they have.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, rate_limited]
+      responses:
+        '200':
+          description: Its size.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CollectionSize'}
+              examples:
+                typical:
+                  value: {stored_bytes: 48213, complete: true}
   /namespaces/{namespace}/collections/{collection}/count:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -2299,6 +2388,62 @@ paths:
               examples:
                 dropped:
                   value: {dropped: delays}
+  /namespaces/{namespace}/queries/{name}/rows.json:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/SavedQuery'
+    get:
+      operationId: getSavedQueryJson
+      tags: [Saved queries]
+      summary: Run a saved query, and return all its rows as JSON.
+      description: |
+        A query parameter `@NAME=VALUE` replaces the saved value of a bind parameter, and must have its type; strings take no
+        quotes. A query that writes is refused. So is a result of more than 100,000 rows or 16 MiB.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-errors: [$every, $path, $query, $read, saved_query_not_found, rate_limited]
+      parameters:
+        - $ref: '#/components/parameters/QueryToken'
+      responses:
+        '200':
+          description: The rows.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SavedQueryRows'}
+              examples:
+                delays:
+                  value: {results: [{h: 6, d: 1.5}], warnings: []}
+  /namespaces/{namespace}/queries/{name}/rows.csv:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/SavedQuery'
+    get:
+      operationId: getSavedQueryCsv
+      tags: [Saved queries]
+      summary: Run a saved query, and return all its rows as CSV.
+      description: |
+        Like getSavedQueryJson. The columns are the attributes of the rows, up to 1,000. A string that a spreadsheet would take
+        for a formula gets a leading apostrophe.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-errors: [$every, $path, $query, $read, saved_query_not_found, rate_limited]
+      parameters:
+        - $ref: '#/components/parameters/QueryToken'
+      responses:
+        '200':
+          description: The rows.
+          content:
+            text/csv:
+              schema: {type: string, description: 'A header and the rows, in UTF-8.'}
+              examples:
+                delays:
+                  value: |
+                    h,d
+                    6,1.5
   /namespaces/{namespace}/graphs/{graph}:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -5557,7 +5702,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: any_user}
       x-themis-sdk: create_token
-      x-themis-errors: [$every, $body, $access_write, forbidden, user_not_found, access_limit]
+      x-themis-errors: [$every, $body, $access_write, forbidden, user_not_found, namespace_not_found, saved_query_not_found, access_limit]
       requestBody:
         description: Its user, lifetime and scope.
         required: true
@@ -6015,6 +6160,12 @@ components:
       required: true
       schema: {$ref: '#/components/schemas/Name'}
       example: network
+    QueryToken:
+      name: token
+      in: query
+      description: A token that was created for this saved query. Prefer the header Authorization, since proxies log URLs.
+      schema: {type: string}
+      example: secret
     SavedQuery:
       name: name
       in: path
@@ -7420,11 +7571,11 @@ components:
         referenced_fields:
           type: array
           description: The parent's attribute for each of `fields`. They must make up its primary key, which is the default.
-          minItems: 1
           maxItems: 8
           items: {type: string, description: The name of an attribute., minLength: 1, maxLength: 254}
         on_delete: {description: What the delete of a parent does. By default restrict., $ref: '#/components/schemas/OnDelete'}
         name: {description: Its name. By default it is derived from the fields., $ref: '#/components/schemas/Name'}
+        validated: {type: boolean, description: 'Ignored, so that a foreign key can be set as it was read.'}
     OnDelete:
       type: string
       description: |
@@ -7517,6 +7668,13 @@ components:
           description: The collections, in the order of their names.
           items: {$ref: '#/components/schemas/Collection'}
         cursor: {type: string, description: Where the next page begins; missing on the last.}
+    CollectionSize:
+      type: object
+      description: How much a collection stores.
+      required: [stored_bytes, complete]
+      properties:
+        stored_bytes: {description: Its size in bytes., $ref: '#/components/schemas/Count'}
+        complete: {type: boolean, description: False if a shard did not respond or is still being measured.}
     CollectionCount:
       type: object
       description: How many entities a collection has.
@@ -7624,6 +7782,19 @@ components:
         params: {type: object, description: The initial values of its bind parameters., additionalProperties: {}}
         view: {description: Its preferred view., $ref: '#/components/schemas/QueryView'}
         changed_at: {type: string, format: date-time, description: When it was saved last.}
+    SavedQueryRows:
+      type: object
+      description: The result of a saved query.
+      required: [results, warnings]
+      properties:
+        results:
+          type: array
+          description: All its rows.
+          items: {description: A row; any JSON value.}
+        warnings:
+          type: array
+          description: Its warnings.
+          items: {$ref: '#/components/schemas/QueryWarning'}
     SavedQueryList:
       type: object
       description: A page of saved queries.
@@ -9521,6 +9692,14 @@ components:
           items: {$ref: '#/components/schemas/Name'}
         read_only: {type: boolean, description: Limits it to reading.}
         description: {type: string, maxLength: 200, description: What it is for.}
+        saved_query:
+          description: Limits it to fetching the rows of this saved query, until the query changes. It needs exactly one namespace.
+          $ref: '#/components/schemas/Name'
+        query_parameters:
+          type: array
+          description: 'The bind parameters of `saved_query` that its holder may set. Default: none.'
+          maxItems: 32
+          items: {type: string, description: A name without the @., minLength: 1, maxLength: 64}
     AccessToken:
       type: object
       description: A session or an API token, without its secret.
@@ -9537,6 +9716,11 @@ components:
         read_only: {type: boolean, description: Whether it is limited to reading.}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
         expires_at: {type: string, format: date-time, description: When it expires (RFC 3339).}
+        saved_query: {description: 'The saved query to which it is limited, if any.', $ref: '#/components/schemas/Name'}
+        query_parameters:
+          type: array
+          description: The bind parameters of that query that its holder may set.
+          items: {type: string, description: A name without the @.}
     AccessTokenCreated:
       type: object
       description: A new session or API token, with its secret.
@@ -9554,6 +9738,11 @@ components:
         read_only: {type: boolean, description: Whether it is limited to reading.}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
         expires_at: {type: string, format: date-time, description: When it expires (RFC 3339).}
+        saved_query: {description: 'The saved query to which it is limited, if any.', $ref: '#/components/schemas/Name'}
+        query_parameters:
+          type: array
+          description: The bind parameters of that query that its holder may set.
+          items: {type: string, description: A name without the @.}
     AccessTokenList:
       type: object
       description: Valid sessions and API tokens.

@@ -1204,3 +1204,51 @@
   replace: "False"
   cases:
   - unit/coordinator/test_one_state.py::test_the_default_applies_only_to_readers_of_the_namespace
+
+- name: query-token-runs-any-query
+  about: "A query token runs another saved query."
+  file: themis_server/api/handlers/saved_query_rows.py
+  find: 'name != scope.name'
+  replace: "False"
+  cases:
+  - integration/access/test_query_tokens.py::test_it_runs_only_its_query_with_its_parameters
+
+- name: query-token-sets-any-parameter
+  about: "A query token sets a parameter that it does not list."
+  file: themis_server/api/handlers/saved_query_rows.py
+  find: 'given.keys() - scope.parameters'
+  replace: "()"
+  cases:
+  - integration/access/test_query_tokens.py::test_it_runs_only_its_query_with_its_parameters
+
+- name: query-token-follows-edits
+  about: "A query token runs its query after an edit."
+  file: themis_server/api/handlers/saved_query_rows.py
+  find: 'record.digest != scope.digest'
+  replace: "False"
+  cases:
+  - integration/access/test_query_tokens.py::test_an_edit_of_the_query_ends_it
+
+- name: any-token-in-url
+  about: "A URL with an API token is not refused for that."
+  file: themis_server/api/authentication.py
+  find: 'if parameter:'
+  replace: "if False:"
+  cases:
+  - integration/access/test_query_tokens.py::test_a_url_takes_no_other_token
+
+- name: query-token-for-foreign-query
+  about: "A foreigner learns which queries a namespace has saved."
+  file: themis_server/admin/credentials.py
+  find: 'await self._access.require(caller, "reader", namespace)'
+  replace: "pass"
+  cases:
+  - integration/access/test_query_tokens.py::test_what_cannot_be_issued
+
+- name: get-writes
+  about: "A GET request runs a saved query that writes."
+  file: themis_server/coordinator/saved_queries.py
+  find: 'require_read_only(plan.body, "a GET request")'
+  replace: "pass"
+  cases:
+  - integration/access/test_query_tokens.py::test_a_get_request_never_writes

@@ -19,6 +19,39 @@ _NUMBERS: Final = {"cache_max_age_s": "cacheMaxAgeSeconds"}
 # Every object has a method of that name.
 _RENAMED: Final = {"wait": "waitUntilReady"}
 _UNITS: Final = {"_ms": "millis", "_s": "seconds"}
+# Setters that replace everything start from what their getter has returned: its type, and the statements that copy it.
+_COPIES: Final = {
+    "SetSchemaOptions": (
+        "CollectionSchema",
+        """\
+    builder.primaryKey = current.primaryKey();
+    builder.checks = current.checks();
+    builder.generated = current.generated();
+    List<ForeignKey> keys = current.foreignKeys();
+    if (keys != null) {
+      builder.foreignKeys =
+          keys.stream()
+              .map(
+                  key ->
+                      new ForeignKeyDefinition(
+                          key.fields(),
+                          key.references(),
+                          key.referencedFields(),
+                          OnDelete.of(key.onDelete()),
+                          key.name()))
+              .toList();
+    }""",
+    ),
+    "SetQuotaOptions": (
+        "QuotaLimits",
+        """\
+    builder.storedBytes = current.storedBytes();
+    builder.collections = current.collections();
+    Integer rate = current.requestsPerS();
+    builder.requestsPer = rate == null ? null : Duration.ofSeconds(rate);
+    builder.concurrentQueries = current.concurrentQueries();""",
+    ),
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +136,7 @@ public final class {name} {{
   public static Builder builder() {{
     return new Builder();
   }}
-
+{_copying_builder(name)}
 {members}
 
   /** A builder for {{@link {name}}}. */
@@ -121,6 +154,21 @@ public final class {name} {{
     }}
   }}
 }}"""
+
+
+def _copying_builder(name: str) -> str:
+    if name not in _COPIES:
+        return ""
+    kind, statements = _COPIES[name]
+    tags = [("@param current", "what was read"), ("@return", "a builder")]
+    return f"""
+{javadoc("Creates a builder that keeps the current settings.", "  ", tags=tags)}
+  public static Builder builder({kind} current) {{
+    Builder builder = new Builder();
+{statements}
+    return builder;
+  }}
+"""
 
 
 def _accessor(option: Option) -> str:

@@ -13,7 +13,7 @@ from typing import Final, Literal, TypeAlias
 from tools.codegen.ir import Api, Array, Field, Named, Operation, Parameter, Scalar, Struct, Type
 from tools.codegen.source import SpecError
 
-__all__ = ["Argument", "Method", "Place", "read_methods"]
+__all__ = ["RETURNED_FORMS", "Argument", "Method", "Place", "read_methods"]
 
 Place: TypeAlias = Literal["path", "query", "body", "options", "client"]
 """Where an argument goes. `options` is a member of the body's member of that name: callers give its members.
@@ -59,6 +59,12 @@ _OF_HANDLE: Final = {
     "renameCollection": "rename",
     "dropCollection": "drop",
 }
+RETURNED_FORMS: Final[dict[tuple[str, str], Type]] = {
+    ("setSchema", "foreign_keys"): Named("ForeignKey"),
+    ("createGraph", "edge_definitions"): Named("GraphEdges"),
+    ("setPlacement", "placement"): Scalar("string"),
+}
+"""Arguments that also accept what a getter returns: the type of that value, or of its items."""
 _BY_HAND_IN_HANDLES: Final = frozenset({"countCollection"})
 _COLLECTION_ARGUMENT: Final = {"createCollection": "name", "graphTraverse": "edge_type", "graphPaths": "edge_type"}
 

@@ -13,7 +13,7 @@ from typing import Final
 
 from themis.errors import api_error
 from tools.codegen.ir import Api, Array, ErrorCodeInfo, Named, Operation, Scalar
-from tools.codegen.methods import Argument, Method, read_methods
+from tools.codegen.methods import RETURNED_FORMS, Argument, Method, read_methods
 from tools.codegen.python_models import attribute_name, type_text
 from tools.codegen.python_text import LINE_LENGTH, docstring, format_python, literal, python_pattern
 
@@ -130,6 +130,10 @@ class _Emitter:
             kind = "Urn | str" if _is_urn(argument) else type_text(self.api, argument.type, is_request=True)
             if (operation_id, argument.name) in _SHAPES:
                 kind = "Shape"
+            elif returned := RETURNED_FORMS.get((operation_id, argument.name)):
+                other = type_text(self.api, returned, is_request=False)
+                is_list = isinstance(argument.type, Array)
+                kind = f"Sequence{kind.removeprefix('list')[:-1]} | {other}]" if is_list else f"{kind} | {other}"
             elif isinstance(argument.type, Array) and isinstance(argument.type.item, Scalar):
                 kind += " | Array"
             text = f"{_name(method, argument)}: {kind}"
@@ -215,6 +219,8 @@ class _Emitter:
             return f"{name} or None"
         if (method.operation.operation_id, argument.name) in _SHAPES:
             return f"to_json_schema({name})"
+        if (method.operation.operation_id, argument.name) in RETURNED_FORMS:
+            return f'cast("Any", {self._check(name, argument)})'  # the server accepts both forms
         check = self._check(name, argument)
         return check if argument.required or check == name else f"None if {name} is None else {check}"
 
@@ -280,7 +286,8 @@ class _Emitter:
 
 
 _IMPORTS: Final = {
-    "typing": ("Any",),
+    "collections.abc": ("Sequence",),
+    "typing": ("Any", "cast"),
     "themis.arrays": ("Array", "as_builtin"),
     "themis.calls": ("call_operation", "fetch_all_pages"),
     "themis.keys": ("as_urn",),

@@ -14,7 +14,7 @@ from typing import Final
 from themis.errors import api_error
 from themis.patterns import rule_of
 from tools.codegen.ir import Alias, Api, Array, ErrorCodeInfo, FreeMap, Named, Operation, Scalar, Struct, Type
-from tools.codegen.methods import Argument, Method, Place, read_methods
+from tools.codegen.methods import RETURNED_FORMS, Argument, Method, Place, read_methods
 from tools.codegen.typescript_models import type_text
 from tools.codegen.typescript_shapes import records_of
 from tools.codegen.typescript_text import camel, doc, exports, header, imports, text_literal
@@ -161,7 +161,9 @@ class _Method:
 
     def _option(self, argument: Argument) -> str:
         name = f"{camel(argument.name)}{'' if argument.required else '?'}"
-        return f"{doc(argument.description, '  ')}\n  readonly {name}: {self._type(argument)};"
+        # A setter takes the optional members of its getter's result, also under exactOptionalPropertyTypes.
+        absent = " | undefined" if self.method.name.startswith(("set_", "alter_")) and not argument.required else ""
+        return f"{doc(argument.description, '  ')}\n  readonly {name}: {self._type(argument)}{absent};"
 
     def text(self) -> str:
         """The method."""
@@ -216,6 +218,11 @@ class _Method:
 
     def _type(self, argument: Argument) -> str:
         text = type_text(self.api, argument.type, is_request=True)
+        if returned := RETURNED_FORMS.get((self.method.operation.operation_id, argument.name)):
+            other = type_text(self.api, returned, is_request=False)
+            if isinstance(argument.type, Array):
+                return f"readonly ({type_text(self.api, argument.type.item, is_request=True)} | {other})[]"
+            return f"{text} | ({other} & {{}})"  # editors still offer the known values
         # Typed arrays are accepted, too.
         return "ArrayLike<number>" if text == "readonly number[]" else text
 

@@ -349,6 +349,15 @@ live("create accepts existOk, and createIndex can wait", async ({ client }) => {
   assert.equal((await rows.createIndex(["n"], { wait: true })).state, "ready");
 });
 
+live("a schema can be set as it was read", async ({ client }) => {
+  const rows = client.collection("rows");
+  await rows.create("relational");
+  await rows.setSchema({}, { foreignKeys: [{ fields: ["after"], references: "rows", on_delete: "cascade" }] });
+  const { schema, primary_key: primaryKey, checks, generated, foreign_keys: foreignKeys } = await rows.getSchema();
+  const again = await rows.setSchema(schema, { primaryKey, checks, generated, foreignKeys });
+  assert.deepEqual(again.foreign_keys, [{ ...foreignKeys[0], validated: false }]);
+});
+
 live("putMany writes a chain of references in order, also where only some rows name their key", async ({ client }) => {
   const rows = client.collection("rows");
   await rows.create("relational");

@@ -133,3 +133,11 @@ await inTransaction.patch("ida", { age: "1" });
 await inTransaction.findOne({ agee: 1 });
 // @ts-expect-error: not a number
 await inTransaction.update("ida", { inc: { name: 1 } });
+
+export async function settersAcceptWhatGettersReturn(db: ThemisClient): Promise<void> {
+  const { schema, primary_key: primaryKey, checks, generated, foreign_keys: foreignKeys } = await db.getSchema("a");
+  await db.setSchema("a", schema, { primaryKey, checks, generated, foreignKeys });
+  await db.setPlacement("a", (await db.getPlacement("b")).placement);
+  await db.setQuota("a", { storedBytes: (await db.getQuota("b")).limits.stored_bytes });
+  await db.createGraph("a", (await db.getGraph("b")).edge_definitions);
+}

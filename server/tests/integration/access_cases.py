@@ -60,6 +60,9 @@ ACCESS_ELSEWHERE = {
     "logInWithOidc": {"oidc_unavailable"},
     "startImport": {"namespace_not_found"},
     "listAuditEvents": {"namespace_not_found"},
+    "checkSchema": {"namespace_not_found"},
+    "checkIndex": {"namespace_not_found"},
+    "createToken": {"namespace_not_found", "saved_query_not_found"},  # access/test_query_tokens.py
     "createUser": {"access_limit"},
     "removeUser": {"admin_required"},
     "revokeToken": {"admin_required"},

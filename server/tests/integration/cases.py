@@ -473,6 +473,8 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "adminSetRebalancePace": ({"mode": "fast"}, {}),
     "adminRollBackRebalance": ({"dry_run": True}, {}),
     "createIndex": ({"fields": ["a"]}, {"namespace": "spec", "collection": "docs"}),
+    "checkIndex": ({"fields": ["a"]}, {"namespace": "spec", "collection": "docs"}),
+    "checkSchema": ({"schema": {}}, {"namespace": "spec", "collection": "docs"}),
     "setSchema": ({"schema": {}}, {"namespace": "spec", "collection": "shapeless"}),
     "vectorSearch": ({"embedding": [1.0]}, {}),
     "appendPoints": ({"collection": "cpu", "series": [{"time": [1], "values": {"usage": [1.5]}}]}, {}),

@@ -14,6 +14,24 @@ def _new(stage: Stage) -> str:
     return made
 
 
+def _saved(stage: Stage, text: str) -> str:
+    made = name()
+    stage.client.call("saveQuery", {"query": text}, at={"namespace": "spec", "name": made}, expect=200)
+    return made
+
+
+def _row_cases(operation: str) -> list[Case]:
+    def case(expect: int | str, text: str) -> Case:
+        return Case(operation, expect, lambda stage: call(namespace="spec", name=_saved(stage, text)))
+
+    return [
+        case(200, "RETURN {a: 1 / 0}"),
+        case("query_failed", "RETURN FAIL('no')"),
+        case("query_limit", "FOR i IN 0..100000 RETURN i"),
+        Case(operation, "saved_query_not_found", lambda _: call(namespace="spec", name="nothing")),
+    ]
+
+
 def _full(stage: Stage) -> str:
     """Return a namespace that has as many queries as it may."""
     made = name()
@@ -24,6 +42,8 @@ def _full(stage: Stage) -> str:
 
 
 SAVED_CASES = [
+    *_row_cases("getSavedQueryJson"),
+    *_row_cases("getSavedQueryCsv"),
     Case("saveQuery", 200, lambda _: call(_QUERY, namespace="spec", name=name())),
     Case("saveQuery", 200, lambda stage: call({"query": "RETURN 1"}, namespace="spec", name=_new(stage))),
     Case("saveQuery", "saved_query_limit", lambda stage: call(_QUERY, namespace=_full(stage), name="more")),

@@ -61,6 +61,11 @@ _WRONG: list[dict[str, object]] = [
 ]
 
 SCHEMA_CASES = [
+    Case("getCollectionSize", 200, lambda _: call(namespace="spec", collection="docs")),
+    Case("getCollectionSize", "collection_not_found", lambda _: call(namespace="spec", collection="nothing")),
+    Case("getCollectionSize", "namespace_not_found", lambda _: call(namespace="nowhere", collection="docs")),
+    Case("checkSchema", 200, lambda _: call({"schema": {}}, namespace="nowhere", collection="nothing")),
+    Case("checkIndex", 200, lambda _: call({"fields": ["lower(a)"]}, namespace="nowhere", collection="nothing")),
     Case("setSchema", 200, lambda stage: Call(_SCHEMA, parameters=_strict(stage))),
     Case(
         "setSchema",

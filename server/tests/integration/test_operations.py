@@ -130,6 +130,8 @@ ELSEWHERE = {
     "startQuery": {"namespace_not_found", "idempotency_key_reused"},
     "queryExplain": QUERY_ENDS,
     "createExport": QUERY_ENDS,
+    "getSavedQueryJson": QUERY_ENDS,
+    "getSavedQueryCsv": QUERY_ENDS,
     **ACCESS_ELSEWHERE,
     "sendImportPart": {"import_limit"},
     "adminBackUp": {"backup_key_required"},  # test_encrypted_backups.py

@@ -52,9 +52,11 @@ import {
   type FieldSample,
   type FileExport,
   type FileImport,
+  type ForeignKey,
   type ForeignKeyDefinition,
   type Grant,
   type Graph,
+  type GraphEdges,
   type GraphPath,
   ImportDuplicates,
   ImportFormat,
@@ -302,13 +304,13 @@ export interface AlterNamespaceOptions extends WriteOptions {
    * Whether the first write into an unknown collection creates it. Initially
    * the server's setting.
    */
-  readonly autoCreateCollections?: boolean;
+  readonly autoCreateCollections?: boolean | undefined;
 
   /**
    * The consistency of queries that only read and choose none. Initially
    * strong.
    */
-  readonly queryConsistency?: QueryConsistency;
+  readonly queryConsistency?: QueryConsistency | undefined;
 }
 
 /** Options of `dropNamespace`. */
@@ -326,7 +328,7 @@ export interface SetPlacementOptions extends CallOptions {
    * conversion_conflict if it fails or is canceled. If the call's timeout
    * passes first, the conversion goes on.
    */
-  readonly wait?: boolean;
+  readonly wait?: boolean | undefined;
 }
 
 /** Options of `createCollection`. */
@@ -362,25 +364,25 @@ export interface CreateCollectionOptions extends WriteOptions, NamespaceOption {
 /** Options of `alterCollection`. */
 export interface AlterCollectionOptions extends WriteOptions, NamespaceOption {
   /** What it is for. Initially empty. */
-  readonly description?: string;
+  readonly description?: string | undefined;
 
   /** How many seconds a client may cache a document. Initially 0. */
-  readonly cacheMaxAgeS?: number;
+  readonly cacheMaxAgeS?: number | undefined;
 
   /** Whether its change feed can be read. Initially true. */
-  readonly changeFeed?: boolean;
+  readonly changeFeed?: boolean | undefined;
 
   /**
    * The retention of time-series points in UTC days; 0 keeps them forever.
    * Initially 0.
    */
-  readonly pointsRetentionDays?: number;
+  readonly pointsRetentionDays?: number | undefined;
 
   /**
    * Whether its change feed has every revision in commit order, with the
    * document before and after. Initially false.
    */
-  readonly changeImages?: boolean;
+  readonly changeImages?: boolean | undefined;
 }
 
 /** Options of `createIndex`. */
@@ -464,22 +466,22 @@ export interface SetSchemaOptions extends WriteOptions, NamespaceOption {
    * The attributes that form a document's key, and are therefore unique
    * together.
    */
-  readonly primaryKey?: readonly string[];
+  readonly primaryKey?: readonly string[] | undefined;
 
   /**
    * Named AQL check constraints, in which NEW is the document:
    * `{"positive": "NEW.price > 0"}`.
    */
-  readonly checks?: Record<string, unknown>;
+  readonly checks?: Record<string, unknown> | undefined;
 
   /**
    * Generators for missing attributes: `now` for a timestamp string, or `uuid`
    * for a new uuid.
    */
-  readonly generated?: Record<string, unknown>;
+  readonly generated?: Record<string, unknown> | undefined;
 
   /** References to documents of the same namespace, which must exist. */
-  readonly foreignKeys?: readonly ForeignKeyDefinition[];
+  readonly foreignKeys?: readonly (ForeignKeyDefinition | ForeignKey)[] | undefined;
 }
 
 /** Options of `createGraph`. */
@@ -1025,7 +1027,7 @@ export interface SetPasswordOptions extends CallOptions {
   readonly password: string;
 
   /** The current one; an admin of all namespaces may leave it out. */
-  readonly currentPassword?: string;
+  readonly currentPassword?: string | undefined;
 }
 
 /** Options of `grantRole`. */
@@ -1062,6 +1064,18 @@ export interface CreateTokenOptions extends CallOptions {
 
   /** What it is for. */
   readonly description?: string;
+
+  /**
+   * Limits it to fetching the rows of this saved query, until the query
+   * changes. It needs exactly one namespace.
+   */
+  readonly savedQuery?: string;
+
+  /**
+   * The bind parameters of `saved_query` that its holder may set. Default:
+   * none.
+   */
+  readonly queryParameters?: readonly string[];
 }
 
 /** Options of `setAccessMode`. */
@@ -1076,16 +1090,16 @@ export interface SetQuotaOptions extends CallOptions {
    * Bytes of stored data and definitions, counted once however many replicas
    * they have.
    */
-  readonly storedBytes?: number;
+  readonly storedBytes?: number | undefined;
 
   /** The number of collections. */
-  readonly collections?: number;
+  readonly collections?: number | undefined;
 
   /** Requests a second, on each node. */
-  readonly requestsPerS?: number;
+  readonly requestsPerS?: number | undefined;
 
   /** Queries that run or wait, on each node. */
-  readonly concurrentQueries?: number;
+  readonly concurrentQueries?: number | undefined;
 }
 
 /** Options of `listAuditEvents`. */
@@ -1389,7 +1403,7 @@ export abstract class OperationMethods {
    */
   async setPlacement(
     namespace: string,
-    placement: Placement,
+    placement: Placement | (string & {}),
     options: SetPlacementOptions = {},
   ): Promise<PlacementStatus> {
     checkOptionNames(options, [...CALL_OPTIONS, "wait"]);
@@ -1908,7 +1922,7 @@ export abstract class OperationMethods {
    */
   async createGraph(
     name: string,
-    edgeDefinitions: readonly EdgeDefinition[],
+    edgeDefinitions: readonly (EdgeDefinition | GraphEdges)[],
     options: CreateGraphOptions = {},
   ): Promise<Graph> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "orphanCollections", "integrity"]);
@@ -3205,12 +3219,23 @@ export abstract class OperationMethods {
    * their own, but not with a token that has a scope or expires sooner. The
    * secret is returned only once. Repeating the request creates another token.
    *
-   * @throws NotFoundError: There is no user of this name.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws NotFoundError: There is no user of this name. There is no saved
+   * query of this name in the namespace.
    * @throws ConflictError: The cluster has `limit` users, or the user has
    * `limit` grants or API tokens.
    */
   async createToken(options: CreateTokenOptions = {}): Promise<AccessTokenCreated> {
-    checkOptionNames(options, [...CALL_OPTIONS, "user", "ttlS", "namespaces", "readOnly", "description"]);
+    checkOptionNames(options, [
+      ...CALL_OPTIONS,
+      "user",
+      "ttlS",
+      "namespaces",
+      "readOnly",
+      "description",
+      "savedQuery",
+      "queryParameters",
+    ]);
     const response = await invoke(this.#core, "createToken", isAccessTokenCreated, options, {
       body: {
         user: ifDefined(checkText, options.user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
@@ -3218,6 +3243,8 @@ export abstract class OperationMethods {
         namespaces: options.namespaces,
         read_only: options.readOnly,
         description: options.description,
+        saved_query: ifDefined(checkName, options.savedQuery, "saved query"),
+        query_parameters: options.queryParameters,
       },
     });
     return withoutSecrets(response, "token");

@@ -1787,6 +1787,9 @@ export interface ForeignKeyDefinition {
 
   /** Its name. By default it is derived from the fields. */
   readonly name?: string;
+
+  /** Ignored, so that a foreign key can be set as it was read. */
+  readonly validated?: boolean;
 }
 
 /** A collection's schema and constraints. */
@@ -1884,6 +1887,15 @@ export interface CollectionList {
 
   /** Where the next page begins; missing on the last. */
   readonly cursor?: string;
+}
+
+/** How much a collection stores. */
+export interface CollectionSize {
+  /** Its size in bytes. */
+  readonly stored_bytes: number;
+
+  /** False if a shard did not respond or is still being measured. */
+  readonly complete: boolean;
 }
 
 /** How many entities of a collection a shard has. */
@@ -2039,6 +2051,27 @@ export interface SavedQuery {
 
   /** When it was saved last. */
   readonly changed_at: string;
+}
+
+/**
+ * A warning about a value that could not be computed and is null in the rows,
+ * or about a weaker guarantee.
+ */
+export interface QueryWarning {
+  /** Its number, as in the public table of AQL. */
+  readonly code: number;
+
+  /** A human-readable message. */
+  readonly message: string;
+}
+
+/** The result of a saved query. */
+export interface SavedQueryRows {
+  /** All its rows. */
+  readonly results: readonly unknown[];
+
+  /** Its warnings. */
+  readonly warnings: readonly QueryWarning[];
 }
 
 /** A page of saved queries. */
@@ -2911,18 +2944,6 @@ export interface QueryNext {
 
   /** The maximum number of rows per response. Default: unchanged. */
   readonly batch_size?: number;
-}
-
-/**
- * A warning about a value that could not be computed and is null in the rows,
- * or about a weaker guarantee.
- */
-export interface QueryWarning {
-  /** Its number, as in the public table of AQL. */
-  readonly code: number;
-
-  /** A human-readable message. */
-  readonly message: string;
 }
 
 /** How a query reaches its data. */
@@ -4557,6 +4578,12 @@ export interface AccessToken {
 
   /** When it expires (RFC 3339). */
   readonly expires_at: string;
+
+  /** The saved query to which it is limited, if any. */
+  readonly saved_query?: string;
+
+  /** The bind parameters of that query that its holder may set. */
+  readonly query_parameters?: readonly string[];
 }
 
 /** Who made a request, and what it may do. */
@@ -4641,6 +4668,18 @@ export interface AccessTokenCreate {
 
   /** What it is for. */
   readonly description?: string;
+
+  /**
+   * Limits it to fetching the rows of this saved query, until the query
+   * changes. It needs exactly one namespace.
+   */
+  readonly saved_query?: string;
+
+  /**
+   * The bind parameters of `saved_query` that its holder may set. Default:
+   * none.
+   */
+  readonly query_parameters?: readonly string[];
 }
 
 /** A new session or API token, with its secret. */
@@ -4671,6 +4710,12 @@ export interface AccessTokenCreated {
 
   /** When it expires (RFC 3339). */
   readonly expires_at: string;
+
+  /** The saved query to which it is limited, if any. */
+  readonly saved_query?: string;
+
+  /** The bind parameters of that query that its holder may set. */
+  readonly query_parameters?: readonly string[];
 }
 
 /** Valid sessions and API tokens. */

@@ -1088,6 +1088,8 @@ export const isAccessTokenCreated: Shape<AccessTokenCreated> = record<AccessToke
   read_only: flag,
   created_at: text,
   expires_at: text,
+  saved_query: optional(text),
+  query_parameters: optional(list(text)),
 });
 
 export const isOidcToken: Shape<OidcToken> = record<OidcToken>({
@@ -1115,6 +1117,8 @@ export const isAccessToken: Shape<AccessToken> = record<AccessToken>({
   read_only: flag,
   created_at: text,
   expires_at: text,
+  saved_query: optional(text),
+  query_parameters: optional(list(text)),
 });
 
 export const isCaller: Shape<Caller> = record<Caller>({

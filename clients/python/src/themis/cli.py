@@ -18,6 +18,8 @@ _COMMANDS: Final = {
     "shell": ("themis.shell.command", "run AQL queries at a prompt, from a file or in a script"),
     "import": ("themis.files.import_command", "import files into a collection, or copy a whole database"),
     "export": ("themis.files.export_command", "export a collection or a query result to a file"),
+    "schema": ("themis.schema.command", "dump, compare and apply the definitions of a namespace"),
+    "migrate": ("themis.migrations.command", "run numbered schema and AQL files once each"),
     "changes": ("themis.changes_command", "follow the changes to a collection"),
     "mcp": ("themis.assistants.command", "serve AI assistants over the Model Context Protocol"),
 }

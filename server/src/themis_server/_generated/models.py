@@ -64,6 +64,7 @@ __all__ = [
     "CollectionRename",
     "CollectionSchema",
     "CollectionSchemaChange",
+    "CollectionSize",
     "DataKeyRotation",
     "DataKeyUsage",
     "DeleteItem",
@@ -244,6 +245,7 @@ __all__ = [
     "SampledField",
     "SavedQuery",
     "SavedQueryList",
+    "SavedQueryRows",
     "ScheduledBackup",
     "SequenceValue",
     "SeriesFound",
@@ -1493,10 +1495,9 @@ class ForeignKeyDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unk
     ]
     """The parent collection; it may be the same one."""
 
-    referenced_fields: (
-        Annotated[list[Annotated[str, msgspec.Meta(min_length=1, max_length=254)]], msgspec.Meta(min_length=1)]
-        | msgspec.UnsetType
-    ) = msgspec.UNSET
+    referenced_fields: list[Annotated[str, msgspec.Meta(min_length=1, max_length=254)]] | msgspec.UnsetType = (
+        msgspec.UNSET
+    )
     """The parent's attribute for each of `fields`. They must make up its primary key, which is the default."""
 
     on_delete: OnDelete | msgspec.UnsetType = msgspec.UNSET
@@ -1507,6 +1508,9 @@ class ForeignKeyDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unk
         | msgspec.UnsetType
     ) = msgspec.UNSET
     """Its name. By default it is derived from the fields."""
+
+    validated: bool | msgspec.UnsetType = msgspec.UNSET
+    """Ignored, so that a foreign key can be set as it was read."""
 
 
 class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -1593,6 +1597,16 @@ class CollectionList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tr
 
     cursor: str | None = None
     """Where the next page begins; missing on the last."""
+
+
+class CollectionSize(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """How much a collection stores."""
+
+    stored_bytes: int
+    """Its size in bytes."""
+
+    complete: bool
+    """False if a shard did not respond or is still being measured."""
 
 
 class ShardCount(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -1747,6 +1761,26 @@ class SavedQuery(msgspec.Struct, kw_only=True, frozen=True):
 
     changed_at: datetime.datetime
     """When it was saved last."""
+
+
+class QueryWarning(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A warning about a value that could not be computed and is null in the rows, or about a weaker guarantee."""
+
+    code: int
+    """Its number, as in the public table of AQL."""
+
+    message: str
+    """A human-readable message."""
+
+
+class SavedQueryRows(msgspec.Struct, kw_only=True, frozen=True):
+    """The result of a saved query."""
+
+    results: list[msgspec.Raw]
+    """All its rows."""
+
+    warnings: list[QueryWarning]
+    """Its warnings."""
 
 
 class SavedQueryList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -2621,16 +2655,6 @@ class QueryNext(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields
 
     batch_size: Annotated[int, msgspec.Meta(ge=1, le=100000)] | msgspec.UnsetType = msgspec.UNSET
     """The maximum number of rows per response. Default: unchanged."""
-
-
-class QueryWarning(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """A warning about a value that could not be computed and is null in the rows, or about a weaker guarantee."""
-
-    code: int
-    """Its number, as in the public table of AQL."""
-
-    message: str
-    """A human-readable message."""
 
 
 class QueryRouting(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
@@ -4234,6 +4258,12 @@ class AccessToken(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
     expires_at: datetime.datetime
     """When it expires (RFC 3339)."""
 
+    saved_query: str | None = None
+    """The saved query to which it is limited, if any."""
+
+    query_parameters: list[str] | None = None
+    """The bind parameters of that query that its holder may set."""
+
 
 class Caller(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Who made a request, and what it may do."""
@@ -4359,6 +4389,17 @@ class AccessTokenCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknow
     description: Annotated[str, msgspec.Meta(max_length=200)] | msgspec.UnsetType = msgspec.UNSET
     """What it is for."""
 
+    saved_query: (
+        Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """Limits it to fetching the rows of this saved query, until the query changes. It needs exactly one namespace."""
+
+    query_parameters: list[Annotated[str, msgspec.Meta(min_length=1, max_length=64)]] | msgspec.UnsetType = (
+        msgspec.UNSET
+    )
+    """The bind parameters of `saved_query` that its holder may set. Default: none."""
+
 
 class AccessTokenCreated(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A new session or API token, with its secret."""
@@ -4390,9 +4431,15 @@ class AccessTokenCreated(msgspec.Struct, kw_only=True, frozen=True, omit_default
     expires_at: datetime.datetime
     """When it expires (RFC 3339)."""
 
+    saved_query: str | None = None
+    """The saved query to which it is limited, if any."""
+
+    query_parameters: list[str] | None = None
+    """The bind parameters of that query that its holder may set."""
+
     def __repr__(self) -> str:
         """Describe it without its secret."""
-        return f"AccessTokenCreated(token=..., token_id={self.token_id!r}, user={self.user!r}, kind={self.kind!r}, description={self.description!r}, namespaces={self.namespaces!r}, read_only={self.read_only!r}, created_at={self.created_at!r}, expires_at={self.expires_at!r})"
+        return f"AccessTokenCreated(token=..., token_id={self.token_id!r}, user={self.user!r}, kind={self.kind!r}, description={self.description!r}, namespaces={self.namespaces!r}, read_only={self.read_only!r}, created_at={self.created_at!r}, expires_at={self.expires_at!r}, saved_query={self.saved_query!r}, query_parameters={self.query_parameters!r})"
 
 
 class AccessTokenList(msgspec.Struct, kw_only=True, frozen=True):

@@ -21,8 +21,15 @@ from themis_server.metadata.limits import batches
 from themis_server.metadata.store import Delete, Put
 from themis_server.observability.log import get_logger
 from themis_server.security.passwords import is_same_password
-from themis_server.security.rights import ALL, Principal, Scope
-from themis_server.security.tokens import API_TOKEN_PREFIX, SESSION_PREFIX, id_of_hash, new_secret, token_hash
+from themis_server.security.rights import ALL, Principal, QueryScope, Scope
+from themis_server.security.tokens import (
+    API_TOKEN_PREFIX,
+    QUERY_TOKEN_PREFIX,
+    SESSION_PREFIX,
+    id_of_hash,
+    new_secret,
+    token_hash,
+)
 
 SESSION_S: Final = 12 * 3600
 TOKEN_DEFAULT_S: Final = 90 * 86_400
@@ -99,18 +106,34 @@ class Credentials:
 
     async def create(self, caller: Principal, name: str, ttl_s: int | None, scope: Scope, description: str) -> Issued:
         """Create an API token for a user: the caller, or any if the caller is the cluster's admin."""
+        if scope.query is not None:
+            scope = Scope(scope.namespaces, True, await self._pinned(caller, scope.namespaces[0], scope.query))
         async with self._issuing:
             await self._confirm()
             self._check_manages(caller, name)
             user = self._users.get(name)
             if sum([not token.is_session for token in self._valid(name).values()]) >= TOKENS_MAX:
                 raise over_limit(f"user {name!r} has too many API tokens", TOKENS_MAX)
-            issued = self._new(API_TOKEN_PREFIX, name, user, self._expiry_ms(caller, ttl_s))
+            prefix = API_TOKEN_PREFIX if scope.query is None else QUERY_TOKEN_PREFIX
+            issued = self._new(prefix, name, user, self._expiry_ms(caller, ttl_s))
             issued = issued._replace(
                 record=msgspec.structs.replace(issued.record, scope=scope, description=description)
             )
             await self._commit([_put(issued), *self._expired_surplus(name)])
         return issued
+
+    async def _pinned(self, caller: Principal, namespace: str, query: QueryScope) -> QueryScope:
+        """Bind the scope of a new token to its saved query as that is now."""
+        self._gateway.require(Feature.QUERY_TOKENS)
+        await self._access.require(caller, "reader", namespace)
+        await self._gateway.catalog_sync.confirm_all()
+        catalog = self._gateway.catalog_sync.catalog
+        catalog.namespace(namespace)
+        saved = catalog.queries.get(namespace, query.name).record
+        for at, parameter in enumerate(query.parameters):
+            if (problem := saved.why_not_settable(parameter)) is not None:
+                raise ThemisServerError(ErrorCode.INVALID_BODY, problem, pointer=f"/query_parameters/{at}")
+        return msgspec.structs.replace(query, digest=saved.digest)
 
     def _expired_surplus(self, name: str) -> list[Delete]:
         """Return deletes for a user's expired tokens beyond the limit, or short-lived ones would fill the metadata."""

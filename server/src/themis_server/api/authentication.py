@@ -1,7 +1,8 @@
 """Authentication: finds the principal of a request.
 
 The first of these that a request has decides: the principal on whose behalf a child process of the node connected, the
-Authorization header, the client certificate of a user, a token in the password parameter of InfluxDB 1.
+Authorization header, the client certificate of a user, a token in the password parameter of InfluxDB 1. The
+operations that run a saved query also accept a query token.
 """
 
 from __future__ import annotations
@@ -17,7 +18,14 @@ from themis_server.api.request import Request
 from themis_server.gateway.access import AccessControl
 from themis_server.security.names import InvalidName, certificate_name
 from themis_server.security.rights import NOBODY, Principal
-from themis_server.security.tokens import API_TOKEN_PREFIX, SESSION_PREFIX, id_of_hash, token_hash
+from themis_server.security.tokens import (
+    API_TOKEN_PREFIX,
+    QUERY_TOKEN_PREFIX,
+    SESSION_PREFIX,
+    TokenRefused,
+    id_of_hash,
+    token_hash,
+)
 
 TokenVerifier: TypeAlias = Callable[[str], Awaitable[Principal | None]]
 """Returns the principal of a token; None if it is unknown or not of its kind. May raise TokenRefused to say why."""
@@ -54,6 +62,18 @@ class Authenticator:
                 principal = await self._from_header(f"Bearer {password_parameter}")
         return principal if self._access.is_valid(principal) else NOBODY
 
+    async def identify_for_saved_query(self, request: Request, parameter: str) -> Principal:
+        """Like `identify`, but accept a query token. It is never cached, or `known` would admit it to any operation."""
+        token = parameter or _token_in(request.headers.get(AUTHORIZATION, ""))
+        if not token.startswith(QUERY_TOKEN_PREFIX):
+            if parameter:
+                raise TokenRefused("a URL may hold only a token for one saved query; send others in Authorization")
+            return await self.identify(request)
+        principal = await self._look_up(token)
+        if principal is None or not self._access.is_valid(principal):
+            raise TokenRefused("the token is unknown, expired or revoked; create a new one for the saved query")
+        return principal
+
     def forget(self) -> None:
         """Verify every token again at its next use."""
         self._by_header.clear()
@@ -69,8 +89,11 @@ class Authenticator:
         return NOBODY
 
     async def _verify_stored(self, token: str) -> Principal | None:
-        if not token.startswith((API_TOKEN_PREFIX, SESSION_PREFIX)):
-            return None
+        if token.startswith(QUERY_TOKEN_PREFIX):
+            raise TokenRefused("this token only fetches the rows of its saved query; use an API token")
+        return await self._look_up(token) if token.startswith((API_TOKEN_PREFIX, SESSION_PREFIX)) else None
+
+    async def _look_up(self, token: str) -> Principal | None:
         digest = token_hash(token)
         token_id = id_of_hash(digest)
         if token_id not in self._records.tokens:

@@ -35,6 +35,7 @@ ANY_MEDIA_TYPE: Final = "*/*"
 # Beside its documents, a transaction has the URNs, names and versions of up to 20,000 operations.
 _TRANSACTION_OVERHEAD_BYTES: Final = 12 * 1024 * 1024
 _SMALL_BODY_BYTES_MAX: Final = 64 << 10
+_SAVED_QUERY_ROWS: Final = frozenset({"getSavedQueryJson", "getSavedQueryCsv"})
 _TARGET_LENGTH_MAX: Final = 512
 _IDEMPOTENCY_KEY: Final = re.compile(r"[\x21-\x7e]{1,255}")
 _INTEGER: Final = re.compile(r"-?[0-9]{1,19}")
@@ -128,8 +129,11 @@ class Call(msgspec.Struct, eq=False):
             _check_text(param, value)
         return decoded
 
-    def query(self) -> dict[str, QueryValue]:
-        """Return the query parameters, typed and checked against the spec; defaults filled in."""
+    def query(self, free_prefix: str | None = None) -> dict[str, QueryValue]:
+        """Return the query parameters, typed and checked against the spec; defaults filled in.
+
+        Those whose names begin with `free_prefix` need no declaration, and stay text.
+        """
         if not self._query:
             return self._defaults
         declared = {param.name: param for param in self.operation.query_params}
@@ -141,8 +145,8 @@ class Call(msgspec.Struct, eq=False):
             raw_name, _, raw_value = pair.partition("=")
             name = decode_percent(raw_name.replace("+", " "))
             param = declared.get(name)
-            if param is None:
-                known = ", ".join(declared) or "none"
+            if param is None and not (free_prefix and name.startswith(free_prefix)):
+                known = ", ".join([*declared, f"{free_prefix}NAME"] if free_prefix else declared) or "none"
                 raise ThemisServerError(
                     ErrorCode.INVALID_PARAMETER,
                     f"this operation has no query parameter {name[:64]!r}; it has: {known}",
@@ -153,8 +157,14 @@ class Call(msgspec.Struct, eq=False):
                     ErrorCode.INVALID_PARAMETER, f"the query parameter {name} occurs twice", parameter=name
                 )
             seen.add(name)
-            values[name] = _parse_parameter(param, decode_percent(raw_value.replace("+", " ")))
+            text = decode_percent(raw_value.replace("+", " "))
+            values[name] = text if param is None else _parse_parameter(param, text)
         return values
+
+    def token_parameter(self) -> str | None:
+        """Return the query parameter `token`, or "", if the operation runs a saved query; otherwise None."""
+        runs_saved_query = self.operation.operation_id in _SAVED_QUERY_ROWS
+        return dict(parse_qsl(self._query)).get("token", "") if runs_saved_query else None
 
     def password_parameter(self) -> str:
         """Return the query parameter `p` if the operation is one of InfluxDB 1, or "". The query is not validated."""
@@ -164,6 +174,7 @@ class Call(msgspec.Struct, eq=False):
     def redacted_target(self) -> str:
         """Return the path for a log, with the query only if it names what is changed: InfluxDB's has passwords."""
         has_query = self._query and self.path.startswith(("/access/", "/namespaces/", "/api/admin/"))
+        has_query = has_query and self.token_parameter() is None
         return redact_text(f"{self.path}?{self._query}" if has_query else self.path, _TARGET_LENGTH_MAX)
 
     def header_list(self, name: str) -> str | None:

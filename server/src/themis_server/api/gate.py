@@ -130,7 +130,10 @@ class Gate:
     async def _identify(self, call: Call) -> str:
         """Set the principal of a call; returns why its token is refused, if that is known."""
         try:
-            call.principal = await self._authenticator.identify(call.request, call.password_parameter())
+            if (token := call.token_parameter()) is not None:
+                call.principal = await self._authenticator.identify_for_saved_query(call.request, token)
+            else:
+                call.principal = await self._authenticator.identify(call.request, call.password_parameter())
         except TokenRefused as refusal:
             call.principal = NOBODY
             return str(refusal)

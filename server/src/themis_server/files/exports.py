@@ -17,6 +17,7 @@ from themis_server.config import Files
 from themis_server.coordinator.query_access import rights_revoked
 from themis_server.coordinator.query_manager import FirstResponse, QueryManager, parse_cursor
 from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.saved_queries import require_read_only
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_requests
 from themis_server.files.children import ChildLauncher
 from themis_server.files.messages import ListRows, RowBlockHeader, WriteCsv
@@ -43,10 +44,6 @@ class _Page(msgspec.Struct):
     query_id: str
     results: list[msgspec.Raw]
     cursor: str | None = None
-
-
-class _Plan(msgspec.Struct):
-    collections: list[models.QueryCollection]
 
 
 class ExportTarget(NamedTuple):
@@ -147,10 +144,7 @@ class Exports:
 
     async def _begin(self, request: QueryRequest) -> FirstResponse:
         plan = await self._queries.run(msgspec.structs.replace(request, explain=True, use_cache=False))
-        for used in msgspec.json.decode(plan.body, type=_Plan).collections:
-            if used.access == "write":
-                detail = f"an export only reads, and this query writes to {used.name}"
-                raise ThemisServerError(ErrorCode.QUERY_INVALID, detail)
+        require_read_only(plan.body, "an export")
         export_request = msgspec.structs.replace(
             request, rows_max=_PAGE_ROWS, runtime_s=self._settings.runtime_max_s, idle_ttl_s=_PAGE_WAIT_S
         )

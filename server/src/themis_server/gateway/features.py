@@ -43,6 +43,7 @@ class Feature(Enum):
     AUTO_TRANSACTION_MODE = "transactions with the mode auto", "0.6"
     TRANSACTION_QUERIES = "queries in transactions, and read-only transactions", "0.5"
     VALIDATED_UPSERTS = "UPSERTs that insert once without a unique index", "0.6"
+    QUERY_TOKENS = "tokens for a saved query", "0.6"
     SCRIPTS = "scripts", "0.6"
     DOCUMENT_OPERATIONS = "find, update, delete_where and sequences", "0.5"
     ARRAY_OPERATORS = "projection mappings, and update_where with pull conditions or push modifiers", "0.6"

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import hashlib
+
 import msgspec
 
 from themis_server.errors import ErrorCode
@@ -17,6 +19,24 @@ class QueryRecord(msgspec.Struct, frozen=True):
     """The values of its parameters, as JSON."""
     view: str
     changed_ms: int
+
+    @property
+    def values(self) -> dict[str, msgspec.Raw]:
+        """The values of its parameters by name."""
+        return msgspec.json.decode(self.params, type=dict[str, msgspec.Raw]) if self.params.startswith("{") else {}
+
+    @property
+    def digest(self) -> str:
+        """Identifies what it reads: its text and its values."""
+        return hashlib.sha256(msgspec.json.encode([self.text, self.values], order="sorted")).hexdigest()
+
+    def why_not_settable(self, parameter: str) -> str | None:
+        """Return why a URL cannot give a parameter another value; None if it can."""
+        if parameter.startswith("@"):
+            return f"@{parameter[:64]} names a collection, which a URL cannot choose; save another query"
+        if parameter not in self.values:
+            return f"the query has no saved value for @{parameter[:64]}; check the spelling, or save it with one"
+        return None
 
 
 def query_registry() -> Registry[QueryRecord]:

@@ -38,6 +38,7 @@ from themis_server.api.handlers.influxql import InfluxqlHandlers
 from themis_server.api.handlers.jobs import JobHandlers
 from themis_server.api.handlers.query import QueryHandlers
 from themis_server.api.handlers.saved_queries import SavedQueryHandlers
+from themis_server.api.handlers.saved_query_rows import SavedQueryRowHandlers
 from themis_server.api.handlers.schemas import SchemaHandlers
 from themis_server.api.handlers.system import SystemHandlers
 from themis_server.api.handlers.timeseries import TimeSeriesHandlers
@@ -65,6 +66,7 @@ from themis_server.coordinator.index_verifier import IndexVerifier
 from themis_server.coordinator.locks import LockManager
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryLimits
+from themis_server.coordinator.saved_queries import SavedQueryRunner
 from themis_server.coordinator.search_index_status import DeclaredIndexes, SearchIndexStatus
 from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.coordinator.vector_search import VectorSearch
@@ -353,6 +355,7 @@ def build_services(components: Components) -> Services:
             strict_json=limits.strict_json,
         ),
         SavedQueryHandlers(gateway, changes, clock, strict_json=limits.strict_json),
+        SavedQueryRowHandlers(gateway, SavedQueryRunner(forwarder, cluster_queries), aql.parser),
         ExportHandlers(exports, gateway, lambda: _endpoint(components), clock, config),
         ImportHandlers(imports, strict_json=limits.strict_json),
         VectorHandlers(VectorSearch(gateway, generated_queries), strict_json=limits.strict_json),

@@ -26,7 +26,7 @@ _HARMLESS_NAMES: Final = frozenset({"cursor_key", "raft_key", "routing_key", "st
 
 _SECRET_TEXT: Final = re.compile(
     r"""
-      (?P<scheme> \b (?:bearer|basic|digest) [ ] | themis-(?:token|session|join)-(?=[A-Za-z0-9_-]{20}) )
+      (?P<scheme> \b (?:bearer|basic|digest) [ ] | themis-(?:token|session|join|query)-(?=[A-Za-z0-9_-]{20}) )
       [A-Za-z0-9._~+/=-]{6,}
     | (?P<user> :// [^/?\#\s:@"']{0,256} : ) [^/?\#\s@"']{1,256} (?=@)
     | (?P<name> \b (?:[a-z0-9_-]{0,32} (?:password|passwd|passphrase|secret|token|api_?key)) ["']? \s? [=:] \s? ["']? )

@@ -57,12 +57,23 @@ SYSTEM: Final = Principal(is_system=True)
 """The node itself, for work that no client asked for."""
 
 
+class QueryScope(msgspec.Struct, frozen=True):
+    """The one saved query that a query token may run, and the parameters that its holder may set."""
+
+    name: str
+    parameters: tuple[str, ...]
+    digest: str = ""
+    """Of the query when the token was issued. Otherwise any writer could make the token reveal other data."""
+
+
 class Scope(msgspec.Struct, frozen=True, omit_defaults=True):
     """How a token narrows the rights of its user."""
 
     namespaces: tuple[str, ...] = ()
     """Empty: all."""
     read_only: bool = False
+    query: QueryScope | None = None
+    """Set for a query token, which also is read-only and has one namespace."""
 
     def narrow(self, grants: Iterable[Grant]) -> set[Grant]:
         """Return what remains of some grants."""

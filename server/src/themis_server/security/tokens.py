@@ -16,6 +16,7 @@ from msgspec import Struct
 
 __all__ = [
     "API_TOKEN_PREFIX",
+    "QUERY_TOKEN_PREFIX",
     "SESSION_PREFIX",
     "TOKEN_PREFIX",
     "JoinToken",
@@ -31,6 +32,8 @@ TOKEN_PREFIX: Final = "themis-join-"
 """A fixed prefix, so that tokens leaked into files or logs can be searched for."""
 SESSION_PREFIX: Final = "themis-session-"
 API_TOKEN_PREFIX: Final = "themis-token-"
+QUERY_TOKEN_PREFIX: Final = "themis-query-"
+"""Only the operations that run a saved query accept it, so no other, and no older release, can overlook its scope."""
 
 _ID_DIGITS: Final = 16
 _TOKEN_BYTES: Final = 32

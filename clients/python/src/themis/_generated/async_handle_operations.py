@@ -12,6 +12,7 @@ from themis._generated.models import (
     EdgeDirection,
     FieldSample,
     FileImport,
+    ForeignKey,
     ForeignKeyDefinition,
     GraphPath,
     ImportDuplicates,
@@ -26,6 +27,7 @@ from themis._generated.models import (
     VectorMatch,
     VectorMetric,
 )
+from collections.abc import Sequence
 from typing import Any
 from themis.arrays import Array
 from themis.methods import AsyncHandleMethods
@@ -379,7 +381,7 @@ class AsyncHandleOperations(AsyncHandleMethods):
         primary_key: list[str] | Array | None = None,
         checks: dict[str, Any] | None = None,
         generated: dict[str, Any] | None = None,
-        foreign_keys: list[ForeignKeyDefinition] | None = None,
+        foreign_keys: Sequence[ForeignKeyDefinition | ForeignKey] | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> CollectionSchema:

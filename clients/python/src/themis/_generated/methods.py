@@ -49,11 +49,13 @@ from themis._generated.models import (
     FieldSample,
     FileExport,
     FileImport,
+    ForeignKey,
     ForeignKeyDefinition,
     Grant,
     GrantList,
     Graph,
     GraphCreate,
+    GraphEdges,
     GraphList,
     GraphNodes,
     GraphPath,
@@ -132,7 +134,8 @@ from themis._generated.models import (
     VectorSearch,
     VersionInfo,
 )
-from typing import Any
+from collections.abc import Sequence
+from typing import Any, cast
 from themis.arrays import Array, as_builtin
 from themis.calls import call_operation, fetch_all_pages
 from themis.methods import Methods
@@ -339,7 +342,7 @@ class OperationMethods(Methods):
         )
 
     def set_placement(
-        self, namespace: str, placement: Placement, *, wait: bool = False, timeout: float | None = None
+        self, namespace: str, placement: Placement | str, *, wait: bool = False, timeout: float | None = None
     ) -> PlacementStatus:
         """Convert a namespace to another placement.
 
@@ -366,7 +369,9 @@ class OperationMethods(Methods):
                     PlacementStatus,
                     timeout,
                     path={"namespace": check_name(namespace, "namespace")},
-                    body=PlacementSetting(placement=check_choice(placement, "placement", ("hashed", "colocated"))),
+                    body=PlacementSetting(
+                        placement=cast("Any", check_choice(placement, "placement", ("hashed", "colocated")))
+                    ),
                 ),
                 wait,
                 timeout,
@@ -965,7 +970,7 @@ class OperationMethods(Methods):
         primary_key: list[str] | Array | None = None,
         checks: dict[str, Any] | None = None,
         generated: dict[str, Any] | None = None,
-        foreign_keys: list[ForeignKeyDefinition] | None = None,
+        foreign_keys: Sequence[ForeignKeyDefinition | ForeignKey] | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -1008,7 +1013,7 @@ class OperationMethods(Methods):
                     primary_key=None if primary_key is None else as_builtin(primary_key),
                     checks=checks,
                     generated=generated,
-                    foreign_keys=foreign_keys,
+                    foreign_keys=cast("Any", foreign_keys),
                 ),
                 key=idempotency_key,
             )
@@ -1099,7 +1104,7 @@ class OperationMethods(Methods):
     def create_graph(
         self,
         name: str,
-        edge_definitions: list[EdgeDefinition],
+        edge_definitions: Sequence[EdgeDefinition | GraphEdges],
         *,
         orphan_collections: list[str] | Array | None = None,
         integrity: bool | None = None,
@@ -1137,7 +1142,7 @@ class OperationMethods(Methods):
                 path={"namespace": namespace_of(self._core, namespace)},
                 body=GraphCreate(
                     name=check_name(name, "name"),
-                    edge_definitions=edge_definitions,
+                    edge_definitions=cast("Any", edge_definitions),
                     orphan_collections=None if orphan_collections is None else as_builtin(orphan_collections),
                     integrity=integrity,
                 ),
@@ -2801,6 +2806,8 @@ class OperationMethods(Methods):
         namespaces: list[str] | Array | None = None,
         read_only: bool | None = None,
         description: str | None = None,
+        saved_query: str | None = None,
+        query_parameters: list[str] | Array | None = None,
         timeout: float | None = None,
     ) -> AccessTokenCreated:
         """Create an API token.
@@ -2814,9 +2821,13 @@ class OperationMethods(Methods):
             namespaces: Limits it to these namespaces, without any right to the cluster.
             read_only: Limits it to reading.
             description: What it is for.
+            saved_query: Limits it to fetching the rows of this saved query, until the query changes. It needs exactly
+                one namespace.
+            query_parameters: The bind parameters of `saved_query` that its holder may set. Default: none.
 
         Raises:
-            NotFound: There is no user of this name.
+            NamespaceNotFound: There is no namespace of this name.
+            NotFound: There is no user of this name. There is no saved query of this name in the namespace.
             Conflict: The cluster has `limit` users, or the user has `limit` grants or API tokens.
         """
         return self._run(
@@ -2837,6 +2848,8 @@ class OperationMethods(Methods):
                     namespaces=None if namespaces is None else as_builtin(namespaces),
                     read_only=read_only,
                     description=description,
+                    saved_query=None if saved_query is None else check_name(saved_query, "saved_query"),
+                    query_parameters=None if query_parameters is None else as_builtin(query_parameters),
                 ),
             )
         )

@@ -62,6 +62,7 @@ __all__ = [
     "CollectionRename",
     "CollectionSchema",
     "CollectionSchemaChange",
+    "CollectionSize",
     "DataKeyRotation",
     "DataKeyUsage",
     "DeleteItem",
@@ -242,6 +243,7 @@ __all__ = [
     "SampledField",
     "SavedQuery",
     "SavedQueryList",
+    "SavedQueryRows",
     "ScheduledBackup",
     "SequenceValue",
     "SeriesFound",
@@ -1475,6 +1477,9 @@ class ForeignKeyDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unk
     name: str | None = None
     """Its name. By default it is derived from the fields."""
 
+    validated: bool | None = None
+    """Ignored, so that a foreign key can be set as it was read."""
+
 
 class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """A collection's schema and constraints."""
@@ -1560,6 +1565,16 @@ class CollectionList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tr
 
     cursor: str | None = None
     """Where the next page begins; missing on the last."""
+
+
+class CollectionSize(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """How much a collection stores."""
+
+    stored_bytes: int
+    """Its size in bytes."""
+
+    complete: bool
+    """False if a shard did not respond or is still being measured."""
 
 
 class ShardCount(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -1714,6 +1729,26 @@ class SavedQuery(msgspec.Struct, kw_only=True, frozen=True):
 
     changed_at: datetime.datetime
     """When it was saved last."""
+
+
+class QueryWarning(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A warning about a value that could not be computed and is null in the rows, or about a weaker guarantee."""
+
+    code: int
+    """Its number, as in the public table of AQL."""
+
+    message: str
+    """A human-readable message."""
+
+
+class SavedQueryRows(msgspec.Struct, kw_only=True, frozen=True):
+    """The result of a saved query."""
+
+    results: list[Any]
+    """All its rows."""
+
+    warnings: list[QueryWarning]
+    """Its warnings."""
 
 
 class SavedQueryList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -2535,16 +2570,6 @@ class QueryNext(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields
 
     batch_size: int | None = None
     """The maximum number of rows per response. Default: unchanged."""
-
-
-class QueryWarning(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """A warning about a value that could not be computed and is null in the rows, or about a weaker guarantee."""
-
-    code: int
-    """Its number, as in the public table of AQL."""
-
-    message: str
-    """A human-readable message."""
 
 
 class QueryRouting(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
@@ -4123,6 +4148,12 @@ class AccessToken(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
     expires_at: datetime.datetime
     """When it expires (RFC 3339)."""
 
+    saved_query: str | None = None
+    """The saved query to which it is limited, if any."""
+
+    query_parameters: list[str] | None = None
+    """The bind parameters of that query that its holder may set."""
+
 
 class Caller(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Who made a request, and what it may do."""
@@ -4221,6 +4252,12 @@ class AccessTokenCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknow
     description: str | None = None
     """What it is for."""
 
+    saved_query: str | None = None
+    """Limits it to fetching the rows of this saved query, until the query changes. It needs exactly one namespace."""
+
+    query_parameters: list[str] | None = None
+    """The bind parameters of `saved_query` that its holder may set. Default: none."""
+
 
 class AccessTokenCreated(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A new session or API token, with its secret."""
@@ -4252,9 +4289,15 @@ class AccessTokenCreated(msgspec.Struct, kw_only=True, frozen=True, omit_default
     expires_at: datetime.datetime
     """When it expires (RFC 3339)."""
 
+    saved_query: str | None = None
+    """The saved query to which it is limited, if any."""
+
+    query_parameters: list[str] | None = None
+    """The bind parameters of that query that its holder may set."""
+
     def __repr__(self) -> str:
         """Describe it without its secret."""
-        return f"AccessTokenCreated(token=..., token_id={self.token_id!r}, user={self.user!r}, kind={self.kind!r}, description={self.description!r}, namespaces={self.namespaces!r}, read_only={self.read_only!r}, created_at={self.created_at!r}, expires_at={self.expires_at!r})"
+        return f"AccessTokenCreated(token=..., token_id={self.token_id!r}, user={self.user!r}, kind={self.kind!r}, description={self.description!r}, namespaces={self.namespaces!r}, read_only={self.read_only!r}, created_at={self.created_at!r}, expires_at={self.expires_at!r}, saved_query={self.saved_query!r}, query_parameters={self.query_parameters!r})"
 
 
 class AccessTokenList(msgspec.Struct, kw_only=True, frozen=True):

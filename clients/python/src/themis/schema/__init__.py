@@ -3,6 +3,8 @@
 - `definitions` describes a namespace without its rows, and fetches that description.
 - `planner` compares two descriptions and orders the `steps` between them. It does no I/O.
 - `changes` runs the steps, and `validation` waits for the index builds and checks that they start.
+- `yaml_text` is the syntax of schema files, `file_format` their structure, and `keywords` finds typos in a JSON Schema.
+- `file_plan` checks a file with the server's help, and plans its changes. `command` is `themis schema`.
 
 Invariant: a plan depends only on the present and the wanted state, so planning again completes an interrupted one.
 """

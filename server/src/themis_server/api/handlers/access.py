@@ -20,10 +20,11 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.messages import or_default
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.access import TokenRecord, UserRecord
-from themis_server.security.rights import ALL, Grant, Role, Scope
+from themis_server.security.rights import ALL, Grant, QueryScope, Role, Scope
 
 T = TypeVar("T")
 
+_QUERY_PARAMETERS_MAX: Final = 32
 _SCOPE_NAMESPACES_MAX: Final = 64
 _encode: Final = msgspec.json.Encoder().encode
 _login: Final = msgspec.json.Decoder(models.Login)
@@ -173,7 +174,7 @@ class AccessHandlers:
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/user")
         if body.namespaces is not msgspec.UNSET:  # an empty list must not become "all namespaces"
             check_count(body.namespaces, "/namespaces", _SCOPE_NAMESPACES_MAX)
-        scope = Scope(tuple(sorted(set(or_default(body.namespaces, [])))), body.read_only is True)
+        scope = Scope(tuple(sorted(set(or_default(body.namespaces, [])))), body.read_only is True, _query_scope(body))
         ttl_s, description = or_default(body.ttl_s, None), or_default(body.description, "")
         return _issued(await self._credentials.create(call.principal, name, ttl_s, scope, description))
 
@@ -242,7 +243,22 @@ def _user(name: str, user: UserRecord) -> models.User:
     )
 
 
+def _query_scope(body: models.AccessTokenCreate) -> QueryScope | None:
+    if parameters := or_default(body.query_parameters, []):
+        check_count(parameters, "/query_parameters", _QUERY_PARAMETERS_MAX)
+    if body.saved_query is msgspec.UNSET:
+        if parameters:
+            detail = "query_parameters applies only to a token with saved_query"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/query_parameters")
+        return None
+    if len(or_default(body.namespaces, [])) != 1:
+        detail = "a token for a saved query needs exactly one namespace: that of the query"
+        raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/namespaces")
+    return QueryScope(body.saved_query, tuple(parameters))
+
+
 def _token_fields(token_id: str, token: TokenRecord) -> dict[str, Any]:
+    query = token.scope.query
     return {
         "token_id": token_id,
         "user": token.user,
@@ -250,6 +266,8 @@ def _token_fields(token_id: str, token: TokenRecord) -> dict[str, Any]:
         "description": token.description,
         "namespaces": list(token.scope.namespaces) or None,
         "read_only": token.scope.read_only,
+        "saved_query": None if query is None else query.name,
+        "query_parameters": None if query is None else list(query.parameters),
         "created_at": time_of(token.created_ms),
         "expires_at": time_of(token.expires_ms),
     }

@@ -1,4 +1,4 @@
-"""Index endpoints: create, list, get, drop and verify."""
+"""Index endpoints: create, check, list, get, drop and verify."""
 
 from __future__ import annotations
 
@@ -79,6 +79,7 @@ class IndexHandlers:
         return {
             "listIndexes": self.list_indexes,
             "createIndex": self.create_index,
+            "checkIndex": self.check_index,
             "getIndex": self.get_index,
             "dropIndex": self.drop_index,
             "verifyIndex": self.verify_index,
@@ -146,6 +147,20 @@ class IndexHandlers:
             return 202, _encode(_index_model(created, 0.0))
 
         return await run_idempotent(self._changes, call, raw, create)
+
+    async def check_index(self, call: Call) -> Response:
+        """Describe the index that a definition would create."""
+        call.query()
+        name = QualifiedName(*call.path_values())
+        body = decode_body(_create, await call.body(), strict=self._strict_json)
+        if expressions := apparent_expressions(body):
+            try:
+                handle = await self._gateway.resolve(name, Action.READ, principal=call.principal)
+                expressions -= await self._known_paths(handle, body)
+            except ThemisServerError as error:
+                if error.code not in (ErrorCode.NAMESPACE_NOT_FOUND, ErrorCode.COLLECTION_NOT_FOUND):
+                    raise
+        return Response(200, _encode(_index_model(self._record_of(body, expressions), 0.0)))
 
     async def _known_paths(self, handle: CollectionHandle, body: models.IndexCreate) -> set[str]:
         """Return paths that are in use. Releases before 0.5 took any field for a path, even `length(cm)`."""

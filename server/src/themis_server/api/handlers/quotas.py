@@ -16,6 +16,7 @@ from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
 from themis_server.gateway.quotas.meter import QuotaMeter
+from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_keys import namespace_key
 from themis_server.metadata.catalog_records import Quota
@@ -47,7 +48,16 @@ class QuotaHandlers:
             "getQuota": self.get_quota,
             "setQuota": self.set_quota,
             "clearQuota": self.clear_quota,
+            "getCollectionSize": self.collection_size,
         }
+
+    async def collection_size(self, call: Call) -> Response:
+        """Show what one collection adds to the usage."""
+        call.query()
+        name = QualifiedName(*call.path_values())
+        handle = await self._gateway.resolve(name, Action.DESCRIBE, principal=call.principal)
+        size, is_complete = await self._meter.collection_size(handle.collection)
+        return Response(200, _encode(models.CollectionSize(stored_bytes=size, complete=is_complete)))
 
     async def list_quotas(self, call: Call) -> Response:
         """List the quotas that the caller may see."""

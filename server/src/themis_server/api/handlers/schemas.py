@@ -1,4 +1,4 @@
-"""Collection schema endpoints: get, set and drop."""
+"""Collection schema endpoints: get, set, check and drop."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ class SchemaHandlers:
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
-        return {"getSchema": self.get, "setSchema": self.set, "dropSchema": self.drop}
+        return {"getSchema": self.get, "setSchema": self.set, "checkSchema": self.check, "dropSchema": self.drop}
 
     async def get(self, call: Call) -> Response:
         """Describe the schema of a collection."""
@@ -84,18 +84,7 @@ class SchemaHandlers:
         call.query()
         namespace, name = call.path_values()
         raw = await call.body()
-        record, is_usable_by_all = await self._record(namespace, raw)
-        self._gateway.require(Feature.SCHEMAS)
-        if not is_usable_by_all:
-            self._gateway.require(Feature.SCHEMA_SYNTAX)
-        if record.foreign_keys:
-            self._gateway.require(Feature.FOREIGN_KEYS)
-        null_removes = (record.schema or {}).get(NULL_REMOVES, False)
-        if not isinstance(null_removes, bool):
-            detail = f"{NULL_REMOVES} must be true or false, not {null_removes!r:.100}"
-            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/schema/{NULL_REMOVES}")
-        if null_removes:
-            self._gateway.require(Feature.NULL_REMOVES)
+        record = await self._usable_record(namespace, raw)
 
         async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
@@ -120,6 +109,15 @@ class SchemaHandlers:
         altered = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
         await self._gateway.schemas.wait_until_active(altered.collection)
         return response
+
+    async def check(self, call: Call) -> Response:
+        """Validate a schema without setting it."""
+        call.query()
+        call.path_values()
+        # Not in the queue of the namespace, where a reader could delay the validation of writes.
+        schema = Schema(await self._usable_record(f"user {call.principal.user}", await call.body()), 0)
+        status = SchemaStatus(False, False, 0, ())
+        return Response(200, _encode(_schema_model(schema, status, ReferenceStatus(is_checked=False))))
 
     async def drop(self, call: Call) -> Response:
         """Drop the schema of a collection."""
@@ -146,7 +144,23 @@ class SchemaHandlers:
         if collection is not None and collection.schema is not None and collection.schema.record.is_fenced:
             await self._gateway.references.activate([collection], collection.schema.revision)
 
-    async def _record(self, namespace: str, raw: bytes) -> tuple[SchemaRecord, bool]:
+    async def _usable_record(self, queue: str, raw: bytes) -> SchemaRecord:
+        """Parse a schema change; raises invalid_body, or not_ready if some node is too old for it."""
+        record, is_usable_by_all = await self._record(queue, raw)
+        self._gateway.require(Feature.SCHEMAS)
+        if not is_usable_by_all:
+            self._gateway.require(Feature.SCHEMA_SYNTAX)
+        if record.foreign_keys:
+            self._gateway.require(Feature.FOREIGN_KEYS)
+        null_removes = (record.schema or {}).get(NULL_REMOVES, False)
+        if not isinstance(null_removes, bool):
+            detail = f"{NULL_REMOVES} must be true or false, not {null_removes!r:.100}"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/schema/{NULL_REMOVES}")
+        if null_removes:
+            self._gateway.require(Feature.NULL_REMOVES)
+        return record
+
+    async def _record(self, queue: str, raw: bytes) -> tuple[SchemaRecord, bool]:
         """Parse and validate a schema change, and tell whether release 0.3 can use it; raises invalid_body."""
         _reject_unsupported(raw)
         body = decode_body(_change, raw, strict=self._strict_json)
@@ -164,7 +178,7 @@ class SchemaHandlers:
         # The schema is asked about one document for each field of a foreign key, with an object for each name.
         probes = b"".join([b"{" * (field.count(".") + 1) + field.encode() for key in keys for field in key.fields])
         try:
-            return await schema_calls.call(namespace, Schema(record, 0), probes or b"{}", partial(_compile, keys))
+            return await schema_calls.call(queue, Schema(record, 0), probes or b"{}", partial(_compile, keys))
         except InvalidSchema as error:
             raise _invalid(str(error), error.pointer) from None
         except OffloadLimitError as error:

@@ -43,6 +43,7 @@ _TOKENS: Final = (
     _field("KIND", "kind"),
     _field("NAMESPACES", "namespaces"),
     _field("READ-ONLY", "read_only"),
+    _field("QUERY", "saved_query", wide=True),
     _field("CREATED", "created_at", wide=True),
     _field("EXPIRES", "expires_at"),
     _field("DESCRIPTION", "description"),
@@ -97,6 +98,10 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     )
     command.add_argument("--namespace", metavar="NAME", action="append", help="limit it to a namespace; repeatable")
     command.add_argument("--read-only", action="store_true", help="limit it to reading")
+    command.add_argument("--saved-query", metavar="NAME", help="limit it to the rows of a saved query in the namespace")
+    command.add_argument(
+        "--query-parameter", metavar="NAME", action="append", help="let it set this parameter of the query; repeatable"
+    )
     command.add_argument("--description", metavar="TEXT", help="note on the token's purpose")
     command = add(tokens, "list", "list the valid sessions and API tokens", list_tokens)
     command.add_argument("--user", metavar="USER", help="only those of this user")
@@ -229,6 +234,8 @@ def create_token(client: Client, options: argparse.Namespace) -> int:
         "ttl_s": options.ttl,
         "namespaces": options.namespace,
         "read_only": options.read_only,
+        "saved_query": options.saved_query,
+        "query_parameters": options.query_parameter,
         "description": options.description,
     }
     given = {name: value for name, value in body.items() if value is not None}

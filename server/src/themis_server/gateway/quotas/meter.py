@@ -111,6 +111,13 @@ class QuotaMeter:
         """Return `Usage.stored_bytes` of a namespace."""
         return (await self._ask_holders(namespace, self._wanted(namespace))).stored_bytes
 
+    async def collection_size(self, collection: Collection) -> tuple[int, bool]:
+        """Return the bytes of a collection with its indexes, and whether all its shards are fully measured."""
+        wanted = _Wanted([], [])
+        _add_collection(wanted, collection)
+        shards, usage = self._shards(wanted), await self._ask_holders(collection.namespace, wanted)
+        return sum([usage.stored_bytes.get(shard) or 0 for shard in shards]), set(shards).isdisjoint(usage.missing)
+
     async def estimate(self, namespace: str, indexes: Sequence[NewIndex]) -> int:
         """Return the bytes that indexes would take once they are built; raises not_ready."""
         wanted = _Wanted([], [], [part for index in indexes for part in _parts_of_new(index)])

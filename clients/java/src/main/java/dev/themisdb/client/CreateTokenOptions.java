@@ -22,6 +22,8 @@ public final class CreateTokenOptions {
   private final @Nullable List<String> namespaces;
   private final @Nullable Boolean readOnly;
   private final @Nullable String description;
+  private final @Nullable String savedQuery;
+  private final @Nullable List<String> queryParameters;
 
   private CreateTokenOptions(Builder builder) {
     user = builder.user;
@@ -29,6 +31,8 @@ public final class CreateTokenOptions {
     namespaces = builder.namespaces;
     readOnly = builder.readOnly;
     description = builder.description;
+    savedQuery = builder.savedQuery;
+    queryParameters = builder.queryParameters;
   }
 
   /**
@@ -85,6 +89,25 @@ public final class CreateTokenOptions {
     return description;
   }
 
+  /**
+   * Limits it to fetching the rows of this saved query, until the query changes. It needs exactly
+   * one namespace.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable String savedQuery() {
+    return savedQuery;
+  }
+
+  /**
+   * The bind parameters of {@code saved_query} that its holder may set. Default: none.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable List<String> queryParameters() {
+    return queryParameters;
+  }
+
   /** A builder for {@link CreateTokenOptions}. */
   public static final class Builder {
 
@@ -93,6 +116,8 @@ public final class CreateTokenOptions {
     private @Nullable List<String> namespaces;
     private @Nullable Boolean readOnly;
     private @Nullable String description;
+    private @Nullable String savedQuery;
+    private @Nullable List<String> queryParameters;
 
     private Builder() {}
 
@@ -148,6 +173,29 @@ public final class CreateTokenOptions {
      */
     public Builder description(String description) {
       this.description = description;
+      return this;
+    }
+
+    /**
+     * Limits it to fetching the rows of this saved query, until the query changes. It needs exactly
+     * one namespace.
+     *
+     * @param savedQuery the value
+     * @return this builder
+     */
+    public Builder savedQuery(String savedQuery) {
+      this.savedQuery = savedQuery;
+      return this;
+    }
+
+    /**
+     * The bind parameters of {@code saved_query} that its holder may set. Default: none.
+     *
+     * @param queryParameters the value
+     * @return this builder
+     */
+    public Builder queryParameters(List<String> queryParameters) {
+      this.queryParameters = List.copyOf(queryParameters);
       return this;
     }
 

@@ -2,6 +2,7 @@
 
 package dev.themisdb.client;
 
+import dev.themisdb.client.generated.QuotaLimits;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,22 @@ public final class SetQuotaOptions {
    */
   public static Builder builder() {
     return new Builder();
+  }
+
+  /**
+   * Creates a builder that keeps the current settings.
+   *
+   * @param current what was read
+   * @return a builder
+   */
+  public static Builder builder(QuotaLimits current) {
+    Builder builder = new Builder();
+    builder.storedBytes = current.storedBytes();
+    builder.collections = current.collections();
+    Integer rate = current.requestsPerS();
+    builder.requestsPer = rate == null ? null : Duration.ofSeconds(rate);
+    builder.concurrentQueries = current.concurrentQueries();
+    return builder;
   }
 
   /**

@@ -3,7 +3,10 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.generated.CollectionSchema;
+import dev.themisdb.client.generated.ForeignKey;
 import dev.themisdb.client.generated.ForeignKeyDefinition;
+import dev.themisdb.client.generated.OnDelete;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,34 @@ public final class SetSchemaOptions {
    */
   public static Builder builder() {
     return new Builder();
+  }
+
+  /**
+   * Creates a builder that keeps the current settings.
+   *
+   * @param current what was read
+   * @return a builder
+   */
+  public static Builder builder(CollectionSchema current) {
+    Builder builder = new Builder();
+    builder.primaryKey = current.primaryKey();
+    builder.checks = current.checks();
+    builder.generated = current.generated();
+    List<ForeignKey> keys = current.foreignKeys();
+    if (keys != null) {
+      builder.foreignKeys =
+          keys.stream()
+              .map(
+                  key ->
+                      new ForeignKeyDefinition(
+                          key.fields(),
+                          key.references(),
+                          key.referencedFields(),
+                          OnDelete.of(key.onDelete()),
+                          key.name()))
+              .toList();
+    }
+    return builder;
   }
 
   /**

@@ -102,8 +102,9 @@ abstract class TokenCalls extends QuotaCalls {
    * with a token that has a scope or expires sooner. The secret is returned only once. Repeating
    * the request creates another token.
    *
-   * <p>Fails with {@link ErrorCode#USER_NOT_FOUND}, {@link ErrorCode#ACCESS_LIMIT}, or an error
-   * common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#USER_NOT_FOUND}, {@link
+   * ErrorCode#SAVED_QUERY_NOT_FOUND}, {@link ErrorCode#ACCESS_LIMIT}, or an error common to all
+   * calls.
    *
    * @param arguments the optional arguments
    * @param options the call options
@@ -120,6 +121,8 @@ abstract class TokenCalls extends QuotaCalls {
     request.member("namespaces", arguments.namespaces(), null);
     request.member("read_only", arguments.readOnly(), null);
     request.member("description", arguments.description(), null);
+    request.member("saved_query", arguments.savedQuery(), RequestBuilder.NAME);
+    request.member("query_parameters", arguments.queryParameters(), null);
     return run(() -> request.send(core(), AccessTokenCreated.class));
   }
 

@@ -12,6 +12,8 @@ import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.EntityNotFoundException;
 import dev.themisdb.client.errors.ModelMismatchException;
 import dev.themisdb.client.errors.PutManyException;
+import dev.themisdb.client.generated.ForeignKeyDefinition;
+import dev.themisdb.client.generated.OnDelete;
 import java.math.BigDecimal;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -98,6 +100,19 @@ class HandleLiveTest {
     rows().put("a", Map.of("n", 1));
     CreateIndexOptions wait = CreateIndexOptions.builder().waitUntilReady(true).build();
     assertEquals("ready", rows().createIndex(List.of("n"), wait).state());
+  }
+
+  @Test
+  void schemaCanBeSetAsItWasRead() {
+    rows().create("relational");
+    var key = new ForeignKeyDefinition(List.of("up"), rows().name(), null, OnDelete.CASCADE, "k");
+    var checks = new ObjectMapper().createObjectNode().put("positive", "NEW.n > 0");
+    var options = SetSchemaOptions.builder().checks(checks).foreignKeys(List.of(key)).build();
+    var first = rows().setSchema(checks.objectNode(), options);
+    var read = rows().getSchema();
+    var again = rows().setSchema(read.schema(), SetSchemaOptions.builder(read).build());
+    assertEquals(first.foreignKeys(), again.foreignKeys());
+    assertEquals(checks, again.checks());
   }
 
   @ParameterizedTest

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param readOnly whether it is limited to reading
  * @param createdAt when it was created (RFC 3339)
  * @param expiresAt when it expires (RFC 3339)
+ * @param savedQuery the saved query to which it is limited, if any; null if absent
+ * @param queryParameters the bind parameters of that query that its holder may set; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -41,7 +43,9 @@ public record AccessToken(
     @JsonProperty(value = "expires_at", required = true)
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
-        Instant expiresAt) {
+        Instant expiresAt,
+    @JsonProperty("saved_query") @Nullable String savedQuery,
+    @JsonProperty("query_parameters") @Nullable List<String> queryParameters) {
   /**
    * Validates required fields and copies lists.
    *
@@ -53,6 +57,9 @@ public record AccessToken(
    * @param readOnly whether it is limited to reading
    * @param createdAt when it was created (RFC 3339)
    * @param expiresAt when it expires (RFC 3339)
+   * @param savedQuery the saved query to which it is limited, if any; null if absent
+   * @param queryParameters the bind parameters of that query that its holder may set; null if
+   *     absent
    */
   public AccessToken {
     Objects.requireNonNull(tokenId, "token_id");
@@ -62,5 +69,30 @@ public record AccessToken(
     namespaces = namespaces == null ? null : List.copyOf(namespaces);
     Objects.requireNonNull(createdAt, "created_at");
     Objects.requireNonNull(expiresAt, "expires_at");
+    queryParameters = queryParameters == null ? null : List.copyOf(queryParameters);
+  }
+
+  /**
+   * Creates an instance without the fields added in later releases.
+   *
+   * @param tokenId its id
+   * @param user its user
+   * @param kind whether a login created it
+   * @param description what it is for; may be empty
+   * @param namespaces the namespaces to which it is limited, if any; null if absent
+   * @param readOnly whether it is limited to reading
+   * @param createdAt when it was created (RFC 3339)
+   * @param expiresAt when it expires (RFC 3339)
+   */
+  public AccessToken(
+      String tokenId,
+      String user,
+      String kind,
+      String description,
+      @Nullable List<String> namespaces,
+      boolean readOnly,
+      Instant createdAt,
+      Instant expiresAt) {
+    this(tokenId, user, kind, description, namespaces, readOnly, createdAt, expiresAt, null, null);
   }
 }

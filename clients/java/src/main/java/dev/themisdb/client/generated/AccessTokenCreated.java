@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param readOnly whether it is limited to reading
  * @param createdAt when it was created (RFC 3339)
  * @param expiresAt when it expires (RFC 3339)
+ * @param savedQuery the saved query to which it is limited, if any; null if absent
+ * @param queryParameters the bind parameters of that query that its holder may set; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -43,7 +45,9 @@ public record AccessTokenCreated(
     @JsonProperty(value = "expires_at", required = true)
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
-        Instant expiresAt) {
+        Instant expiresAt,
+    @JsonProperty("saved_query") @Nullable String savedQuery,
+    @JsonProperty("query_parameters") @Nullable List<String> queryParameters) {
   /**
    * Validates required fields and copies lists.
    *
@@ -56,6 +60,9 @@ public record AccessTokenCreated(
    * @param readOnly whether it is limited to reading
    * @param createdAt when it was created (RFC 3339)
    * @param expiresAt when it expires (RFC 3339)
+   * @param savedQuery the saved query to which it is limited, if any; null if absent
+   * @param queryParameters the bind parameters of that query that its holder may set; null if
+   *     absent
    */
   public AccessTokenCreated {
     Objects.requireNonNull(token, "token");
@@ -66,6 +73,44 @@ public record AccessTokenCreated(
     namespaces = namespaces == null ? null : List.copyOf(namespaces);
     Objects.requireNonNull(createdAt, "created_at");
     Objects.requireNonNull(expiresAt, "expires_at");
+    queryParameters = queryParameters == null ? null : List.copyOf(queryParameters);
+  }
+
+  /**
+   * Creates an instance without the fields added in later releases.
+   *
+   * @param token the token itself. A secret; it is not shown again
+   * @param tokenId its id
+   * @param user its user
+   * @param kind whether a login created it
+   * @param description what it is for; may be empty
+   * @param namespaces the namespaces to which it is limited, if any; null if absent
+   * @param readOnly whether it is limited to reading
+   * @param createdAt when it was created (RFC 3339)
+   * @param expiresAt when it expires (RFC 3339)
+   */
+  public AccessTokenCreated(
+      String token,
+      String tokenId,
+      String user,
+      String kind,
+      String description,
+      @Nullable List<String> namespaces,
+      boolean readOnly,
+      Instant createdAt,
+      Instant expiresAt) {
+    this(
+        token,
+        tokenId,
+        user,
+        kind,
+        description,
+        namespaces,
+        readOnly,
+        createdAt,
+        expiresAt,
+        null,
+        null);
   }
 
   /**
@@ -91,6 +136,10 @@ public record AccessTokenCreated(
         + createdAt
         + ", expiresAt="
         + expiresAt
+        + ", savedQuery="
+        + savedQuery
+        + ", queryParameters="
+        + queryParameters
         + "]";
   }
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     primary key, which is the default; null if absent
  * @param onDelete what the delete of a parent does. By default restrict; null if absent
  * @param name its name. By default it is derived from the fields; null if absent
+ * @param validated ignored, so that a foreign key can be set as it was read; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ForeignKeyDefinition(
@@ -26,7 +27,8 @@ public record ForeignKeyDefinition(
     String references,
     @JsonProperty("referenced_fields") @Nullable List<String> referencedFields,
     @JsonProperty("on_delete") @Nullable OnDelete onDelete,
-    @Nullable String name) {
+    @Nullable String name,
+    @Nullable Boolean validated) {
   /**
    * Validates required fields and copies lists.
    *
@@ -37,10 +39,31 @@ public record ForeignKeyDefinition(
    *     its primary key, which is the default; null if absent
    * @param onDelete what the delete of a parent does. By default restrict; null if absent
    * @param name its name. By default it is derived from the fields; null if absent
+   * @param validated ignored, so that a foreign key can be set as it was read; null if absent
    */
   public ForeignKeyDefinition {
     fields = List.copyOf(fields);
     Objects.requireNonNull(references, "references");
     referencedFields = referencedFields == null ? null : List.copyOf(referencedFields);
+  }
+
+  /**
+   * Creates an instance without the fields added in later releases.
+   *
+   * @param fields the referring attributes: one, or one for each attribute of a compound primary
+   *     key
+   * @param references the parent collection; it may be the same one
+   * @param referencedFields the parent's attribute for each of {@code fields}. They must make up
+   *     its primary key, which is the default; null if absent
+   * @param onDelete what the delete of a parent does. By default restrict; null if absent
+   * @param name its name. By default it is derived from the fields; null if absent
+   */
+  public ForeignKeyDefinition(
+      List<String> fields,
+      String references,
+      @Nullable List<String> referencedFields,
+      @Nullable OnDelete onDelete,
+      @Nullable String name) {
+    this(fields, references, referencedFields, onDelete, name, null);
   }
 }

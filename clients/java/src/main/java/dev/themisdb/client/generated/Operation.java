@@ -596,6 +596,48 @@ public enum Operation {
       Routing.LEADER,
       false),
 
+  /** Validate a schema without setting it. */
+  CHECK_SCHEMA(
+      "checkSchema",
+      "POST",
+      "/namespaces/{namespace}/collections/{collection}/check/schema",
+      List.of("namespace", "collection"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Validate an index without creating it. */
+  CHECK_INDEX(
+      "checkIndex",
+      "POST",
+      "/namespaces/{namespace}/collections/{collection}/check/index",
+      List.of("namespace", "collection"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Measure a collection. */
+  GET_COLLECTION_SIZE(
+      "getCollectionSize",
+      "GET",
+      "/namespaces/{namespace}/collections/{collection}/size",
+      List.of("namespace", "collection"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** Count the entities of a collection. */
   COUNT_COLLECTION(
       "countCollection",
@@ -820,6 +862,34 @@ public enum Operation {
       List.of(200),
       Routing.LEADER,
       false),
+
+  /** Run a saved query, and return all its rows as JSON. */
+  GET_SAVED_QUERY_JSON(
+      "getSavedQueryJson",
+      "GET",
+      "/namespaces/{namespace}/queries/{name}/rows.json",
+      List.of("namespace", "name"),
+      List.of("token"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Run a saved query, and return all its rows as CSV. */
+  GET_SAVED_QUERY_CSV(
+      "getSavedQueryCsv",
+      "GET",
+      "/namespaces/{namespace}/queries/{name}/rows.csv",
+      List.of("namespace", "name"),
+      List.of("token"),
+      List.of(),
+      List.of(),
+      "text/csv",
+      List.of(200),
+      Routing.ANY,
+      true),
 
   /** Describe a graph. */
   GET_GRAPH(

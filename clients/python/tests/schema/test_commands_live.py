@@ -1,0 +1,320 @@
+"""`themis schema` and `themis migrate` against a node."""
+
+from __future__ import annotations
+
+import json
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+import msgspec
+import pytest
+
+from clients.python.tests.schema.random_schemas import assert_matches, random_files
+from themis import ThemisClient
+from themis.cli import main
+from themis.schema.file_format import SchemaFile
+from themis.schema.file_plan import FilePlan
+from tools.matrices import is_sampled, seeds
+
+SHOP = Path(__file__).with_name("shop.yaml").read_text(encoding="utf-8")
+TABLES = "collections:\n  log: {model: document}\n"
+ONE_BY_ONE = "// themis: no-transaction\n"
+SLOW = "INSERT {step: 'slow', waited: SLEEP(DOCUMENT(gate, 'pause').s || 0)} INTO log;\n"
+
+
+class Project:
+    """A directory of files, and the namespace that they are applied to."""
+
+    def __init__(self, db: ThemisClient, url: str, root: Path, capsys: pytest.CaptureFixture[str]) -> None:
+        self.db, self.root, self._capsys = db, root, capsys
+        self._flags = ["--url", url, "--namespace", db.namespace]
+
+    def write(self, name: str, text: str) -> str:
+        (self.root / name).write_text(text, encoding="utf-8")
+        return str(self.root / name)
+
+    def run(self, *arguments: str, status: int = 0) -> str:
+        returned, output = main([*arguments, *self._flags]), "".join(self._capsys.readouterr())
+        assert returned == status, output
+        return output.replace(f"{self.root}/", "")
+
+    def schema(self, action: str, text: str, *flags: str, status: int = 0) -> str:
+        return self.run("schema", action, self.write("s.yaml", text), *flags, status=status)
+
+    def migrate(self, *flags: str, status: int = 0) -> str:
+        return self.run("migrate", str(self.root), *flags, status=status)
+
+    def log(self) -> list[str]:
+        return sorted(self.db.query("FOR l IN log RETURN l.step"))
+
+    @contextmanager
+    def deployment(self, *flags: str) -> Iterator[subprocess.Popen[str]]:
+        command = [str(Path(sys.executable).with_name("themis")), "migrate", str(self.root), *flags, *self._flags]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+            try:
+                yield process
+            finally:
+                process.kill()
+
+    @contextmanager
+    def stuck_deployment(self) -> Iterator[subprocess.Popen[str]]:
+        """A run that is in the statement `SLOW`. A later run passes that quickly."""
+        self.db.collection("gate").put("pause", {"s": 60})
+        with self.deployment("--lease", "1") as process:
+            until(self._is_stuck)
+            yield process
+        self.db.collection("gate").delete("pause")
+
+    def _is_stuck(self) -> bool:
+        record = self.db.get("document", "_migrations", "2") or {}
+        return any(
+            one.namespace == self.db.namespace
+            and "SLEEP" in one.query
+            and ("_migrations" in one.query or one.query_id == record.get("query_id"))
+            for one in self.db.running_queries().items
+        )
+
+
+def until(condition: Callable[[], object]) -> None:
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.1)
+
+
+def insert(*steps: str) -> str:
+    return "".join(f"INSERT {{step: '{step}'}} INTO log;\n" for step in steps)
+
+
+@pytest.fixture
+def project(endpoint: str, namespace: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> Iterator[Project]:
+    with ThemisClient(endpoint, namespace=namespace) as db:
+        yield Project(db, endpoint, tmp_path, capsys)
+
+
+def test_a_file_is_dumped_as_it_was_applied_and_other_spellings_are_no_change(project: Project) -> None:
+    steps = project.schema("diff", SHOP, "--check", status=3)
+    assert project.schema("apply", SHOP).startswith(steps)
+
+    assert project.run("schema", "dump") == SHOP
+    respelled = SHOP.replace("LOWER(email)", "lower( email )").replace(", analyzer: text_en", "").replace("'NO'", "NO")
+    project.schema("diff", "\ufeff" + respelled.replace("\n", "\r\n"), "--check")
+    assert "~ schema.properties.credit.maximum" in project.schema("diff", SHOP.replace("789012}", "789013}"))
+
+    db = project.db
+    for name in ("customers", "orders"):
+        old = db.with_options(decimals="exact").get_schema(name)
+        db.set_schema(
+            name,
+            old.schema,
+            primary_key=old.primary_key,
+            checks=old.checks,
+            generated=old.generated,
+            foreign_keys=old.foreign_keys,
+        )
+    graph = db.get_graph("social")
+    db.drop_graph("social")
+    db.create_graph(
+        "social", graph.edge_definitions, orphan_collections=graph.orphan_collections, integrity=graph.integrity
+    )
+    db.set_placement(db.namespace, db.get_placement(db.namespace).placement)
+    limits = db.set_quota(db.namespace, collections=9).limits
+    assert db.set_quota(db.namespace, **msgspec.structs.asdict(db.get_quota(db.namespace).limits)).limits == limits
+    assert project.run("schema", "dump") == SHOP
+
+
+@pytest.mark.parametrize(
+    ("right", "wrong", "line", "message"),
+    [
+        ("primary_key", "primary_keys", 6, "did you mean primary_key?"),
+        ("primary_key: [id]", "primary_key: id", 6, "a list of strings"),
+        ("relational", "table", 3, "one of relational, document"),
+        ("required", "requird", 8, "did you mean required?"),
+        ("        credit", "      credit", 13, "not a JSON Schema keyword"),
+        ("type: integer", "type: int", 10, "int"),
+        ("unique: true", "unique: yes", 15, "true or false"),
+        ("LOWER(email)", "LOWER(email", 15, ""),
+        ("LOWER(email)", "LOWR(email)", 15, "LOWR"),
+        ("model: relational", "model:\xa0relational", 4, "line 3 has the invisible"),
+        ("  knows:", "  customers:", 16, "already stands in line 2"),
+        ("    model: graph", "\tmodel: graph", 17, "indent with spaces"),
+        ("    model: graph", "", 16, "value is missing"),
+        ("NEW.total > 0", "NEW.total >", 21, ""),
+        ("NEW.total > 0", "! NEW.free", 21, "in quotes"),
+        ("created: now", "created: today", 23, "now, uuid"),
+        ("references: customers", "references: customer", 25, "did you mean customers?"),
+        (" references: customers,", "", 25, "needs the key references"),
+        ("[customer]", "[customer, b]", 25, "one field for each"),
+        ("[customer]", "[_from]", 25, "cannot be part"),
+        ("86400", "086400", 27, "not a JSON number"),
+        ("text_en", "english", 28, "not a text analyzer"),
+        ("to: [customers]", "to: [costumers]", 33, "did you mean customers?"),
+        ("collection: knows", "collection: orders", 33, "needs the model graph"),
+    ],
+)
+def test_a_typo_is_an_error_with_its_place_and_changes_nothing(
+    project: Project, right: str, wrong: str, line: int, message: str
+) -> None:
+    output = project.schema("apply", SHOP.replace(right, wrong, 1), status=1)
+
+    assert output.startswith(f"s.yaml:{line}:"), output
+    assert message in output
+    assert project.db.namespace not in [one.name for one in project.db.list_namespaces()]
+
+
+def test_nothing_is_dropped_unasked_or_before_the_rest_is_valid(project: Project) -> None:
+    db, text = project.db, "collections:\n  a:\n    model: document\n    schema: {required: [n]}\n"
+    db.collection("old").put("k", {})
+    db.collection("a").put_many({"x": {"n": 1}, "y": {"n": 1}, "bad": {}})
+    before = project.run("schema", "dump")
+
+    assert "is empty" in project.schema("apply", "", "--allow-drop", status=1)
+    assert "cannot be changed" in project.schema("apply", text.replace("document", "graph"), "--allow-drop", status=1)
+    assert "drop collection old" in project.schema("apply", text, status=1)
+    assert project.run("schema", "dump") == before
+    for _ in range(2):
+        assert "not for 1 of the existing" in project.schema("apply", text, "--allow-drop", status=1)
+    db.collection("a").delete("bad")
+    text += "    indexes:\n      n: {fields: [n], unique: true}\n"
+    assert "s.yaml:6:7: the index n" in project.schema("apply", text, "--allow-drop", status=1)
+    db.collection("a").delete("y")
+    until(lambda: db.get_schema("a").state == "valid")
+    project.schema("apply", text, "--partial")
+    assert db.collection("old").get("k") == {}
+    project.schema("apply", "collections: {old: drop}", "--partial", "--allow-drop")
+    assert [one.name for one in db.list_collections()] == ["a"]
+
+
+@pytest.mark.parametrize("seed", seeds(1 if is_sampled() else 5))
+def test_any_schema_can_be_changed_into_any_other(project: Project, seed: int) -> None:
+    def plan(file: dict[str, Any]) -> FilePlan:
+        return FilePlan(project.db, SchemaFile("f", json.dumps(file)), is_partial=False)
+
+    for number, file in enumerate(random_files(seed, 10)):
+        if number % 2:  # after an interrupted run
+            steps = plan(file).steps
+            for step in steps[: (seed + number) % (len(steps) + 1)]:
+                step.run(project.db)
+        project.schema("apply", json.dumps(file), "--allow-drop")
+
+        assert_matches(project.db, file)
+        assert plan(file).steps == []
+        project.schema("diff", project.run("schema", "dump"), "--check")
+
+
+def test_migrations_run_once_and_in_numerical_order(project: Project) -> None:
+    project.write("1_tables.yaml", TABLES)
+    project.write("9_fill.aql", "LET step = 'a;b'; // a comment;\nINSERT {step} INTO log RETURN NEW; // the end")
+    project.write("10_copy.aql", "FOR l IN log UPDATE l WITH {step: UPPER(l.step)} IN log")
+    project.write("11_more.yaml", "collections:\n  more: {model: document}\n")
+    assert project.migrate("--check", status=3).count("pending") == 4
+
+    project.migrate()
+    project.write("1_tables.yaml", TABLES.replace("\n", "\r\n"))
+    assert "Applying" not in project.migrate()
+    assert "_migrations" not in project.run("schema", "dump")
+
+    for name, message in (("5_late.aql", "number above 11"), ("09_twin.aql", "both have"), ("12_x.sql", "not named")):
+        path = Path(project.write(name, insert("never")))
+        assert message in project.migrate(status=1)
+        path.unlink()
+    project.write("9_fill.aql", insert("edited"))
+    assert "--mark-applied 9" in project.migrate(status=1)
+    project.migrate("--mark-applied", "9")
+    project.migrate("--check")
+    (project.root / "9_fill.aql").rename(project.root / "12_fill.aql")
+    assert "renumbered" in project.migrate(status=1)
+    assert project.log() == ["A;B"]
+
+
+@pytest.mark.parametrize(("head", "kept"), [("\n", []), (ONE_BY_ONE, ["a"])])
+def test_a_failed_migration_can_be_corrected(project: Project, head: str, kept: list[str]) -> None:
+    project.write("1.yaml", TABLES)
+    project.write("2.aql", head + insert("a") + "  INSERT {} INTO INTO")
+    assert "2.aql:3:18:" in project.migrate(status=1)
+    project.write("2.aql", head + "FOR d IN absent RETURN d")
+    project.migrate(status=1)
+    assert project.migrate("--check", status=3) == "pending: 2.aql\n"
+    project.write("2.aql", head + insert("a") + "FOR l IN log INSERT {step: FAIL(l.step)} INTO other")
+    assert "2.aql:3:" in project.migrate(status=1)
+    assert project.log() == kept
+
+    project.write("2.aql", head + insert("a", "b"))
+    project.migrate()
+
+    assert project.log() == ["a", "b"]
+
+
+def test_a_statement_that_fails_after_a_part_is_not_repeated_unasked(project: Project) -> None:
+    project.write("1.aql", ONE_BY_ONE + "FOR i IN 1..14000 INSERT {i: i < 14000 ? i : FAIL('late')} INTO many")
+
+    assert "--retry 1" in project.migrate(status=1)
+    assert "was interrupted" in project.migrate(status=1)
+    assert 0 < project.db.count_collection("many").count < 14_000
+
+
+def test_a_file_beyond_one_transaction_runs_in_parts(project: Project) -> None:
+    project.write("1.aql", insert("a") + "FOR i IN 1..10001 INSERT {} INTO many;" + insert("b"))
+
+    assert "one by one" in project.migrate()
+
+    assert (project.log(), project.db.count_collection("many").count) == (["a", "b"], 10_001)
+
+
+def test_deployments_that_start_together_run_each_file_once(project: Project) -> None:
+    project.write("1.yaml", TABLES)
+    project.write("2.aql", "LET pause = SLEEP(1);" + insert("a"))
+    project.write("3.aql", ONE_BY_ONE + insert("b", "c"))
+
+    with project.deployment() as first, project.deployment() as second, project.deployment() as third:
+        output = "".join(one.communicate(timeout=120)[0] for one in (first, second, third))
+
+    assert (output.count("is up to date"), output.count("Applying")) == (3, 3), output
+    assert project.log() == ["a", "b", "c"]
+
+
+def test_a_killed_transaction_needs_no_confirmation(project: Project) -> None:
+    project.write("2.aql", insert("a") + SLOW)
+    with project.stuck_deployment() as process:
+        process.kill()
+        until(lambda: not project.db.running_queries().items)
+
+    assert "Waiting for" in project.migrate()
+
+    assert project.log() == ["a", "slow"]
+
+
+def test_a_killed_statement_runs_again_only_if_confirmed(project: Project) -> None:
+    project.write("2.aql", ONE_BY_ONE + insert("a") + SLOW + insert("z"))
+    with project.stuck_deployment() as process:
+        process.kill()
+        until(lambda: not project.db.running_queries().items)
+
+    assert "2.aql:3: this statement was interrupted" in project.migrate(status=1)
+    project.write("2.aql", ONE_BY_ONE + insert("a", "z"))
+    assert "edited or removed" in project.migrate("--skip-statement", "2", status=1)
+    project.write("2.aql", ONE_BY_ONE + SLOW + insert("z"))
+    assert "were edited since" in project.migrate("--retry", "2", status=1)
+    project.write("2.aql", ONE_BY_ONE + insert("a") + SLOW + insert("z"))
+    project.migrate("--retry", "2")
+
+    assert project.log() == ["a", "slow", "z"]
+
+
+def test_a_suspended_run_writes_nothing_after_another_has_taken_over(project: Project) -> None:
+    project.write("2.aql", ONE_BY_ONE + insert("a") + SLOW + insert("z"))
+
+    with project.stuck_deployment() as process:
+        process.send_signal(signal.SIGSTOP)
+        project.migrate("--skip-statement", "2")
+        process.send_signal(signal.SIGCONT)
+        assert process.wait(60) == 1
+
+    project.migrate("--check")
+    assert project.log() == ["a", "z"]

@@ -1,0 +1,83 @@
+"""Runs a saved query for a GET request, which must not write.
+
+The whole result is collected before the response begins, because dashboards take a truncated body for a complete one.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import Final
+
+import msgspec
+from msgspec.structs import replace
+
+from themis_server._generated import models
+from themis_server.coordinator.cluster_queries import ClusterQueries
+from themis_server.coordinator.forwarding import QueryForwarder
+from themis_server.coordinator.request import QueryRequest
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.security.rights import SYSTEM
+
+ROWS_MAX: Final = 100_000
+BYTES_MAX: Final = 16 << 20
+_BATCH_ROWS: Final = 10_000
+
+
+class Result(msgspec.Struct):
+    """Rows and warnings as raw JSON, so that numbers keep all their digits."""
+
+    results: list[msgspec.Raw]
+    warnings: list[msgspec.Raw] = []
+
+
+class _Batch(Result):
+    cursor: str | None = None
+
+
+class _Plan(msgspec.Struct):
+    collections: list[models.QueryCollection]
+
+
+def require_read_only(plan: bytes, subject: str) -> None:
+    """Raise query_invalid if an explained query writes."""
+    for used in msgspec.json.decode(plan, type=_Plan).collections:
+        if used.access == "write":
+            detail = f"{subject} only reads, and this query writes to {used.name}"
+            raise ThemisServerError(ErrorCode.QUERY_INVALID, detail)
+
+
+def check_size(amount: int, limit: int, unit: str) -> None:
+    """Raise query_limit if a result has outgrown a limit."""
+    if amount > limit:
+        detail = f"the result has more than {limit:,} {unit}; filter or aggregate it, or use an export"
+        raise ThemisServerError(ErrorCode.QUERY_LIMIT, detail, limit=limit)
+
+
+class SavedQueryRunner:
+    """Collects the results of read-only queries."""
+
+    def __init__(self, forwarder: QueryForwarder, cluster: ClusterQueries) -> None:
+        self._forwarder = forwarder
+        self._cluster = cluster
+
+    async def run(self, request: QueryRequest) -> Result:
+        """Return all rows. Raises `ThemisServerError`, also if the query would write or its result is too large."""
+        plan = await self._forwarder.run(replace(request, explain=True, use_cache=False))
+        require_read_only(plan.body, "a GET request")
+        body = (await self._forwarder.run(replace(request, rows_max=_BATCH_ROWS))).body
+        result, size, cursor = Result([]), 0, None
+        try:
+            while True:
+                batch = msgspec.json.decode(body, type=_Batch)
+                size, cursor = size + len(body), batch.cursor
+                result.results += batch.results
+                result.warnings += [warning for warning in batch.warnings if warning not in result.warnings]
+                check_size(len(result.results), ROWS_MAX, "rows")
+                check_size(size, BYTES_MAX, "bytes")
+                if cursor is None:
+                    return result
+                body = await self._cluster.next(cursor, None, None, request.principal)
+        finally:
+            if cursor is not None:
+                with suppress(ThemisServerError):  # it has ended with its error, or will expire
+                    await self._cluster.close(cursor, SYSTEM)
