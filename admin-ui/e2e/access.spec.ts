@@ -2,9 +2,14 @@ import { expect } from "@playwright/test";
 import { entity, LINK, test } from "./fixtures";
 import { SCENES } from "./scenes";
 
+const WITH_DRAWING = ["graph", "map", "chart", "series"];
+const DRAWING = "main :is(.recharts-wrapper, svg[aria-label][style*=grab])";
+
 for (const [name, scene] of Object.entries(SCENES)) {
-  test(`${name}: no barrier in either theme, and no scrolling sideways on a phone`, async ({ user, page, cluster }) => {
+  test(`${name}: accessible in both themes, and fits a laptop and a phone`, async ({ user, page, cluster }) => {
+    await page.setViewportSize({ width: 1366, height: 768 });
     await scene(user, cluster);
+    if (WITH_DRAWING.includes(name)) await expect(page.locator(DRAWING).first()).toBeInViewport({ ratio: 0.99 });
     expect(await user.barriers()).toEqual([]);
     await page.setViewportSize({ width: 320, height: 800 });
     await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
@@ -13,7 +18,7 @@ for (const [name, scene] of Object.entries(SCENES)) {
 
 test("an open cluster needs no login, and says that it is open", async ({ user, page }) => {
   await page.goto(LINK);
-  await user.press("Open cluster", "link");
+  await user.press("No access control", "link");
   await user.sees("This cluster is open.");
   await user.press("Switch to enforced");
   await user.sees("First create a user, and make it an admin of all namespaces.");

@@ -322,7 +322,7 @@ test("an embedding is folded in lists and editors, and saved whole", async ({ us
   await user.press("Save");
   await user.sees("The document is saved.");
   expect(JSON.parse(await cluster.ask("GET", path))).toEqual({ a: 1, embedding, text: "last" });
-  await user.press("Ask in AQL");
+  await user.press("Open in query editor");
   await user.rows("Rows").getByRole("button", { name: "Find similar" }).click();
   await user.sees("No other document has such an embedding.");
 });

@@ -166,7 +166,7 @@ test("a table of 300 columns is paged and searched", async ({ user, cluster, nam
   await user.sees("1–30 of 300 columns");
   await user.fill("Find a column", "c299");
   await expect(user.cells("Documents").last()).toHaveText("299");
-  await user.press("Ask in AQL");
+  await user.press("Open in query editor");
   await user.sees(/^100 rows/);
   await user.press("Next columns");
   await expect(user.cells("Rows").last()).toHaveText("60");
@@ -254,10 +254,10 @@ test("change images are turned on and off", async ({ user, page, cluster, namesp
   await cluster.ask("PUT", entity(namespace, "orders", "o1"), { state: "open" });
   await user.visit(`data/${namespace}/orders`);
   const mark = page.getByText("change images", { exact: true });
-  await user.press("Change images");
+  await user.press("Feed settings");
   await user.confirm("Turn on");
   await expect(mark).toBeVisible();
-  await user.press("Change images");
+  await user.press("Feed settings");
   await user.confirm("Turn off");
   await expect(mark).toBeHidden();
 });

@@ -115,7 +115,7 @@ test("the first login, and an admin's day by keyboard", async ({ user, page, clu
   await activate("Switch to observe");
   await user.sees("Everybody who reaches a node can then read and drop everything.");
   await user.confirm("Observe");
-  await expect(user.the("link", "Open cluster")).toBeVisible();
+  await expect(user.the("link", "No access control")).toBeVisible();
   expect(await status()).toBe(200);
   await expect(user.rows("Refusals").filter({ hasText: "getByKey" }).locator("td")).toContainText([
     "credentials",
@@ -149,7 +149,7 @@ const WRITER = [
   "Delete selected",
   "30",
 ];
-const ADMIN = ["Drop collection", "New index", "Set a schema", "New grant"];
+const ADMIN = ["Rename", "Truncate", "Drop collection", "New index", "Set a schema", "New grant"];
 const OPERATOR = ["Drain node-1", "Add shards", "Transfer leader of shard_001", "New quota"];
 const ACTIONS = [...WRITER, ...ADMIN, ...OPERATOR, "New namespace", "New token"];
 

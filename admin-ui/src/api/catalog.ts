@@ -53,6 +53,14 @@ export const savedQuery = (namespace: string) =>
       allIn(namespace, (query) => call("get", "/namespaces/{namespace}/queries", { path: { namespace }, query })),
   });
 
+/** Null if the collection has no schema. */
+export const schemaQuery = (path: Place) =>
+  queryOptions({
+    queryKey: ["schema", path],
+    queryFn: () =>
+      orNull(call("get", "/namespaces/{namespace}/collections/{collection}/schema", { path }), "schema_not_found"),
+  });
+
 export const fieldsQuery = (path: Place) =>
   queryOptions({
     queryKey: ["fields", path],

@@ -1,6 +1,7 @@
 import { useState } from "react";
 import { Chart } from "@/ui/Chart";
 import { Choice } from "@/ui/controls";
+import { FitToWindow } from "@/ui/FitToWindow";
 import { Hint, Row } from "@/ui/layout";
 import { usePage } from "@/ui/Pager";
 import { MultiSelect } from "@/ui/MultiSelect";
@@ -81,16 +82,18 @@ export default function ChartView({ result }: { result: Result }) {
                 />
             </Row>
             {zoom && <ZoomButtons zoom={zoom} />}
-            <Chart
-                zoom={zoom}
-                label={`${names.join(", ")} by ${along?.name ?? "row"}`}
-                series={drawn.names}
-                points={drawn.points}
-                joined={split.length > 0}
-                axis={axis}
-                bars={kind === "bars"}
-                height={340}
-            />
+            <FitToWindow minHeight={260}>
+                <Chart
+                    zoom={zoom}
+                    label={`${names.join(", ")} by ${along?.name ?? "row"}`}
+                    series={drawn.names}
+                    points={drawn.points}
+                    joined={split.length > 0}
+                    axis={axis}
+                    bars={kind === "bars"}
+                    height="100%"
+                />
+            </FitToWindow>
             {drawn.total > SERIES_MAX && (
                 <Hint>
                     The first {SERIES_MAX} of {count(drawn.total)} series are drawn.

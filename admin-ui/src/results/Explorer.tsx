@@ -206,9 +206,9 @@ export function Explorer({ namespace, vertices, links, asTable, isBehind, steps,
             { name: "Edges", value: (link) => link.count },
         ];
         return (
-            <WithAside sx={{ minHeight: 380 }}>
+            <WithAside sx={{ minHeight: 280 }}>
                 <Stack spacing={1}>
-                    <DataTable label="Edges" rows={links} height={430} columns={columns} />
+                    <DataTable label="Edges" rows={links} height="max(240px, 100vh - 490px)" columns={columns} />
                 </Stack>
                 {details}
             </WithAside>

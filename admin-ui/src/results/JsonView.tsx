@@ -9,7 +9,7 @@ export function JsonView({ result: { rows, characters } }: { result: Result }) {
     const [page, pager] = usePage(rows, Math.min(100, Math.ceil((PAGE_CHARACTERS * rows.length) / characters)), "rows");
     return (
         <>
-            <Editor label="Rows as JSON" value={indented(stringify(page))} height="max(320px, 100vh - 470px)" />
+            <Editor label="Rows as JSON" value={indented(stringify(page))} height="max(240px, 100vh - 490px)" />
             {pager}
         </>
     );

@@ -51,7 +51,7 @@ export function TableView({
                 columns={columns}
                 rows={places}
                 sortable={!hasMore}
-                height="max(320px, 100vh - 470px)"
+                height="max(240px, 100vh - 490px)"
             />
             {opened !== undefined && (
                 <ValueSheet title={`Row ${count(opened + 1)}`} value={rows[opened]} onClose={() => open(undefined)} />

@@ -13,6 +13,7 @@ import { select } from "d3-selection";
 import { type D3ZoomEvent, zoom, zoomIdentity, zoomTransform, type ZoomTransform } from "d3-zoom";
 import { type ReactNode, type SVGProps, useEffect, useRef, useState } from "react";
 import { IconAction } from "@/ui/controls";
+import { FitToWindow } from "@/ui/FitToWindow";
 import { Row, WithAside } from "@/ui/layout";
 import { INK } from "@/ui/theme";
 
@@ -118,22 +119,24 @@ export function Viewport({
                     <IconAction icon={mdiFitToScreenOutline} label="Show all" onClick={() => fitAgain(fits + 1)} />
                 </Row>
             </Row>
-            <WithAside sx={{ "& > svg:focus:not(:focus-visible)": { outline: "none" } }}>
-                <svg
-                    ref={svg}
-                    role="img"
-                    aria-label={label}
-                    {...widget}
-                    style={{
-                        width: "100%",
-                        height: aside ? "clamp(380px, 100vh - 490px, 110vw)" : "max(380px, 100vh - 540px)",
-                        background: INK.ground,
-                        borderRadius: 6,
-                        cursor: "grab",
-                    }}
-                >
-                    <g transform={view.toString()}>{children}</g>
-                </svg>
+            <WithAside sx={{ "& svg:focus:not(:focus-visible)": { outline: "none" } }}>
+                <FitToWindow minHeight={360}>
+                    <svg
+                        ref={svg}
+                        role="img"
+                        aria-label={label}
+                        {...widget}
+                        style={{
+                            width: "100%",
+                            height: "100%",
+                            background: INK.ground,
+                            borderRadius: 6,
+                            cursor: "grab",
+                        }}
+                    >
+                        <g transform={view.toString()}>{children}</g>
+                    </svg>
+                </FitToWindow>
                 {aside}
             </WithAside>
         </>

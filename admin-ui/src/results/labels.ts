@@ -1,6 +1,7 @@
 /** Looks up what to call the documents that edges refer to. */
 
 import { queryOptions } from "@tanstack/react-query";
+import { batched } from "@/api/batched";
 import { rowsOf } from "@/api/rows";
 import type { JsonObject } from "@/values/json";
 
@@ -24,26 +25,11 @@ export function labelsOf(namespace: string, references: string[], signal?: Abort
   return rowsOf(namespace, { query: LABELS, params: { references } }, signal);
 }
 
-const batches = new Map<string, { references: string[]; found: Promise<Labeled[]> }>();
-
-/** The cells of a table ask one by one, and share a request. */
-async function batched(namespace: string, reference: string): Promise<JsonObject | null> {
-  let batch = batches.get(namespace);
-  if (!batch) {
-    const references: string[] = [];
-    const found = new Promise((resume) => setTimeout(resume)).then(() => {
-      batches.delete(namespace);
-      return labelsOf(namespace, references);
-    });
-    batches.set(namespace, (batch = { references, found }));
-  }
-  batch.references.push(reference);
-  return (await batch.found).find(({ given }) => given === reference)?.labels ?? null;
-}
+const lookUp = batched(labelsOf);
 
 export const labelsQuery = (namespace: string, reference: string) =>
   queryOptions({
     queryKey: ["labels", namespace, reference],
-    queryFn: () => batched(namespace, reference),
+    queryFn: async () => (await lookUp(namespace, reference))?.labels ?? null,
     staleTime: 30_000,
   });

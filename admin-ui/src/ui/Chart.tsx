@@ -33,7 +33,7 @@ interface Props {
     fitted?: boolean;
     /** For lines along numbers or times. */
     zoom?: ChartZoom;
-    height: number;
+    height: number | "100%";
     words?: (value: number) => string;
 }
 

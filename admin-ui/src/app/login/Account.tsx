@@ -60,14 +60,13 @@ export function Account({ caller }: { caller: Caller }) {
             {mode !== "enforced" && (
                 <Button
                     color="warning"
-                    aria-label="Open cluster"
+                    aria-label="No access control"
                     href={href("access", "mode")}
                     title="Access is not enforced: whoever reaches a node may do everything."
                     startIcon={<Icon path={mdiLockOpenVariantOutline} />}
                 >
-                    Open
                     <Box component="span" sx={{ display: { xs: "none", md: "inline" } }}>
-                        &nbsp;cluster
+                        No access control
                     </Box>
                 </Button>
             )}

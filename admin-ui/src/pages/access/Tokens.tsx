@@ -115,8 +115,10 @@ function Revoke({ token: { token_id, user, kind } }: { token: Token }) {
     );
 }
 
-const scopeOf = ({ read_only, namespaces }: Token) =>
-    [read_only && "read-only", namespaces?.join(", ")].filter(Boolean).join(" in ") || "all roles";
+const scopeOf = ({ read_only, namespaces, saved_query }: Token) =>
+    [saved_query ? `the query ${saved_query}` : read_only && "read-only", namespaces?.join(", ")]
+        .filter(Boolean)
+        .join(" in ") || "all roles";
 
 const COLUMNS: Column<Token>[] = [
     { name: "Id", cell: ({ token_id }) => <code>{token_id}</code> },

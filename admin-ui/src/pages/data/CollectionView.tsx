@@ -9,12 +9,13 @@ import { ErrorBoundary } from "@/ui/ErrorBoundary";
 import { Hint, Row } from "@/ui/layout";
 import { go, href } from "@/ui/route";
 import { browse } from "@/workspace/runs";
-import { ChangeImages, DropCollection } from "./catalogDialogs";
+import { ChangeImages, DropCollection, RenameCollection, TruncateCollection } from "./catalogDialogs";
 import { Count } from "./Count";
 import { Documents } from "./documents/Documents";
 import { Fields } from "./Fields";
 import { Indexes } from "./Indexes";
 import { Schema } from "./Schema";
+import { Size } from "./Size";
 
 const SECTIONS = [
     ["Documents", Documents],
@@ -49,11 +50,14 @@ export function CollectionView({
                 </Typography>
                 {model && <Chip label={model} />}
                 {hasImages && <Chip label="change images" />}
-                <Hint sx={{ mr: "auto" }}>
+                <Hint>
                     Documents: <Count place={place} />
                 </Hint>
+                <Hint sx={{ mr: "auto" }}>
+                    Size: <Size place={place} />
+                </Hint>
                 <Row>
-                    <Button onClick={() => void browse(place)}>Ask in AQL</Button>
+                    <Button onClick={() => void browse(place)}>Open in query editor</Button>
                     {may.write(namespace) && (
                         <Button href={href("data", namespace, "+import", collection)}>Import</Button>
                     )}
@@ -67,16 +71,27 @@ export function CollectionView({
                         <DialogButton
                             dialog={(close) => <ChangeImages place={place} isOn={hasImages} onClose={close} />}
                         >
-                            Change images
+                            Feed settings
                         </DialogButton>
                     )}
                     {may.manage(namespace) && (
-                        <DialogButton
-                            color="error"
-                            dialog={(close) => <DropCollection place={place} onClose={close} />}
-                        >
-                            Drop collection
-                        </DialogButton>
+                        <>
+                            <DialogButton dialog={(close) => <RenameCollection place={place} onClose={close} />}>
+                                Rename
+                            </DialogButton>
+                            <DialogButton
+                                color="error"
+                                dialog={(close) => <TruncateCollection place={place} onClose={close} />}
+                            >
+                                Truncate
+                            </DialogButton>
+                            <DialogButton
+                                color="error"
+                                dialog={(close) => <DropCollection place={place} onClose={close} />}
+                            >
+                                Drop collection
+                            </DialogButton>
+                        </>
                     )}
                 </Row>
             </Row>

@@ -17,6 +17,7 @@ import { DropNamespace, NewCollection, NewNamespace } from "./catalogDialogs";
 import { Count } from "./Count";
 import { Placement } from "./Placement";
 import { Graphs } from "./References";
+import { Size } from "./Size";
 
 const COLUMNS: Column<Api["Collection"]>[] = [
     {
@@ -26,8 +27,9 @@ const COLUMNS: Column<Api["Collection"]>[] = [
     },
     { name: "Model", value: ({ model }) => model },
     { name: "Documents", cell: ({ namespace, name }) => <Count place={{ namespace, collection: name }} /> },
+    { name: "Size", cell: ({ namespace, name }) => <Size place={{ namespace, collection: name }} /> },
     { name: "Created", value: ({ created_at }) => created_at, cell: ({ created_at }) => moment(created_at) },
-    { name: "Description", value: ({ options }) => options.description },
+    { name: "Description", wraps: true, value: ({ options }) => options.description },
 ];
 
 export function NamespaceView({ namespace }: { namespace: string }) {
@@ -81,8 +83,8 @@ export function NamespaceView({ namespace }: { namespace: string }) {
                     )}
                 </RemoteData>
             </Panel>
-            <Placement key={namespace} namespace={namespace} />
             <Graphs namespace={namespace} />
+            <Placement key={namespace} namespace={namespace} />
         </Stack>
     );
 }

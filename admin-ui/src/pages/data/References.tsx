@@ -6,6 +6,7 @@ import { type Api, call } from "@/api/call";
 import { collectionsQuery, graphsQuery, type Place } from "@/api/catalog";
 import { type Column, DataTable } from "@/ui/DataTable";
 import { Panel } from "@/ui/Panel";
+import { RemoteData } from "@/ui/RemoteData";
 import { href } from "@/ui/route";
 import { counted } from "@/values/format";
 
@@ -72,18 +73,21 @@ const GRAPH_COLUMNS: Column<Api["Graph"]>[] = [
 ];
 
 export function Graphs({ namespace }: { namespace: string }) {
-    const { data = [] } = useQuery(graphsQuery(namespace));
+    const graphs = useQuery(graphsQuery(namespace));
     return (
-        data.length > 0 && (
-            <Panel title="Graphs">
-                <DataTable
-                    label="Graphs"
-                    columns={GRAPH_COLUMNS}
-                    rows={data}
-                    rowKey={({ name }) => name}
-                    pageSize={25}
-                />
-            </Panel>
-        )
+        <Panel title="Named graphs">
+            <RemoteData query={graphs}>
+                {(rows) => (
+                    <DataTable
+                        label="Graphs"
+                        columns={GRAPH_COLUMNS}
+                        rows={rows}
+                        rowKey={({ name }) => name}
+                        pageSize={25}
+                        empty="No named graphs. Create one with an SDK or a schema file."
+                    />
+                )}
+            </RemoteData>
+        </Panel>
     );
 }

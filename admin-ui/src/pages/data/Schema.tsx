@@ -2,8 +2,7 @@ import { Alert, Link } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
-import { fieldsQuery, type Place } from "@/api/catalog";
-import { orNull } from "@/api/errors";
+import { fieldsQuery, type Place, schemaQuery } from "@/api/catalog";
 import { useRights } from "@/api/rights";
 import { Editor } from "@/editor/Editor";
 import { RemoteData } from "@/ui/RemoteData";
@@ -87,11 +86,7 @@ function Verdict({ place, rules: { state, violations, violating } }: { place: Pl
 }
 
 export function Schema({ place }: { place: Place }) {
-    const query = useQuery({
-        queryKey: ["schema", place],
-        queryFn: () => orNull(call("get", SCHEMA, { path: place }), "schema_not_found"),
-        refetchInterval: 3000,
-    });
+    const query = useQuery({ ...schemaQuery(place), refetchInterval: 3000 });
     const { data } = query;
     const manages = useRights().manage(place.namespace);
     const { data: sample } = useQuery({ ...fieldsQuery(place), enabled: manages && data === null });

@@ -104,6 +104,53 @@ export function ChangeImages({ place, isOn, onClose }: Closable & { place: Place
     );
 }
 
+export function RenameCollection({ place, onClose }: Closable & { place: Place }) {
+    const [name, setName] = useState(place.collection);
+    async function rename() {
+        await call("post", "/namespaces/{namespace}/collections/{collection}/rename", {
+            path: place,
+            body: { name },
+            once: true,
+        });
+        go("data", place.namespace, name);
+        return `${place.collection} is now called ${name}.`;
+    }
+    return (
+        <ActionDialog
+            title={`Rename ${place.collection}`}
+            verb="Rename"
+            ready={name !== "" && name !== place.collection}
+            act={rename}
+            onClose={onClose}
+        >
+            <span>Foreign keys and graphs follow the new name. Applications and saved queries do not.</span>
+            <Input autoFocus label="New name" helperText={NAME_RULE} value={name} onChange={setName} />
+        </ActionDialog>
+    );
+}
+
+export function TruncateCollection({ place, onClose }: Closable & { place: Place }) {
+    const [typed, setTyped] = useState("");
+    async function truncate() {
+        await call("post", "/namespaces/{namespace}/collections/{collection}/truncate", { path: place, once: true });
+        go("data", place.namespace, place.collection);
+        return `${place.collection} is empty.`;
+    }
+    return (
+        <ActionDialog
+            danger
+            title={`Truncate ${place.collection}?`}
+            verb="Truncate"
+            ready={typed === place.collection}
+            act={truncate}
+            onClose={onClose}
+        >
+            <span>All its data is deleted. Its schema, indexes and options stay. This cannot be undone.</span>
+            <Input autoFocus label="Type its name" value={typed} onChange={setTyped} />
+        </ActionDialog>
+    );
+}
+
 export function DropCollection({ place, onClose }: Closable & { place: Place }) {
     const [typed, setTyped] = useState("");
     async function drop() {

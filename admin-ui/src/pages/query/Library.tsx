@@ -1,6 +1,6 @@
 /** Saved queries, stored in the cluster, and this browser's query history. */
 
-import { mdiDeleteOutline } from "@mdi/js";
+import { mdiDeleteOutline, mdiLinkVariant } from "@mdi/js";
 import { Button, List, ListItem, ListItemButton, ListItemText, Tab, Tabs } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
@@ -18,6 +18,7 @@ import { abbreviate, moment } from "@/values/format";
 import { useHistory } from "@/workspace/history";
 import { openSaved } from "@/workspace/runs";
 import { openTab } from "@/workspace/tabs";
+import { LinkDialog } from "./LinkDialog";
 import { thenType } from "./typing";
 
 type Matches = (text: string) => boolean;
@@ -34,6 +35,7 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
     );
     const writes = useRights().write(namespace);
     const [doomed, doom] = useState<Api["SavedQuery"]>();
+    const [linked, setLinked] = useState<Api["SavedQuery"]>();
     async function drop(name: string) {
         await call("delete", "/namespaces/{namespace}/queries/{name}", { path: { namespace, name }, once: true });
         return "The saved query is deleted.";
@@ -51,6 +53,11 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
                                     <ListItemButton onClick={() => void openSaved(namespace, one)}>
                                         <ListItemText primary={one.title} />
                                     </ListItemButton>
+                                    <IconAction
+                                        icon={mdiLinkVariant}
+                                        label={`Link to ${one.title}`}
+                                        onClick={() => setLinked(one)}
+                                    />
                                     {writes && (
                                         <IconAction
                                             icon={mdiDeleteOutline}
@@ -65,6 +72,7 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
                 }
             </RemoteData>
             {pager}
+            {linked && <LinkDialog namespace={namespace} saved={linked} onClose={() => setLinked(undefined)} />}
             {doomed && (
                 <ActionDialog
                     danger

@@ -14,11 +14,12 @@ import { Hint, Row } from "@/ui/layout";
 import { notify } from "@/ui/notices";
 import { Panel } from "@/ui/Panel";
 import { isEmbedding } from "@/values/embeddings";
-import { indented, type JsonObject } from "@/values/json";
-import { bytes } from "@/values/format";
+import { indented, type JsonObject, parse } from "@/values/json";
+import { abbreviate, bytes } from "@/values/format";
 import { isEnd } from "@/values/references";
 import { ConflictDialog } from "./ConflictDialog";
 import { type Draft, setDraft, settle, useDraft } from "./drafts";
+import { ParentLink, referencesOf, useForeignKeys } from "./ParentLink";
 import { type Address, documentQuery, read, remove, type Version, write } from "./stored";
 
 const LEADS_MAX = 8;
@@ -44,18 +45,22 @@ function DeleteDialog({
     );
 }
 
-/** The members that lead to other documents: the ends of an edge, and embeddings. */
+/** Links to related documents: the parents of foreign keys, the ends of an edge, and similar embeddings. */
 function Leads({ address: { namespace, collection, key }, text }: { address: Address; text: string }) {
-    const leads = useMemo(
-        () =>
-            Object.entries(JSON.parse(text) as JsonObject).filter(
-                ([name, value]) => isEnd(name) || isEmbedding(name, value),
-            ),
-        [text],
-    );
+    const document = useMemo(() => parse(text) as JsonObject, [text]);
+    const leads = Object.entries(document).filter(([name, value]) => isEnd(name) || isEmbedding(name, value));
+    const references = referencesOf(document, useForeignKeys({ namespace, collection }));
     return (
-        leads.length > 0 && (
+        leads.length + references.length > 0 && (
             <Row sx={{ columnGap: 3 }}>
+                {references.map((reference, position) => (
+                    <span key={position}>
+                        {reference.fields.join(", ")}:{" "}
+                        <ParentLink namespace={namespace} reference={reference}>
+                            {abbreviate(reference.values.map(String).join(", "), 40)}
+                        </ParentLink>
+                    </span>
+                ))}
                 {leads.slice(0, LEADS_MAX).map(([name, value]) => (
                     <span key={name}>
                         {name}:{" "}

@@ -1,3 +1,4 @@
+import { mdiPencilOutline } from "@mdi/js";
 import { Link, styled } from "@mui/material";
 import { useState } from "react";
 import type { Place } from "@/api/catalog";
@@ -5,6 +6,7 @@ import { useRights } from "@/api/rights";
 import { Embedding } from "@/results/Embedding";
 import { EndLink } from "@/results/EndLink";
 import { attributes } from "@/results/shapes";
+import { Icon } from "@/ui/controls";
 import { type Column, DataTable, type Order, shown } from "@/ui/DataTable";
 import { Hint } from "@/ui/layout";
 import { documentHref, setParameters, useParameters, withParameters } from "@/ui/route";
@@ -16,6 +18,7 @@ import { kindOf } from "@/values/typed";
 import { type Cell, CellEditor } from "./CellEditor";
 import { useDraft } from "./drafts";
 import { dimensionsOf, type Item } from "./listing";
+import { ParentLink, referencesOf, useForeignKeys } from "./ParentLink";
 
 // Plain elements: a page has 1,500 of them.
 const Looks = styled("div")({
@@ -42,6 +45,17 @@ const Looks = styled("div")({
         cursor: "text",
         "&:hover": { boxShadow: `inset 0 0 0 1px ${INK.faint}` },
         "&:focus-visible": { outline: `2px solid ${INK.accent}`, outlineOffset: -2 },
+    },
+    ".editable.icon": {
+        display: "inline-grid",
+        placeItems: "center",
+        width: 28,
+        margin: 0,
+        padding: 0,
+        verticalAlign: "middle",
+        cursor: "pointer",
+        color: INK.faint,
+        svg: { fontSize: 16 },
     },
 });
 
@@ -72,6 +86,7 @@ export function DocumentTable({ place, items, current, empty, order, selected, o
     const [edited, edit] = useState<Cell>();
     const [anchor, setAnchor] = useState<string>();
     const writes = useRights().write(place.namespace);
+    const foreignKeys = useForeignKeys(place);
     const keys = items.map(({ key }) => key);
     const chosen = keys.filter((key) => selected.has(key)).length;
 
@@ -129,20 +144,33 @@ export function DocumentTable({ place, items, current, empty, order, selected, o
             ) : (
                 shown(value)
             );
-        if (!writes) return content;
+        // A shortened value would lead to another document.
+        const usable = foreignKeys.filter(
+            ({ fields }) => fields.includes(name) && !fields.some((field) => member(item.cut, field)),
+        );
+        const [reference] = referencesOf(item.doc, usable);
+        const link = reference && (
+            <ParentLink namespace={place.namespace} reference={reference} tabIndex={-1}>
+                {content}
+            </ParentLink>
+        );
+        if (!writes) return link ?? content;
         const usual = () =>
             kindOf(items.map(({ doc }) => member(doc, name)).find((one) => one !== undefined && one !== null));
         return (
-            <button
-                type="button"
-                className="editable"
-                title={`Edit ${name}`}
-                aria-haspopup="dialog"
-                tabIndex={-1}
-                onClick={({ currentTarget }) => edit({ address, name, usual: usual(), anchor: currentTarget })}
-            >
-                {content}
-            </button>
+            <>
+                {link}
+                <button
+                    type="button"
+                    className={link ? "editable icon" : "editable"}
+                    title={`Edit ${name}`}
+                    aria-haspopup="dialog"
+                    tabIndex={-1}
+                    onClick={({ currentTarget }) => edit({ address, name, usual: usual(), anchor: currentTarget })}
+                >
+                    {link ? <Icon path={mdiPencilOutline} /> : content}
+                </button>
+            </>
         );
     }
 

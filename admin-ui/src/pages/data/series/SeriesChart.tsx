@@ -10,6 +10,7 @@ import { Chart, type Point } from "@/ui/Chart";
 import { Check, Choice, Input } from "@/ui/controls";
 import { DataTable, figures } from "@/ui/DataTable";
 import { ErrorAlert } from "@/ui/ErrorAlert";
+import { FitToWindow } from "@/ui/FitToWindow";
 import { Hint, Row } from "@/ui/layout";
 import { MultiSelect } from "@/ui/MultiSelect";
 import { Panel } from "@/ui/Panel";
@@ -188,19 +189,26 @@ function Windows({
                 return (
                     <>
                         {asTable ? (
-                            <DataTable label={label} columns={columns} rows={points} height={440} />
-                        ) : (
-                            <Chart
-                                joined
-                                fitted
+                            <DataTable
                                 label={label}
-                                series={series}
-                                points={points}
-                                axis="time"
-                                zoom={{ bounds, onChange: onZoom }}
-                                height={440}
-                                words={words}
+                                columns={columns}
+                                rows={points}
+                                height="max(240px, 100vh - 450px)"
                             />
+                        ) : (
+                            <FitToWindow minHeight={260}>
+                                <Chart
+                                    joined
+                                    fitted
+                                    label={label}
+                                    series={series}
+                                    points={points}
+                                    axis="time"
+                                    zoom={{ bounds, onChange: onZoom }}
+                                    height="100%"
+                                    words={words}
+                                />
+                            </FitToWindow>
                         )}
                         <Row>
                             <Check label="As a table" value={asTable} onChange={setAsTable} />
