@@ -1,7 +1,7 @@
 import hooks from "eslint-plugin-react-hooks";
 import tseslint from "typescript-eslint";
 
-// From the top down. A folder imports only those after it.
+// The layers, highest first. A folder may import only those after it.
 const LAYERS = ["app", "pages", "results", "editor", "workspace", "ui", "aql", "api", "values"];
 
 export default tseslint.config(

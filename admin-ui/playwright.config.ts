@@ -12,7 +12,7 @@ export default defineConfig({
   outputDir: "../.cache/test/console",
   globalSetup: "./e2e/demo.ts",
   forbidOnly: true,
-  // They share a cluster, and some end its nodes.
+  // The tests share a cluster, and some kill its nodes.
   workers: 1,
   timeout: 180_000,
   expect: { timeout: 30_000 },

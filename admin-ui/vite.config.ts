@@ -20,9 +20,9 @@ export default defineConfig({
     assetsInlineLimit: 0,
     license: { fileName: "licenses.txt" },
     modulePreload: { polyfill: false },
-    // "use client" speaks to servers that render React, and there is none.
+    // "use client" matters only for server-side rendering, which is not used.
     rolldownOptions: { checks: { moduleLevelDirective: false } },
-    // tools/console/budget.py judges the sizes.
+    // tools/console/budget.py checks the sizes.
     reportCompressedSize: false,
     chunkSizeWarningLimit: Infinity,
   },

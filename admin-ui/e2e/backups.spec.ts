@@ -29,15 +29,15 @@ const test = base.extend({
 });
 
 test("a backup is taken on request, and shown while it runs", async ({ user, cluster }, info) => {
-  const [key, button] = [info.outputPath("key"), user.the("button", "Back up now")];
+  const [key, button] = [info.outputPath("key"), user.byRole("button", "Back up now")];
   const manifests = () => readdirSync(join(cluster.data, "backups/manifests")).sort();
   await user.visit("topology");
   await expect(button).toBeEnabled();
-  await cluster.ask("PUT", entity("default", "items", "lamp"), { price: 30 });
+  await cluster.request("PUT", entity("default", "items", "lamp"), { price: 30 });
   renameSync(key, `${key}.held`);
   await button.click();
-  await user.sees("node-1 is taking a backup");
-  await expect(user.the("progressbar", "Backup")).toBeVisible();
+  await user.expectText("node-1 is taking a backup");
+  await expect(user.byRole("progressbar", "Backup")).toBeVisible();
   await expect(button).toBeDisabled();
   renameSync(`${key}.held`, key);
   await expect(button).toBeEnabled();

@@ -1,9 +1,9 @@
-/** How long it takes from the demo's link, with an empty cache, until its questions are painted, and until Monaco is. */
+/** Measures the time from opening the demo's link, with an empty cache, until its saved queries and Monaco appear. */
 
 import { LINK, test } from "./fixtures";
 
 const ROUNDS = 9;
-// A new window keeps the browser busy for a while, which is not the time of the page.
+// Opening a window keeps the browser busy for a while, which must not count as load time.
 const WINDOW_MS = 1500;
 
 test("first useful paint", async ({ browser }) => {
@@ -18,11 +18,11 @@ test("first useful paint", async ({ browser }) => {
         await new Promise(requestAnimationFrame);
         return Math.round(performance.now());
       }, selector);
-    const [questions, monaco] = await Promise.all([
+    const [savedQueries, monaco] = await Promise.all([
       painted('[aria-label="Ask flights"] .MuiButton-outlined'),
       painted(".view-line"),
     ]);
-    times["ready questions"].push(questions);
+    times["ready questions"].push(savedQueries);
     times.Monaco.push(monaco);
     await page.close();
   }

@@ -13,25 +13,25 @@ test("the filter and the order cover the whole collection, and outlive a reload"
     namespace,
     'FOR n IN 1..300 INSERT {_key: CONCAT("k", n), n, third: n % 3, zip: "10115"} INTO items',
   );
-  await cluster.ask("PUT", entity(namespace, "items", "odd"), { n: "text", [MARKUP]: MARKUP });
+  await cluster.request("PUT", entity(namespace, "items", "odd"), { n: "text", [MARKUP]: MARKUP });
   const add = async (field: string, operator: string, value: string) => {
-    await user.the("combobox", "Filter by field").fill(field);
+    await user.byRole("combobox", "Filter by field").fill(field);
     await user.choose("Operator", operator);
     await user.fill("Value", value);
     await page.keyboard.press("Enter");
   };
   const keys = user.rows("Documents").getByRole("link");
   await user.visit(`data/${namespace}/items`);
-  await user.the("combobox", "Filter by field").click();
+  await user.byRole("combobox", "Filter by field").click();
   await user.press("third", "option");
   await add("n", ">", "180");
-  await user.sees("120 documents match");
+  await user.expectText("120 documents match");
   await add("zip", "==", "10115");
   await user.press("third");
-  await expect(user.the("columnheader", "third")).toHaveAttribute("aria-sort", "ascending");
+  await expect(user.byRole("columnheader", "third")).toHaveAttribute("aria-sort", "ascending");
   await user.press("third");
   await page.reload();
-  await expect(user.the("columnheader", "third")).toHaveAttribute("aria-sort", "descending");
+  await expect(user.byRole("columnheader", "third")).toHaveAttribute("aria-sort", "descending");
   const expected = Array.from({ length: 120 }, (_, at) => 181 + at).sort((a, b) => (b % 3) - (a % 3) || a - b);
   for (const start of [0, 50, 100]) {
     if (start > 0) await user.press("Next page");
@@ -39,7 +39,7 @@ test("the filter and the order cover the whole collection, and outlive a reload"
   }
   await keys.last().click();
   await expect(user.editor("Document")).toContainText("300");
-  await user.sees("Page 3");
+  await user.expectText("Page 3");
   await user.press("Export matches");
   expect((await user.download("Download all rows")).trim().split("\n")).toHaveLength(121);
 
@@ -48,7 +48,7 @@ test("the filter and the order cover the whole collection, and outlive a reload"
   await add(MARKUP, "==", MARKUP);
   await expect(user.cells("Documents")).toHaveText(["odd", "", "text", MARKUP]);
   await user.visit(`data/${namespace}/items/documents?where=n>1`);
-  await user.sees("The filter n>1 is not valid.");
+  await user.expectText("The filter n>1 is not valid.");
   await expect(keys).toHaveCount(0);
 });
 
@@ -59,10 +59,10 @@ test("filters look at the elements of arrays, and not at their text", async ({ u
     c: { sizes: 11, tags: ["dark red"] },
   };
   for (const [key, document] of Object.entries(documents))
-    await cluster.ask("PUT", entity(namespace, "items", key), document);
+    await cluster.request("PUT", entity(namespace, "items", key), document);
   const keys = user.rows("Documents").getByRole("link");
   await user.visit(`data/${namespace}/items`);
-  await user.the("combobox", "Filter by field").click();
+  await user.byRole("combobox", "Filter by field").click();
   await user.press("zips", "option");
   for (const [field, operator, value, expected] of [
     ["sizes", "CONTAINS", "1", ["b"]],
@@ -72,16 +72,16 @@ test("filters look at the elements of arrays, and not at their text", async ({ u
     ["zips", "==", "10115", ["a"]],
     ["sizes", "MATCHES", '{"$size": 1}', ["b"]],
   ] as const) {
-    await user.the("combobox", "Filter by field").fill(field);
+    await user.byRole("combobox", "Filter by field").fill(field);
     await user.choose("Operator", operator);
     await user.fill("Value", value);
     await page.keyboard.press("Enter");
     await expect(keys).toHaveText([...expected]);
-    await user.sees(new RegExp(`^${expected.length} documents? match`));
+    await user.expectText(new RegExp(`^${expected.length} documents? match`));
     await user.press(/^Remove the filter/);
   }
   await user.visit(`data/${namespace}/items/documents?where=[["tags"],"MATCHES",{"$like":1}]`);
-  await user.sees(/unknown comparison operator/i);
+  await user.expectText(/unknown comparison operator/i);
   await user.visit(`data/${namespace}/items/documents?where=[["x.y"],"==",1]`);
   await expect(keys).toHaveText(["a"]);
   await user.press("Open as a query");
@@ -98,32 +98,34 @@ test("by keyboard, a value is edited in the list: types stay, and no other chang
   const path = entity(namespace, "items", "a");
   const edit = async (name: string, text: string) => {
     await keyboard.press("Enter");
-    await expect(user.the("textbox", name)).toBeFocused();
+    await expect(user.byRole("textbox", name)).toBeFocused();
     await keyboard.type(text);
   };
-  await cluster.ask("PUT", path, '{"zip":"007","big":9007199254740993,"z":1.0,"2":18446744073709551615}');
+  await cluster.request("PUT", path, '{"zip":"007","big":9007199254740993,"z":1.0,"2":18446744073709551615}');
   await user.visit(`data/${namespace}/items`);
-  await user.reach(user.the("link", "a"));
-  await user.reach(user.the("button", "007"), "ArrowRight");
+  await user.reach(user.byRole("link", "a"));
+  await user.reach(user.byRole("button", "007"), "ArrowRight");
   await edit("zip", "42");
-  expect(await user.barriers()).toEqual([]);
+  expect(await user.axeViolations()).toEqual([]);
   await keyboard.press("Enter");
-  await expect(user.the("button", "42")).toBeFocused();
+  await expect(user.byRole("button", "42")).toBeFocused();
 
   await keyboard.press("ArrowRight");
   await edit("big", "many");
   await keyboard.press("Enter");
-  await user.sees("Enter a number");
-  await user.the("textbox", "big").fill("9007199254740995");
+  await user.expectText("Enter a number");
+  await user.byRole("textbox", "big").fill("9007199254740995");
   await keyboard.press("Enter");
-  await expect(user.the("button", "9007199254740995")).toBeFocused();
-  expect(await cluster.ask("GET", path)).toBe('{"zip":"42","big":9007199254740995,"z":1.0,"2":18446744073709551615}');
+  await expect(user.byRole("button", "9007199254740995")).toBeFocused();
+  expect(await cluster.request("GET", path)).toBe(
+    '{"zip":"42","big":9007199254740995,"z":1.0,"2":18446744073709551615}',
+  );
 
   await edit("big", "1");
-  await cluster.ask("PUT", path, { big: 2, theirs: true });
+  await cluster.request("PUT", path, { big: 2, theirs: true });
   await keyboard.press("Enter");
-  await user.sees("This document was changed by another client");
-  expect(await cluster.ask("GET", path)).toBe('{"big":2,"theirs":true}');
+  await user.expectText("This document was changed by another client");
+  expect(await cluster.request("GET", path)).toBe('{"big":2,"theirs":true}');
   await user.press("Keep mine for /big", "radio");
   await user.press("Save merged");
   await expect(user.cells("Documents")).toHaveText(["a", "1", "true"]);
@@ -140,26 +142,26 @@ test("selected documents are copied, exported, and deleted only as they were see
   await cluster.query(namespace, 'FOR k IN ["a", "b", "c", "d"] INSERT {_key: k, n: 9007199254740993} INTO items');
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await user.visit(`data/${namespace}/items/documents?sort=_key`);
-  await user.reach(user.the("link", "a"));
+  await user.reach(user.byRole("link", "a"));
   await page.keyboard.press("ArrowLeft");
   await page.keyboard.press("Space");
-  await user.the("checkbox", "Select c").click({ modifiers: ["Shift"] });
-  await user.sees("3 selected");
+  await user.byRole("checkbox", "Select c").click({ modifiers: ["Shift"] });
+  await user.expectText("3 selected");
   const file = await user.download("Export selected");
   expect(file.replace(/\s/g, "")).toBe(
     `[${["a", "b", "c"].map((key) => `{"_key":"${key}","n":9007199254740993}`).join()}]`,
   );
   await user.press("Copy");
-  await user.sees("3 documents are copied.");
+  await user.expectText("3 documents are copied.");
   expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(file);
 
   await user.press("Delete selected");
-  await cluster.ask("PUT", entity(namespace, "items", "c"), { n: "changed" });
+  await cluster.request("PUT", entity(namespace, "items", "c"), { n: "changed" });
   await user.press("Delete");
-  await user.sees("Nothing was deleted");
+  await user.expectText("Nothing was deleted");
   expect(await left()).toEqual(["a", "b", "c", "d"]);
   await user.confirm("Cancel");
-  await user.sees(/^changed$/);
+  await user.expectText(/^changed$/);
   await user.press("Delete selected");
   await user.confirm("Delete");
   await expect(user.rows("Documents")).toHaveCount(1);
@@ -173,8 +175,8 @@ test("by keyboard, a hub is expanded step by step, and edges show names", async 
   namespace,
 }) => {
   const { keyboard } = page;
-  await cluster.ask("POST", `/namespaces/${namespace}/collections`, { name: "knows", model: "graph" });
-  await cluster.ask("PUT", entity(namespace, "people", "ann"), { name: "Ann" });
+  await cluster.request("POST", `/namespaces/${namespace}/collections`, { name: "knows", model: "graph" });
+  await cluster.request("PUT", entity(namespace, "people", "ann"), { name: "Ann" });
   const [hub] = await cluster.query(
     namespace,
     `INSERT {name: ${JSON.stringify(MARKUP)}, age: 77} INTO people RETURN NEW._id`,
@@ -188,7 +190,7 @@ test("by keyboard, a hub is expanded step by step, and edges show names", async 
   await user.run('RETURN DOCUMENT("knows/e0")');
   await expect(user.rows("Rows").getByRole("link")).toHaveText([MARKUP, "ann"]);
   await user.press("Graph", "tab");
-  const [graph, details] = [user.the("listbox", /^Graph of/), user.the("region", "Selected vertex")];
+  const [graph, details] = [user.byRole("listbox", /^Graph of/), user.byRole("region", "Selected vertex")];
   await expect(graph.locator(".link-labels")).toHaveText("knows");
   await user.choose("Edge labels", "since");
   await expect(graph.locator(".link-labels")).toHaveText("1990");
@@ -197,14 +199,14 @@ test("by keyboard, a hub is expanded step by step, and edges show names", async 
   await keyboard.press("ArrowRight");
   await expect(details).toContainText(`name${MARKUP}age77`);
   await keyboard.press("Enter");
-  await user.sees("Added 25 neighbors. 15 more are left out.");
+  await user.expectText("Added 25 neighbors. 15 more are left out.");
   await keyboard.press("Enter");
-  await user.sees("42 vertices, 41 links");
+  await user.expectText("42 vertices, 41 links");
   await expect(details.getByRole("status")).toHaveText("Added 15 neighbors.");
   await keyboard.press("PageDown");
   await expect(graph.getByRole("option", { selected: true })).toHaveAccessibleName("Ann, people");
   await user.press("Undo expansion");
-  await user.sees("27 vertices, 26 links");
+  await user.expectText("27 vertices, 26 links");
   await user.press("As a table", "checkbox");
   await user.rows("Edges").first().getByRole("button").first().click();
   await expect(details).toContainText("age77");
@@ -230,7 +232,7 @@ test("points are charted by tag, in their collection and as rows of a query", as
     time,
     values: { usage: time.map((_, minute) => 1000 * at + minute) },
   }));
-  await cluster.ask("POST", "/timeseries/append", { namespace, collection: "cpu", series });
+  await cluster.request("POST", "/timeseries/append", { namespace, collection: "cpu", series });
   await user.visit(`data/${namespace}/cpu`);
   await expect(page.locator(".recharts-legend-item-text")).toHaveText([`host=${MARKUP}`, "host=a"]);
   await user.fill("From", "2026-01-01T01:30");
@@ -242,12 +244,12 @@ test("points are charted by tag, in their collection and as rows of a query", as
   await user.choose("Split by", "(nothing)");
   await expect(user.cells("avg of usage per 5 s")).toHaveText([/01:30:00/, "590"]);
   await user.choose("Time range", "Last hour");
-  await user.sees("No values in this range.");
+  await user.expectText("No values in this range.");
 
   await user.visit(`query/${namespace}`);
   await user.run("FOR p IN POINTS(cpu) RETURN p");
   await user.press("Chart", "tab");
-  await expect(user.the("application", "usage by time")).toContainText("01:");
+  await expect(user.byRole("application", "usage by time")).toContainText("01:");
   await expect(page.locator(".recharts-line-curve")).toHaveCount(2);
 });
 
@@ -264,7 +266,7 @@ test("an outage interrupts only its own series, and charts zoom by drag and by k
     time: own.map((minute) => Date.UTC(2026, 0, 1, 0, minute)),
     values: { usage: own.map((minute) => host.length + Math.sin(minute / 90)) },
   }));
-  await cluster.ask("POST", "/timeseries/append", { namespace, collection: "cpu", series });
+  await cluster.request("POST", "/timeseries/append", { namespace, collection: "cpu", series });
   const segments = () =>
     page
       .locator(".recharts-line-curve")
@@ -282,8 +284,8 @@ test("an outage interrupts only its own series, and charts zoom by drag and by k
   await drag(5.5 / 24, 1.5 / 24);
   await expect(from).toHaveValue(/T01:[23]/);
   await expect(to).toHaveValue(/T05:[23]/);
-  await expect(user.the("combobox", "Time range")).toHaveValue("custom");
-  await user.sees("avg of usage per 60 s");
+  await expect(user.byRole("combobox", "Time range")).toHaveValue("custom");
+  await user.expectText("avg of usage per 60 s");
   await expect.poll(segments).toEqual([1, 1]);
   for (const [button, start] of [
     ["Reset zoom", "00"],
@@ -291,7 +293,7 @@ test("an outage interrupts only its own series, and charts zoom by drag and by k
     ["Pan right", "12"],
     ["Zoom out", "00"],
   ] as const) {
-    await user.the("button", button).press("Enter");
+    await user.byRole("button", button).press("Enter");
     await expect(from).toHaveValue(`2026-01-01T${start}:00`);
   }
 
@@ -299,7 +301,7 @@ test("an outage interrupts only its own series, and charts zoom by drag and by k
   await user.run("FOR p IN POINTS(cpu) RETURN p");
   await user.press("Chart", "tab");
   await expect.poll(segments).toEqual([1, 2]);
-  const chart = user.the("application", "usage by time");
+  const chart = user.byRole("application", "usage by time");
   await drag(0.1, 0.8);
   await expect(chart).not.toContainText("00:00");
   await expect.poll(segments).toEqual([1, 2]);
@@ -310,7 +312,7 @@ test("an outage interrupts only its own series, and charts zoom by drag and by k
 test("an embedding is folded in lists and editors, and saved whole", async ({ user, page, cluster, namespace }) => {
   const embedding = Array.from({ length: 100 }, (_, at) => 0.123456 + at);
   const path = entity(namespace, "notes", "one");
-  await cluster.ask("PUT", path, { embedding, text: "last" });
+  await cluster.request("PUT", path, { embedding, text: "last" });
   await user.visit(`data/${namespace}/notes/documents/one`);
   await expect(user.cells("Documents")).toHaveText(["one", "last", "vector(100) Find similar"]);
   await expect(user.editor("Document")).toContainText("last");
@@ -320,21 +322,21 @@ test("an embedding is folded in lists and editors, and saved whole", async ({ us
   await page.keyboard.press("End");
   await page.keyboard.type('"a":1,');
   await user.press("Save");
-  await user.sees("The document is saved.");
-  expect(JSON.parse(await cluster.ask("GET", path))).toEqual({ a: 1, embedding, text: "last" });
+  await user.expectText("The document is saved.");
+  expect(JSON.parse(await cluster.request("GET", path))).toEqual({ a: 1, embedding, text: "last" });
   await user.press("Open in query editor");
   await user.rows("Rows").getByRole("button", { name: "Find similar" }).click();
-  await user.sees("No other document has such an embedding.");
+  await user.expectText("No other document has such an embedding.");
 });
 
 test("a schema is started from the sampled fields", async ({ user, cluster, namespace }) => {
-  await cluster.ask("PUT", entity(namespace, "items", "a"), { n: 1, "a.b": true, home: { zip: "1" }, tags: ["x"] });
-  await cluster.ask("PUT", entity(namespace, "items", "b"), { n: null, home: { zip: "2", floor: 3 } });
+  await cluster.request("PUT", entity(namespace, "items", "a"), { n: 1, "a.b": true, home: { zip: "1" }, tags: ["x"] });
+  await cluster.request("PUT", entity(namespace, "items", "b"), { n: null, home: { zip: "2", floor: 3 } });
   await user.visit(`data/${namespace}/items/schema`);
   await user.press("Start from the sampled fields");
   await user.confirm("Set");
-  await user.sees("All documents conform.");
-  const { schema } = JSON.parse(await cluster.ask("GET", `/namespaces/${namespace}/collections/items/schema`)) as {
+  await user.expectText("All documents conform.");
+  const { schema } = JSON.parse(await cluster.request("GET", `/namespaces/${namespace}/collections/items/schema`)) as {
     schema: { required: string[] };
   };
   expect({ ...schema, required: schema.required.toSorted() }).toEqual({

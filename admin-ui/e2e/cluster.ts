@@ -1,4 +1,4 @@
-/** Real nodes, started and ended by the tree's own programs. */
+/** Starts and stops real nodes with the repository's cluster tool. */
 
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -8,12 +8,12 @@ import { promisify } from "node:util";
 export const ROOT = resolve(import.meta.dirname, "../..");
 export const PYTHON = join(ROOT, ".venv/bin/python");
 
-export async function python(...words: string[]): Promise<string> {
-  return (await promisify(execFile)(PYTHON, words, { cwd: ROOT })).stdout;
+export async function python(...args: string[]): Promise<string> {
+  return (await promisify(execFile)(PYTHON, args, { cwd: ROOT })).stdout;
 }
 
 export class Cluster {
-  /** For `ask`. */
+  /** The token that `request` sends. */
   token?: string;
 
   constructor(
@@ -21,20 +21,20 @@ export class Cluster {
     readonly port: number,
   ) {}
 
-  /** A folder and free ports for one. */
+  /** Allocates a directory and free ports for a cluster. */
   static async planned(): Promise<Cluster> {
     const port = await python("-c", "from tools import ports; print(ports.block())");
     return new Cluster(mkdtempSync(join(ROOT, ".cache/console-cluster-")), Number(port));
   }
 
-  /** Nodes count from 1. */
+  /** Nodes are numbered from 1. */
   endpoint(node = 1): string {
     return `http://127.0.0.1:${this.port + node - 1}`;
   }
 
-  /** As `./themis cluster`. */
-  async do(verb: string, ...words: string[]): Promise<void> {
-    await python("-m", "tools.cluster", verb, "--data", this.data, ...words);
+  /** Runs a subcommand of `./themis cluster`. */
+  async do(verb: string, ...args: string[]): Promise<void> {
+    await python("-m", "tools.cluster", verb, "--data", this.data, ...args);
   }
 
   async remove(): Promise<void> {
@@ -42,10 +42,10 @@ export class Cluster {
     rmSync(this.data, { recursive: true });
   }
 
-  /** A request past the page, as another user's. Texts in and out, so that no number is rounded. */
-  async ask(method: string, path: string, body?: string | object): Promise<string> {
+  /** Sends a request directly, as another client would. The response stays text, so that no number is rounded. */
+  async request(method: string, path: string, body?: string | object): Promise<string> {
     const text = typeof body === "object" ? JSON.stringify(body) : body;
-    const answer = await fetch(this.endpoint() + path, {
+    const response = await fetch(this.endpoint() + path, {
       method,
       body: text,
       headers: {
@@ -54,11 +54,12 @@ export class Cluster {
         ...(this.token && { Authorization: `Bearer ${this.token}` }),
       },
     });
-    if (!answer.ok) throw new Error(`${method} ${path}: ${await answer.text()}`);
-    return answer.text();
+    if (!response.ok) throw new Error(`${method} ${path}: ${await response.text()}`);
+    return response.text();
   }
 
   async query(namespace: string, query: string): Promise<unknown[]> {
-    return (JSON.parse(await this.ask("POST", "/query/aql", { namespace, query })) as { results: unknown[] }).results;
+    return (JSON.parse(await this.request("POST", "/query/aql", { namespace, query })) as { results: unknown[] })
+      .results;
   }
 }

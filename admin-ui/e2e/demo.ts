@@ -8,8 +8,8 @@ import { Cluster, PYTHON, ROOT } from "./cluster";
 export default async function startDemo() {
   if (process.env.CONSOLE_LINK) return undefined;
   const cluster = await Cluster.planned();
-  const words = ["-m", "tools.demo", "--nodes", "3", "--data", cluster.data, "--port", String(cluster.port)];
-  const demo = spawn(PYTHON, words, { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
+  const args = ["-m", "tools.demo", "--nodes", "3", "--data", cluster.data, "--port", String(cluster.port)];
+  const demo = spawn(PYTHON, args, { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
   const ended = once(demo, "exit");
   process.env.CONSOLE_DATA = cluster.data;
   process.env.CONSOLE_LINK = await new Promise<string>((resolve, reject) => {

@@ -29,9 +29,9 @@ async function convert(cluster: Cluster, id: string): Promise<void> {
 }
 
 test("coverage and key ages follow a conversion, a stray file and a rotation", async ({ user, page, cluster }) => {
-  const panel = user.the("region", "Encryption at rest");
-  const card = (node: number) => user.the("article", `Encryption of node-${node}`);
-  const coverage = (node: number) => user.the("progressbar", `Coverage of node-${node}`);
+  const panel = user.byRole("region", "Encryption at rest");
+  const card = (node: number) => user.byRole("article", `Encryption of node-${node}`);
+  const coverage = (node: number) => user.byRole("progressbar", `Coverage of node-${node}`);
 
   await user.visit("topology");
   await expect(panel).toContainText(/No node is encrypted.*themis-server encrypt/);
@@ -50,7 +50,7 @@ test("coverage and key ages follow a conversion, a stray file and a rotation", a
   await expect(card(1)).toContainText(/^node-1not encrypted0 %0 B of /);
   await expect(panel).toContainText("replicas on node-1, node-3 are plaintext.");
   await card(2).getByText("readable by design").click();
-  await expect(user.the("table", "Readable files of node-2")).toContainText("keyring.json");
+  await expect(user.byRole("table", "Readable files of node-2")).toContainText("keyring.json");
 
   const stray = join(cluster.data, "node-2", MARKUP);
   writeFileSync(stray, "x".repeat(2048));
@@ -66,13 +66,13 @@ test("coverage and key ages follow a conversion, a stray file and a rotation", a
   // A node keeps its old key while there is a link that it cannot examine, so the rotation lasts until that is removed.
   rmSync(stray);
   symlinkSync("nowhere", stray);
-  await cluster.ask("POST", "/api/admin/encryption/rotate", { kind: "data", node_id: "node-2" });
-  await expect.poll(() => cluster.ask("GET", "/api/admin/encryption")).toContain('"failure"');
+  await cluster.request("POST", "/api/admin/encryption/rotate", { kind: "data", node_id: "node-2" });
+  await expect.poll(() => cluster.request("GET", "/api/admin/encryption")).toContain('"failure"');
   await user.press("Check again");
   await expect(card(2).getByRole("alert")).toContainText(`${MARKUP} may need the old key`);
-  await expect(user.the("progressbar", "Rotation of node-2")).toBeVisible();
+  await expect(user.byRole("progressbar", "Rotation of node-2")).toBeVisible();
   await expect(user.rows("Data keys of node-2")).toContainText(["1 (old)", "2 (current)"]);
-  expect(await user.barriers()).toEqual([]);
+  expect(await user.axeViolations()).toEqual([]);
   await page.setViewportSize({ width: 320, height: 800 });
   await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
 

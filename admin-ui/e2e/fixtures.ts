@@ -11,8 +11,8 @@ interface Fixtures {
   namespace: string;
   /** Where the browser may send requests. */
   origins: string[];
-  /** What no test may leave behind: a request to another host, a report of the policy, an uncaught error. */
-  offences: string[];
+  /** Problems that fail any test: a request to another host, a CSP violation, or an uncaught error. */
+  pageErrors: string[];
 }
 
 export const test = base.extend<Fixtures>({
@@ -20,28 +20,28 @@ export const test = base.extend<Fixtures>({
   user: ({ page, cluster }, use) => use(new User(page, cluster.endpoint())),
   namespace: async ({ cluster }, use) => {
     const name = `shop_${crypto.randomUUID().slice(0, 6)}`;
-    await cluster.ask("POST", "/namespaces", { name });
+    await cluster.request("POST", "/namespaces", { name });
     await use(name);
   },
   origins: ({ cluster }, use) => use([cluster.endpoint()]),
-  offences: [
+  pageErrors: [
     async ({ context, origins }, use) => {
-      const offences: string[] = [];
+      const pageErrors: string[] = [];
       context.on("request", (request) => {
-        if (!origins.includes(new URL(request.url()).origin)) offences.push(`request: ${request.url()}`);
+        if (!origins.includes(new URL(request.url()).origin)) pageErrors.push(`request: ${request.url()}`);
       });
-      context.on("weberror", (error) => offences.push(`error: ${error.error().stack ?? ""}`));
+      context.on("weberror", (error) => pageErrors.push(`error: ${error.error().stack ?? ""}`));
       context.on("console", (message) => {
-        if (/Content.Security.Policy/.test(message.text())) offences.push(`policy: ${message.text()}`);
+        if (/Content.Security.Policy/.test(message.text())) pageErrors.push(`policy: ${message.text()}`);
       });
-      // The event also comes for what a script tries and catches, of which the browser logs nothing.
+      // The event also fires for violations that a script catches, which the browser does not log.
       await context.addInitScript(() =>
         addEventListener("securitypolicyviolation", (event) =>
           console.error(`Content Security Policy: ${event.effectiveDirective}`),
         ),
       );
-      await use(offences);
-      expect(offences).toEqual([]);
+      await use(pageErrors);
+      expect(pageErrors).toEqual([]);
     },
     { auto: true },
   ],

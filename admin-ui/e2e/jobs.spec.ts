@@ -1,17 +1,17 @@
-/** The page of jobs. */
+/** The Jobs page. */
 
 import { expect } from "@playwright/test";
 import { test } from "./fixtures";
 
 test("a running job is canceled, and then listed as finished", async ({ user, cluster, namespace }) => {
-  await cluster.ask("POST", "/query/detached", { namespace, query: "RETURN SLEEP(60) + SLEEP(59)" });
+  await cluster.request("POST", "/query/detached", { namespace, query: "RETURN SLEEP(60) + SLEEP(59)" });
   await user.visit("jobs");
   await user.choose("Kind", "query");
   const running = user.rows("Unfinished jobs").filter({ hasText: namespace });
   await expect(running.getByRole("button")).toHaveText(["Cancel"]);
-  expect(await user.barriers()).toEqual([]);
+  expect(await user.axeViolations()).toEqual([]);
   await running.getByRole("button").click();
-  await user.sees("Its writes are not rolled back.");
+  await user.expectText("Its writes are not rolled back.");
   await user.confirm("Cancel the job");
   await expect(user.rows("Finished jobs").filter({ hasText: namespace })).toContainText("canceled");
 });

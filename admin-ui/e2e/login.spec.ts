@@ -8,12 +8,12 @@ import { enter, logIn, logOut, PASSWORD, test, tokenOf } from "./secured";
 import { User } from "./user";
 
 const MARKUP = '<img src=x onerror="alert(1)">';
-const FIRST_LOOK = "401 /access/caller";
+const INITIAL_REFUSAL = "401 /access/caller";
 
-/** Runs axe, and checks the width of a phone. With CONSOLE_PICTURES=1 it saves pictures in .cache/screenshots. */
+/** Runs axe, and checks the layout on a phone. With CONSOLE_PICTURES=1 it saves screenshots in .cache/screenshots. */
 async function inspect(user: User, name: string): Promise<void> {
   const { page } = user;
-  expect(await user.barriers()).toEqual([]);
+  expect(await user.axeViolations()).toEqual([]);
   for (const width of [390, 1440]) {
     await page.setViewportSize({ width, height: 900 });
     await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
@@ -27,8 +27,8 @@ async function inspect(user: User, name: string): Promise<void> {
 test("the first login, and an admin's day by keyboard", async ({ user, page, cluster, secured, context }) => {
   const { keyboard } = page;
   async function activate(name: string | RegExp) {
-    await expect(user.the("button", name)).toBeEnabled();
-    await user.reach(user.the("button", name));
+    await expect(user.byRole("button", name)).toBeEnabled();
+    await user.reach(user.byRole("button", name));
     await keyboard.press("Enter");
   }
   async function type(...texts: string[]) {
@@ -37,18 +37,18 @@ test("the first login, and an admin's day by keyboard", async ({ user, page, clu
       await keyboard.press("Tab");
     }
   }
-  const ask = async (path: string) => JSON.parse(await cluster.ask("GET", path)) as object;
+  const request = async (path: string) => JSON.parse(await cluster.request("GET", path)) as object;
 
   await user.visit("access");
-  await expect(user.the("textbox", "User")).toBeFocused();
-  await expect(user.the("button", "Use single sign-on")).toBeVisible();
+  await expect(user.byRole("textbox", "User")).toBeFocused();
+  await expect(user.byRole("button", "Use single sign-on")).toBeVisible();
   await inspect(user, "login");
   await logIn(user, "admin", "a wrong one");
-  await user.sees("Login failed");
+  await user.expectText("Login failed");
   await logIn(user, "admin", secured.oneTimePassword);
-  await user.sees("This was a one-time password.");
+  await user.expectText("This was a one-time password.");
   await type(PASSWORD, "another one");
-  await user.sees("The passwords differ.");
+  await user.expectText("The passwords differ.");
   await user.fill("New password again", PASSWORD);
   await keyboard.press("Enter");
 
@@ -68,8 +68,8 @@ test("the first login, and an admin's day by keyboard", async ({ user, page, clu
   await activate("New token");
   await type(MARKUP, "checkout");
   await activate("Create");
-  await expect(user.the("textbox", "Token")).toBeFocused();
-  const token = await user.the("textbox", "Token").inputValue();
+  await expect(user.byRole("textbox", "Token")).toBeFocused();
+  const token = await user.byRole("textbox", "Token").inputValue();
   const headers = { Authorization: `Bearer ${token}` };
   const status = async () => (await fetch(cluster.endpoint() + entity("shop", "items", "lamp"), { headers })).status;
   expect(await status()).toBe(200);
@@ -78,27 +78,29 @@ test("the first login, and an admin's day by keyboard", async ({ user, page, clu
   await expect(user.rows("Tokens").last()).toContainText(MARKUP);
   expect(await page.content()).not.toContain(token);
   await activate(/^Revoke the token \w+ of checkout$/);
-  await expect(user.the("dialog")).toContainText("This cannot be undone.");
+  await expect(user.byRole("dialog")).toContainText("This cannot be undone.");
   expect(await status()).toBe(200);
   await activate("Revoke");
-  await user.sees("The token is revoked.");
+  await user.expectText("The token is revoked.");
   expect(await status()).toBe(401);
 
   await user.press("Quotas", "tab");
   await activate("New quota");
   await type("shop", "10 GB", "1");
-  await expect(user.the("button", "Set")).toBeDisabled();
+  await expect(user.byRole("button", "Set")).toBeDisabled();
   await user.fill("Stored bytes", "10 GiB");
   await keyboard.press("Enter");
   await expect(user.cells("Quotas")).toContainText(["shop", /B of 10 GiB/, "1 of 1 (full)"]);
-  expect(await ask("/access/quotas/shop")).toMatchObject({ limits: { stored_bytes: 10 * 2 ** 30, collections: 1 } });
+  expect(await request("/access/quotas/shop")).toMatchObject({
+    limits: { stored_bytes: 10 * 2 ** 30, collections: 1 },
+  });
   await inspect(user, "quotas");
   await activate("Remove the quota of shop");
   await user.confirm("Remove");
-  await user.sees("No namespace has a quota.");
+  await user.expectText("No namespace has a quota.");
 
   await user.press("Audit", "tab");
-  await expect(user.the("table", "Audit events")).toContainText("failed login");
+  await expect(user.byRole("table", "Audit events")).toContainText("failed login");
   await inspect(user, "audit");
   await user.fill("User", "admin");
   await user.fill("Operation", "createUser");
@@ -106,16 +108,16 @@ test("the first login, and an admin's day by keyboard", async ({ user, page, clu
   await expect(user.rows("Audit events")).toHaveText([/checkout/]);
   await user.fill("Before", "2020-01-01T00:00");
   await activate("Search");
-  await user.sees("No events match.");
+  await user.expectText("No events match.");
   await user.press("Verify");
-  await user.sees("All hash chains are intact.");
+  await user.expectText("All hash chains are intact.");
   await keyboard.press("Escape");
 
   await user.press("Mode", "tab");
   await activate("Switch to observe");
-  await user.sees("Everybody who reaches a node can then read and drop everything.");
+  await user.expectText("Everybody who reaches a node can then read and drop everything.");
   await user.confirm("Observe");
-  await expect(user.the("link", "No access control")).toBeVisible();
+  await expect(user.byRole("link", "No access control")).toBeVisible();
   expect(await status()).toBe(200);
   await expect(user.rows("Refusals").filter({ hasText: "getByKey" }).locator("td")).toContainText([
     "credentials",
@@ -123,18 +125,18 @@ test("the first login, and an admin's day by keyboard", async ({ user, page, clu
   ]);
   await inspect(user, "mode");
   await activate("Switch to enforced");
-  await user.sees("The admins will be: admin, root.");
+  await user.expectText("The admins will be: admin, root.");
   await user.confirm("Enforce");
   expect(await status()).toBe(401);
 
   await user.press("Grants", "tab");
   await activate("Revoke writer in shop from checkout");
   await user.confirm("Revoke");
-  expect(JSON.stringify(await ask("/access/grants"))).not.toContain("checkout");
+  expect(JSON.stringify(await request("/access/grants"))).not.toContain("checkout");
   await user.press("Users", "tab");
   await activate("Remove the user checkout");
   await user.confirm("Remove");
-  expect(JSON.stringify(await ask("/access/users"))).not.toContain("checkout");
+  expect(JSON.stringify(await request("/access/users"))).not.toContain("checkout");
   expect(await context.cookies()).toEqual([]);
 });
 
@@ -153,7 +155,7 @@ const ADMIN = ["Rename", "Truncate", "Drop collection", "New index", "Set a sche
 const OPERATOR = ["Drain node-1", "Add shards", "Transfer leader of shard_001", "New quota"];
 const ACTIONS = [...WRITER, ...ADMIN, ...OPERATOR, "New namespace", "New token"];
 
-// Who, with what scope; the pages; the sections of Access; the actions.
+// Each row has a user and scope, then the expected pages, Access sections and actions.
 const ROLES: [{ user: string; read_only?: boolean }, string, string, string[]][] = [
   [{ user: "rita" }, "Query Data Jobs Access", "Tokens Quotas", ["New token"]],
   [{ user: "wendy" }, "Query Data Jobs Access", "Tokens Quotas", [...WRITER, "New token"]],
@@ -177,8 +179,8 @@ for (const [holder, pages, sections, actions] of ROLES) {
     const offered = new Set<string>();
     async function look(route: string, loaded: string | RegExp) {
       await user.visit(route);
-      await user.sees(loaded);
-      await expect(user.the("progressbar", "Loading")).toHaveCount(0);
+      await user.expectText(loaded);
+      await expect(user.byRole("progressbar", "Loading")).toHaveCount(0);
       const names = await page
         .locator("main :is(a, button)")
         .evaluateAll((all) => all.map((one) => one.ariaLabel ?? one.textContent));
@@ -188,7 +190,7 @@ for (const [holder, pages, sections, actions] of ROLES) {
     await user.press("Use a token");
     await user.fill("Token", await tokenOf(cluster, holder));
     await page.keyboard.press("Enter");
-    await expect(user.the("navigation").getByRole("link")).toHaveText(pages.split(" "));
+    await expect(user.byRole("navigation").getByRole("link")).toHaveText(pages.split(" "));
     await expect(page).toHaveTitle(`${pages.split(" ")[0] ?? ""} · ThemisDB`);
     if (pages.includes("Data")) {
       await look("query", "The first documents of");
@@ -203,12 +205,12 @@ for (const [holder, pages, sections, actions] of ROLES) {
     await look("jobs", "No job is running.");
     for (const section of sections.split(" ")) {
       await user.visit(`access/${section.toLowerCase()}`);
-      await expect(user.the("tab", section)).toHaveAttribute("aria-selected", "true");
+      await expect(user.byRole("tab", section)).toHaveAttribute("aria-selected", "true");
       await look(`access/${section.toLowerCase()}`, "Access");
     }
-    await expect(user.the("tab")).toHaveText(sections.split(" "));
+    await expect(user.byRole("tab")).toHaveText(sections.split(" "));
     expect(ACTIONS.filter((name) => offered.has(name))).toEqual(ACTIONS.filter((name) => actions.includes(name)));
-    expect(refusals).toEqual([FIRST_LOOK]);
+    expect(refusals).toEqual([INITIAL_REFUSAL]);
   });
 }
 
@@ -220,13 +222,13 @@ test("a session ends: its user finds the query again, and the next user does not
 }) => {
   const stored = () =>
     page.evaluate(() => JSON.stringify([Object.entries(localStorage), Object.entries(sessionStorage)]));
-  const endSessions = () => cluster.ask("PUT", "/access/users/wendy/password", { password: PASSWORD });
+  const endSessions = () => cluster.request("PUT", "/access/users/wendy/password", { password: PASSWORD });
   await enter(user, "wendy", "query");
   await user.run('RETURN "private"');
   await expect(user.cells("Rows")).toContainText(["private"]);
   await user.write("AQL query", 'RETURN "private, and unfinished"');
   await endSessions();
-  await expect(user.the("dialog", "Log in")).toContainText("Your session has ended.");
+  await expect(user.byRole("dialog", "Log in")).toContainText("Your session has ended.");
   await inspect(user, "expired");
   await page.keyboard.type(PASSWORD);
   await page.keyboard.press("Enter");
@@ -237,23 +239,23 @@ test("a session ends: its user finds the query again, and the next user does not
   await user.visit("data/shop/items/documents/lamp");
   await user.write("Document", '{"private": true}');
   await endSessions();
-  await user.sees("Your session has ended.");
+  await user.expectText("Your session has ended.");
   await logIn(user, "rita");
-  await expect(user.the("button", "Account of rita")).toBeVisible();
+  await expect(user.byRole("button", "Account of rita")).toBeVisible();
   await expect(page).toHaveURL(/#\/query$/);
   await user.press("History", "tab");
-  await user.sees("No queries in the history.");
+  await user.expectText("No queries in the history.");
   await expect(user.editor("AQL query")).not.toContainText("private");
   await user.visit("data/shop/items/documents/lamp");
   await expect(user.editor("Document")).toContainText("price");
 
   const second = new User(await context.newPage(), cluster.endpoint());
   await second.visit("access");
-  await expect(second.the("button", "Account of rita")).toBeVisible();
+  await expect(second.byRole("button", "Account of rita")).toBeVisible();
   await logOut(user);
-  await expect(second.the("heading", "Log in to ThemisDB")).toBeVisible();
+  await expect(second.byRole("heading", "Log in to ThemisDB")).toBeVisible();
   await second.page.close();
-  expect(await cluster.ask("GET", "/access/tokens?user=rita")).not.toContain("session");
+  expect(await cluster.request("GET", "/access/tokens?user=rita")).not.toContain("session");
 
   await logIn(user, "wendy");
   await expect(user.editor("AQL query")).toContainText("unfinished");
@@ -265,8 +267,8 @@ test("a session ends: its user finds the query again, and the next user does not
 });
 
 test("a writer imports, exports, changes the password, and loses the grant", async ({ user, page, cluster }) => {
-  await cluster.ask("POST", "/access/users", { name: "temp", password: PASSWORD });
-  await cluster.ask("PUT", "/access/users/temp/grants/writer?namespace=shop");
+  await cluster.request("POST", "/access/users", { name: "temp", password: PASSWORD });
+  await cluster.request("PUT", "/access/users/temp/grants/writer?namespace=shop");
   await enter(user, "temp", "data/shop");
   await user.press("New collection");
   await user.fill("Name", "stock");
@@ -283,16 +285,16 @@ test("a writer imports, exports, changes the password, and loses the grant", asy
   await user.fill("New password", "a better one");
   await user.fill("New password again", "a better one");
   await user.press("Change");
-  await user.sees("Your password is changed.");
-  await cluster.ask("POST", "/access/login", { user: "temp", password: "a better one" });
+  await user.expectText("Your password is changed.");
+  await cluster.request("POST", "/access/login", { user: "temp", password: "a better one" });
 
   await page.reload();
   await user.visit("data/shop/stock");
   await user.press("Export");
   expect(await user.download("Download all rows")).toContain("lamp");
-  await cluster.ask("DELETE", "/access/users/temp/grants/writer?namespace=shop");
-  await user.sees("You have no access to this page.");
-  await expect(user.the("navigation").getByRole("link")).toHaveText(["Access"]);
+  await cluster.request("DELETE", "/access/users/temp/grants/writer?namespace=shop");
+  await user.expectText("You have no access to this page.");
+  await expect(user.byRole("navigation").getByRole("link")).toHaveText(["Access"]);
 });
 
 test("single sign-on returns to the link, and takes only the answer to its own request", async ({
@@ -301,11 +303,11 @@ test("single sign-on returns to the link, and takes only the answer to its own r
   cluster,
 }) => {
   await page.goto(`${cluster.endpoint()}/console/?code=old&state=old`);
-  await user.sees("This sign-on was not started in this window.");
+  await user.expectText("This sign-on was not started in this window.");
   await user.visit("data/shop/items");
   await user.press("Use single sign-on");
   await expect(page).toHaveTitle("Sign in");
-  await user.the("textbox").fill("ann");
+  await user.byRole("textbox").fill("ann");
   await user.press("Sign in");
   await expect(user.rows("Documents")).toContainText(["lamp"]);
   await expect(page).toHaveURL(`${cluster.endpoint()}/console/#/data/shop/items`);
@@ -313,8 +315,8 @@ test("single sign-on returns to the link, and takes only the answer to its own r
   await logOut(user);
   await user.press("Use single sign-on");
   await expect(page, "the provider asks again after a logout").toHaveTitle("Sign in");
-  await user.the("textbox").fill("<b>nobody");
+  await user.byRole("textbox").fill("<b>nobody");
   await user.press("Sign in");
-  await expect(user.the("button", "Account of oidc:<b>nobody")).toBeVisible();
-  await user.sees("You have no role.");
+  await expect(user.byRole("button", "Account of oidc:<b>nobody")).toBeVisible();
+  await user.expectText("You have no role.");
 });

@@ -6,17 +6,17 @@ test("a namespace is colocated, converted and given a global index", async ({ us
   const lookUp = async (routing: string) => {
     await user.visit(`query/${namespace}`);
     await user.run('FOR t IN tickets FILTER t.owner == "ada" RETURN t');
-    await expect(user.the("region", "Results").getByRole("status")).toContainText(routing);
+    await expect(user.byRole("region", "Results").getByRole("status")).toContainText(routing);
     await user.press("Explain");
-    await user.sees(`Routing: ${routing}`);
+    await user.expectText(`Routing: ${routing}`);
   };
   await user.visit("data");
   await user.press("New namespace");
   await user.fill("Name", namespace);
   await user.choose("Placement", "colocated");
   await user.confirm("Create");
-  await user.sees(/Colocated: its data is on shard_\d+\./);
-  await cluster.ask("PUT", entity(namespace, "tickets", "t1"), { owner: "ada" });
+  await user.expectText(/Colocated: its data is on shard_\d+\./);
+  await cluster.request("PUT", entity(namespace, "tickets", "t1"), { owner: "ada" });
   await lookUp("namespace-local, 1 shard on 1 node");
 
   // The conversion of one document is too short to be seen.
@@ -28,11 +28,11 @@ test("a namespace is colocated, converted and given a global index", async ({ us
   await user.visit(`data/${namespace}`);
   await user.press("Convert");
   await user.confirm("Convert");
-  await expect(user.the("progressbar", "Conversion")).toHaveAttribute("aria-valuenow", "42");
-  expect(await user.barriers()).toEqual([]);
+  await expect(user.byRole("progressbar", "Conversion")).toHaveAttribute("aria-valuenow", "42");
+  expect(await user.axeViolations()).toEqual([]);
   await page.unrouteAll({ behavior: "wait" });
-  await expect(user.the("progressbar", "Conversion")).toBeHidden();
-  await user.sees("Hashed: its data is spread over all shards.");
+  await expect(user.byRole("progressbar", "Conversion")).toBeHidden();
+  await user.expectText("Hashed: its data is spread over all shards.");
 
   await user.visit(`data/${namespace}/tickets/indexes`);
   await user.press("New index");

@@ -1,4 +1,4 @@
-/** One node that grows from two shards, and shrinks again. Pictures of it go to .cache/screenshots. */
+/** One node that grows from two shards, and shrinks again. Screenshots are saved in .cache/screenshots. */
 
 import { join } from "node:path";
 import { expect } from "@playwright/test";
@@ -18,14 +18,14 @@ const test = base.extend({
 
 test("shards are added, rebalanced, rolled back, split, merged and removed", async ({ user, page, cluster }) => {
   const { keyboard } = page;
-  const state = user.the("region", "Rebalancing").getByRole("status");
-  const dialog = user.the("dialog");
+  const state = user.byRole("region", "Rebalancing").getByRole("status");
+  const dialog = user.byRole("dialog");
   const shard = (id: string) => user.rows("Shards").filter({ hasText: id });
-  const job = async () => JSON.parse(await cluster.ask("GET", "/api/admin/rebalance")) as object;
+  const job = async () => JSON.parse(await cluster.request("GET", "/api/admin/rebalance")) as object;
 
   async function activate(name: string) {
-    await expect(user.the("button", name)).toBeEnabled();
-    await user.reach(user.the("button", name));
+    await expect(user.byRole("button", name)).toBeEnabled();
+    await user.reach(user.byRole("button", name));
     await keyboard.press("Enter");
   }
   async function submit(verb: string) {
@@ -34,7 +34,7 @@ test("shards are added, rebalanced, rolled back, split, merged and removed", asy
     await expect(dialog).toBeHidden();
   }
   async function inspect(name: string) {
-    expect(await user.barriers()).toEqual([]);
+    expect(await user.axeViolations()).toEqual([]);
     for (const width of [390, 1440]) {
       await page.setViewportSize({ width, height: 900 });
       const path = join(ROOT, ".cache/screenshots", `rebalance-${name}-${width}.png`);
@@ -43,43 +43,43 @@ test("shards are added, rebalanced, rolled back, split, merged and removed", asy
     }
   }
   async function finished(id: number) {
-    await expect(user.the("heading", new RegExp(`^Rebalance ${id}:`))).toBeVisible();
+    await expect(user.byRole("heading", new RegExp(`^Rebalance ${id}:`))).toBeVisible();
     await expect(state).toHaveText("done");
   }
 
   await cluster.query("default", `FOR n IN 1..${DOCUMENTS} INSERT {n, text: "${"x".repeat(1000)}"} INTO items`);
   await user.visit("topology");
-  await user.sees("There has been no rebalance so far.");
+  await user.expectText("There has been no rebalance so far.");
   await activate("Rebalance");
-  await user.sees("There is nothing to move: balanced.");
-  await expect(user.the("button", "Start")).toBeDisabled();
+  await user.expectText("There is nothing to move: balanced.");
+  await expect(user.byRole("button", "Start")).toBeDisabled();
   await keyboard.press("Escape");
 
-  await user.reach(user.the("button", "Add shards"), "Shift+Tab");
+  await user.reach(user.byRole("button", "Add shards"), "Shift+Tab");
   await keyboard.press("Enter");
   await user.fill("How many", "2");
   await submit("Add");
   await expect(shard("shard_004")).toContainText("no keys");
   await user.press("shard_004");
-  await user.sees("It owns no keys");
+  await user.expectText("It owns no keys");
   await user.confirm("Close");
 
   await activate("Rebalance");
   await expect(user.rows("Planned moves").first()).toContainText(/shard_00[12] → shard_00[34].*%.*iB/);
   expect(await job(), "a dry run starts nothing").toMatchObject({ state: "idle" });
   await user.fill("Rate limit in MiB/s", "fast");
-  await expect(user.the("button", "Start")).toBeDisabled();
+  await expect(user.byRole("button", "Start")).toBeDisabled();
   await user.fill("Rate limit in MiB/s", "0.03125");
   await inspect("plan");
   await submit("Start");
-  await expect(user.the("table", "Moves")).toContainText(/[1-9]\d* %[\d.]+ .iB of [\d.]+ MiB[\d.]+ (s|min)/);
+  await expect(user.byRole("table", "Moves")).toContainText(/[1-9]\d* %[\d.]+ .iB of [\d.]+ MiB[\d.]+ (s|min)/);
   expect(await job()).toMatchObject({ state: "running", mode: "gradual", max_bytes_per_s: 32_768 });
   await inspect("running");
 
   await activate("Pause");
   await submit("Pause");
   await expect(state).toHaveText("paused");
-  await expect(user.the("button", "Resume")).toBeFocused();
+  await expect(user.byRole("button", "Resume")).toBeFocused();
   await keyboard.press("Enter");
   await submit("Resume");
   await expect(state).toHaveText("running");
@@ -125,17 +125,17 @@ test("shards are added, rebalanced, rolled back, split, merged and removed", asy
   await user.confirm("Remove");
   await expect(user.rows("Shards")).toContainText(["shard_001", "shard_002", "shard_003"]);
   await expect(user.rows("Shards")).toHaveCount(3);
-  await user.sees("Leads 3 of its 3 replicas");
+  await user.expectText("Leads 3 of its 3 replicas");
   expect(await cluster.query("default", "FOR d IN items COLLECT WITH COUNT INTO n RETURN n")).toEqual([DOCUMENTS]);
 
-  // No request makes a move fail on a healthy node, so this one response is made up.
+  // No request makes a move fail on a healthy node, so this response is mocked.
   const error = "the copy <b>differs</b>";
   const move = { source: "shard_001", target: "shard_002", share: 0.25, copied_bytes: 0, total_bytes: 4096 };
   const failed = { state: "failed", error, copied_bytes: 0, moves: [{ ...move, state: "failed", error }] };
   const json = { ...(await job()), ...failed };
   await page.route("**/api/admin/rebalance", (route) => route.fulfill({ json }));
-  await expect(user.the("region", "Rebalancing").getByRole("alert")).toContainText(error);
+  await expect(user.byRole("region", "Rebalancing").getByRole("alert")).toContainText(error);
   await expect(user.rows("Moves")).toContainText([`failed: ${error}`]);
-  await expect(user.the("button", "Resume")).toBeEnabled();
+  await expect(user.byRole("button", "Resume")).toBeEnabled();
   await inspect("failed");
 });

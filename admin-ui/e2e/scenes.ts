@@ -1,4 +1,4 @@
-/** Every page and picture of the console, for axe and for the screenshots. */
+/** Every page and visualization of the console, for accessibility checks and screenshots. */
 
 import { expect } from "@playwright/test";
 import type { Cluster } from "./cluster";
@@ -15,34 +15,34 @@ export const PEOPLE = Buffer.from(
 async function start(user: User) {
   await user.page.goto(LINK);
   await expect(user.editor("AQL query")).toBeVisible();
-  await user.sees("The first documents of");
+  await user.expectText("The first documents of");
 }
 
-const question = (title: string, shows: string | RegExp) => async (user: User) => {
+const savedQueryScene = (title: string, shows: string | RegExp) => async (user: User) => {
   await start(user);
   await user.openSaved(title);
-  await expect(user.the("region", "Results")).toContainText(shows);
+  await expect(user.byRole("region", "Results")).toContainText(shows);
 };
 
 const visit = (route: string, shows: string | RegExp) => async (user: User) => {
   await user.visit(route);
-  await user.sees(shows);
+  await user.expectText(shows);
 };
 
 export const SCENES = {
   start,
-  table: question("Planes by maker", "BOEING1630"),
-  json: question("The longest delay, with its weather", /"minutes_late":\s1301/),
+  table: savedQueryScene("Planes by maker", "BOEING1630"),
+  json: savedQueryScene("The longest delay, with its weather", /"minutes_late":\s1301/),
   async graph(user) {
-    await question("Routes from JFK", /LAX.*67 vertices, 66 links/)(user);
-    await user.the("option", "DEN, airports").locator("circle").last().dblclick();
-    await user.sees("Added 2 neighbors.");
-    await user.sees("Denver Intl");
+    await savedQueryScene("Routes from JFK", /LAX.*67 vertices, 66 links/)(user);
+    await user.byRole("option", "DEN, airports").locator("circle").last().dblclick();
+    await user.expectText("Added 2 neighbors.");
+    await user.expectText("Denver Intl");
   },
-  map: question("Where the airports are", /Denver Intl/),
-  chart: question("Delay by hour of the day", /departurearrival.*departurearrival/),
+  map: savedQueryScene("Where the airports are", /Denver Intl/),
+  chart: savedQueryScene("Delay by hour of the day", /departurearrival.*departurearrival/),
   async plan(user) {
-    await question("Planes by maker", "BOEING")(user);
+    await savedQueryScene("Planes by maker", "BOEING")(user);
     await user.press("Profile");
     await expect(user.cells("Plan")).toContainText(["FOR p IN planes", "3,322", "3,322", "full scan"]);
   },
@@ -54,7 +54,7 @@ export const SCENES = {
     await user.press("Add a condition");
     await user.choose("Field", "dest");
     await user.fill("Value", "LAX");
-    await user.sees('FILTER d.dest == "LAX"');
+    await user.expectText('FILTER d.dest == "LAX"');
   },
   collections: visit("data/flights", "336,776"),
   async documents(user) {
@@ -65,39 +65,39 @@ export const SCENES = {
   async filter(user) {
     const where = encodeURIComponent('[["dest"],"==","LAX"]');
     await user.visit(`data/flights/flights/documents?where=${where}&sort-desc=dep_delay`);
-    await user.sees("16,174 documents match");
+    await user.expectText("16,174 documents match");
     await expect(user.cells("Documents")).toContainText(["JFK airports", "LAX airports", "800"]);
     await user.rows("Documents").nth(1).getByRole("checkbox").check();
   },
   async similar(user) {
     await user.visit("data/flights/places/documents/DEN");
-    await user.the("region", "DEN").getByRole("button", { name: "Find similar" }).click();
+    await user.byRole("region", "DEN").getByRole("button", { name: "Find similar" }).click();
     await expect(user.cells("Similar documents")).toContainText(["EGE", "0.7022"]);
   },
   async series(user) {
     await user.visit("data/flights/weather");
-    await expect(user.the("application", "avg of temp per 24 h")).toContainText("2013");
-    await user.sees("origin=LGA");
+    await expect(user.byRole("application", "avg of temp per 24 h")).toContainText("2013");
+    await user.expectText("origin=LGA");
   },
   fields: visit("data/flights/planes/fields", "manufacturer"),
   async conflict(user, cluster) {
     const path = entity("shop", "products", "tea");
-    await cluster.ask("PUT", path, { name: "Sencha", price: 4.5, stock: 120 });
+    await cluster.request("PUT", path, { name: "Sencha", price: 4.5, stock: 120 });
     await user.visit("data/shop/products/documents/tea");
     await user.write("Document", JSON.stringify({ name: "Sencha, first flush", price: 5.2, stock: 120 }, null, 2));
-    await cluster.ask("PUT", path, { name: "Sencha", price: 4.9, stock: 96 });
+    await cluster.request("PUT", path, { name: "Sencha", price: 4.9, stock: 96 });
     await user.press("Save");
-    await user.sees("choose what to keep");
+    await user.expectText("choose what to keep");
   },
   async import(user) {
     await user.visit("data/flights/+import");
     await user.upload("customers.csv", PEOPLE);
     await user.press(/^day-first/);
-    await user.sees("01/02/1990 → 1990-02-01");
+    await user.expectText("01/02/1990 → 1990-02-01");
   },
   topology: visit("topology", "shard_008"),
   async metrics(user) {
     await user.visit("metrics");
-    await expect(user.the("application", "Requests a second").locator(".recharts-line-curve")).toHaveCount(3);
+    await expect(user.byRole("application", "Requests a second").locator(".recharts-line-curve")).toHaveCount(3);
   },
 } satisfies Record<string, Scene>;

@@ -1,4 +1,4 @@
-/** Pictures of all scenes at three widths in .cache/screenshots, and those of the documentation in their place. */
+/** Saves screenshots of all scenes at three widths in .cache/screenshots, and updates those in the documentation. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,10 +11,10 @@ import type { User } from "./user";
 const TOUR = readFileSync(join(ROOT, "docs/console/index.md"), "utf8");
 const SETTLE_MS = 500;
 
-/** Of the window, or of one panel. */
-async function photograph(user: User, name: string, panel?: string): Promise<void> {
+/** Captures the window, or one panel. */
+async function capture(user: User, name: string, panel?: string): Promise<void> {
   const { page } = user;
-  const subject = panel ? user.the("region", panel) : page;
+  const subject = panel ? user.byRole("region", panel) : page;
   await page.mouse.move(0, 0);
   for (const width of [1440, 1024, 390]) {
     for (const scheme of ["light", "dark"] as const) {
@@ -31,17 +31,17 @@ async function photograph(user: User, name: string, panel?: string): Promise<voi
 for (const [name, scene] of Object.entries(SCENES)) {
   test(name, async ({ user, cluster }) => {
     await scene(user, cluster);
-    await photograph(user, name);
+    await capture(user, name);
   });
 }
 
 secured("login and users", async ({ user }) => {
   await user.visit("access");
-  await user.sees("Log in to ThemisDB");
-  await photograph(user, "login");
+  await user.expectText("Log in to ThemisDB");
+  await capture(user, "login");
   await logIn(user, "root");
-  await user.sees("writer in shop");
-  await photograph(user, "users");
+  await user.expectText("writer in shop");
+  await capture(user, "users");
 });
 
 const encrypted = test.extend({
@@ -57,6 +57,6 @@ const encrypted = test.extend({
 encrypted("encryption", async ({ user, cluster }) => {
   await cluster.query("default", "FOR n IN 1..10000 INSERT {n} INTO items");
   await user.visit("topology");
-  await user.sees("readable by design");
-  await photograph(user, "encryption", "Encryption at rest");
+  await user.expectText("readable by design");
+  await capture(user, "encryption", "Encryption at rest");
 });

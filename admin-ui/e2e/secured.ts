@@ -23,22 +23,22 @@ const GRANTS = {
 interface Secured {
   cluster: Cluster;
   issuer: string;
-  /** That of the user admin. */
+  /** The one-time password of the user admin. */
   oneTimePassword: string;
 }
 
 export async function tokenOf(cluster: Cluster, body: object): Promise<string> {
-  return (JSON.parse(await cluster.ask("POST", "/access/tokens", body)) as { token: string }).token;
+  return (JSON.parse(await cluster.request("POST", "/access/tokens", body)) as { token: string }).token;
 }
 
-async function furnish(cluster: Cluster): Promise<void> {
-  for (const name of ["shop", "payroll"]) await cluster.ask("POST", "/namespaces", { name });
-  await cluster.ask("PUT", entity("shop", "items", "lamp"), { price: 30 });
-  await cluster.ask("POST", "/namespaces/shop/collections/items/indexes", { fields: ["price"] });
-  await cluster.ask("PUT", "/namespaces/shop/queries/all", { title: "All", query: "FOR i IN items RETURN i" });
+async function seed(cluster: Cluster): Promise<void> {
+  for (const name of ["shop", "payroll"]) await cluster.request("POST", "/namespaces", { name });
+  await cluster.request("PUT", entity("shop", "items", "lamp"), { price: 30 });
+  await cluster.request("POST", "/namespaces/shop/collections/items/indexes", { fields: ["price"] });
+  await cluster.request("PUT", "/namespaces/shop/queries/all", { title: "All", query: "FOR i IN items RETURN i" });
   for (const [name, grant] of Object.entries(GRANTS)) {
-    await cluster.ask("POST", "/access/users", { name, password: PASSWORD });
-    await cluster.ask("PUT", `/access/users/${name}/grants/${grant}`);
+    await cluster.request("POST", "/access/users", { name, password: PASSWORD });
+    await cluster.request("PUT", `/access/users/${name}/grants/${grant}`);
   }
   cluster.token = await tokenOf(cluster, { user: "root", description: "deployment" });
 }
@@ -54,7 +54,7 @@ export const test = base.extend<{ refusals: string[] }, { secured: Secured }>({
         const oidc = { issuer, audience: "themis", client_id: "console", grants: "analysts=reader:shop" };
         const settings = Object.entries(oidc).flatMap(([name, value]) => ["--set", `oidc.${name}=${value}`]);
         await cluster.do("up", "--nodes", "1", "--shards", "2", "--port", String(cluster.port), ...settings);
-        await furnish(cluster);
+        await seed(cluster);
         const home = join(cluster.data, "node-1");
         await python(".venv/bin/themis-server", "reset-admin", "--enforce", "--data", home);
         await use({ cluster, issuer, oneTimePassword: readFileSync(join(home, "first-login"), "utf8").trim() });
@@ -80,7 +80,7 @@ export const test = base.extend<{ refusals: string[] }, { secured: Secured }>({
   },
 });
 
-/** By keyboard, from where the form puts the focus. */
+/** Logs in with the keyboard. */
 export async function logIn(user: User, name: string, password = PASSWORD): Promise<void> {
   await user.fill("User", name);
   await user.page.keyboard.press("Tab");
@@ -92,7 +92,7 @@ export async function logIn(user: User, name: string, password = PASSWORD): Prom
 export async function enter(user: User, name: string, route: string): Promise<void> {
   await user.visit(route);
   await logIn(user, name);
-  await expect(user.the("button", `Account of ${name}`)).toBeVisible();
+  await expect(user.byRole("button", `Account of ${name}`)).toBeVisible();
 }
 
 export async function logOut(user: User): Promise<void> {

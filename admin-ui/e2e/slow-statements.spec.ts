@@ -12,7 +12,7 @@ test("slow queries are grouped, and one click creates their index", async ({ use
   await expect(row.getByRole("cell")).toContainText([/^2$/, /^500$/, "tickets (seat)"]);
 
   await row.getByRole("button", { name: "Create index" }).click();
-  await user.sees("The index on tickets (seat) is being built.");
+  await user.expectText("The index on tickets (seat) is being built.");
   await expect(row).not.toContainText("tickets (seat)");
-  expect(await cluster.ask("GET", `/namespaces/${namespace}/collections/tickets/indexes`)).toContain('["seat"]');
+  expect(await cluster.request("GET", `/namespaces/${namespace}/collections/tickets/indexes`)).toContain('["seat"]');
 });

@@ -7,53 +7,56 @@ test.afterEach(({ cluster }) => cluster.do("act", "settle"));
 test("nodes die while the page is open: one, then the majority", async ({ user, cluster }) => {
   await SCENES.metrics(user);
   await user.press("Topology", "link");
-  await expect(user.the("article", "node-2")).toContainText("healthy");
+  await expect(user.byRole("article", "node-2")).toContainText("healthy");
   await cluster.do("kill", "2");
-  await user.sees("node-1 gets no answer from node-2.");
-  await expect(user.the("article", "node-2")).toContainText(/does not answer.*Leads 0/);
+  await user.expectText("node-1 gets no answer from node-2.");
+  await expect(user.byRole("article", "node-2")).toContainText(/does not answer.*Leads 0/);
   await expect(user.cells("Shards")).toContainText(["degraded", /^node-[13]$/, "node-2 (unreachable)"]);
-  expect(await user.barriers()).toEqual([]);
+  expect(await user.axeViolations()).toEqual([]);
 
   await user.press("Metrics", "link");
-  await expect(user.the("region", "Findings")).toContainText("node-2");
-  await expect(user.the("region", "Figures")).toContainText("No answer from node-2.");
-  await expect(user.the("application", "Requests a second").locator(".recharts-line-curve")).toHaveCount(3);
+  await expect(user.byRole("region", "Findings")).toContainText("node-2");
+  await expect(user.byRole("region", "Figures")).toContainText("No answer from node-2.");
+  await expect(user.byRole("application", "Requests a second").locator(".recharts-line-curve")).toHaveCount(3);
   await user.choose("Span", "7 days");
-  await expect(user.the("region", "Figures")).toContainText("No answer from node-2.");
+  await expect(user.byRole("region", "Figures")).toContainText("No answer from node-2.");
   await SCENES.table(user);
 
   await user.visit("data/flights/airlines");
   await expect(user.rows("Documents")).toHaveCount(16);
   await cluster.do("kill", "3");
-  await user.sees("node-1 is cut off from node-2, node-3.");
-  await user.sees(/As of \d+ s ago/);
+  await user.expectText("node-1 is cut off from node-2, node-3.");
+  await user.expectText(/As of \d+ s ago/);
   await expect(user.rows("Documents")).toHaveCount(16);
-  await expect(user.the("button", "New document")).toBeDisabled();
-  // The page asks who its user is before it shows anything, which must not need a majority.
+  await expect(user.byRole("button", "New document")).toBeDisabled();
+  // The page identifies its user before it renders, which must work without a quorum.
   await user.page.reload();
-  await user.sees("node-1 is cut off from node-2, node-3.");
+  await user.expectText("node-1 is cut off from node-2, node-3.");
 });
 
 test("the page's own node hangs, dies and comes back", async ({ user, cluster }) => {
   await SCENES.collections(user);
   await SCENES.topology(user);
-  await user.sees("seen from node-1");
+  await user.expectText("seen from node-1");
   await cluster.do("pause", "1");
-  await user.sees("node-1, which serves this page, does not answer.");
+  await user.expectText("node-1, which serves this page, does not answer.");
   await cluster.do("kill", "1");
-  await expect(user.the("link", "Go to node-2")).toHaveAttribute("href", `${cluster.endpoint(2)}/console/#/topology`);
-  await expect(user.the("region", "Shards")).toContainText(/As of \d+ s ago.*shard_008/);
-  await expect(user.the("button", "Drain node-2")).toBeDisabled();
+  await expect(user.byRole("link", "Go to node-2")).toHaveAttribute(
+    "href",
+    `${cluster.endpoint(2)}/console/#/topology`,
+  );
+  await expect(user.byRole("region", "Shards")).toContainText(/As of \d+ s ago.*shard_008/);
+  await expect(user.byRole("button", "Drain node-2")).toBeDisabled();
   await user.visit("data/flights");
-  await user.sees(/336,776 \(\d+ s ago\)/);
-  expect(await user.barriers()).toEqual([]);
+  await user.expectText(/336,776 \(\d+ s ago\)/);
+  expect(await user.axeViolations()).toEqual([]);
 
   await cluster.do("start", "1");
-  await expect(user.the("button", "New collection")).toBeEnabled();
-  await expect(user.the("main")).not.toContainText("As of");
+  await expect(user.byRole("button", "New collection")).toBeEnabled();
+  await expect(user.byRole("main")).not.toContainText("As of");
 });
 
-test("a part that cannot be fetched reloads the page only if the node was upgraded, and the draft stays", async ({
+test("a chunk that fails to load reloads the page only if the node was upgraded, and the draft stays", async ({
   user,
   page,
 }) => {
@@ -61,7 +64,7 @@ test("a part that cannot be fetched reloads the page only if the node was upgrad
   await user.run("RETURN {lat: 1, lon: 2}");
   await page.route(/(Map|Graph)View-/, (route) => route.fulfill({ status: 404 }), { times: 2 });
   await Promise.all([page.waitForResponse("**/console/"), user.press("Graph", "tab")]);
-  await user.sees("This part cannot be shown.");
+  await user.expectText("This part cannot be shown.");
 
   await page.route(
     "**/console/",
@@ -70,5 +73,5 @@ test("a part that cannot be fetched reloads the page only if the node was upgrad
   );
   await Promise.all([page.waitForEvent("load"), user.press("Map", "tab")]);
   await user.press("Run");
-  await expect(user.the("img", "Map of 1 place")).toBeVisible();
+  await expect(user.byRole("img", "Map of 1 place")).toBeVisible();
 });

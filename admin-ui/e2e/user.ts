@@ -1,4 +1,4 @@
-/** What the tests do and look at, in the words of somebody who uses the page. */
+/** The page object: user actions and locators for the tests. */
 
 import { readFile } from "node:fs/promises";
 import { AxeBuilder } from "@axe-core/playwright";
@@ -18,18 +18,18 @@ export class User {
     await this.page.goto(`${this.endpoint}/console/#/${route}`);
   }
 
-  the(role: Role, name?: string | RegExp): Locator {
+  byRole(role: Role, name?: string | RegExp): Locator {
     return this.page.getByRole(role, { name, exact: true });
   }
 
   async press(name: string | RegExp, role: Role = "button"): Promise<void> {
-    await this.the(role, name).click();
+    await this.byRole(role, name).click();
   }
 
   /** Presses a button of the dialog, which then closes. */
   async confirm(name: string): Promise<void> {
-    await this.the("dialog").getByRole("button", { name, exact: true }).click();
-    await expect(this.the("dialog")).toBeHidden();
+    await this.byRole("dialog").getByRole("button", { name, exact: true }).click();
+    await expect(this.byRole("dialog")).toBeHidden();
   }
 
   async fill(label: string, text: string): Promise<void> {
@@ -37,10 +37,10 @@ export class User {
   }
 
   async choose(label: string, option: string): Promise<void> {
-    await this.the("combobox", label).last().selectOption(option);
+    await this.byRole("combobox", label).last().selectOption(option);
   }
 
-  async sees(text: string | RegExp): Promise<void> {
+  async expectText(text: string | RegExp): Promise<void> {
     await expect(this.page.getByText(text).filter({ visible: true }).first()).toBeVisible();
   }
 
@@ -66,11 +66,11 @@ export class User {
   }
 
   async openSaved(title: string): Promise<void> {
-    await this.the("region", "Library").getByRole("button", { name: title, exact: true }).click();
+    await this.byRole("region", "Library").getByRole("button", { name: title, exact: true }).click();
   }
 
   rows(table: string): Locator {
-    return this.the("table", table).locator("tbody tr");
+    return this.byRole("table", table).locator("tbody tr");
   }
 
   cells(table: string, row = 0): Locator {
@@ -87,7 +87,7 @@ export class User {
     return readFile(await file.path(), "utf8");
   }
 
-  /** Presses a key until the focus is there. */
+  /** Presses a key until the target has the focus. */
   async reach(target: Locator, key = "Tab"): Promise<void> {
     for (let presses = 0; presses < 60; presses++) {
       if (await target.evaluate((element) => element === document.activeElement)) return;
@@ -101,8 +101,8 @@ export class User {
     await expect(this.page.locator("html")).toHaveAttribute(`data-${colorScheme}`);
   }
 
-  /** What axe finds on the page as it is, in either theme. */
-  async barriers(): Promise<string[]> {
+  /** The accessibility violations that axe finds in either theme. */
+  async axeViolations(): Promise<string[]> {
     const found = [];
     for (const scheme of ["dark", "light"] as const) {
       await this.use(scheme);

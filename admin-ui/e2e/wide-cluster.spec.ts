@@ -20,14 +20,14 @@ test.setTimeout(300_000 + DOCUMENTS);
 
 test("200 shards: every page, and a replica replaced, a node drained", async ({ user, cluster }) => {
   await user.visit("query");
-  await user.sees("There is no data yet.");
+  await user.expectText("There is no data yet.");
   await user.press("Data", "link");
   await user.press("New collection");
   await user.fill("Name", "items");
   await user.confirm("Create");
   await user.press("Query", "link");
   await user.run('INSERT {name: "Alice"} INTO users');
-  await user.sees("1 written");
+  await user.expectText("1 written");
   for (let done = 0; done < DOCUMENTS; done += STEP) {
     await cluster.query(
       "default",
@@ -38,7 +38,7 @@ test("200 shards: every page, and a replica replaced, a node drained", async ({ 
   await expect(user.cells("Rows")).toHaveText(["1", String(DOCUMENTS)]);
 
   await user.visit("data/default/items");
-  await user.sees(`Documents: ${DOCUMENTS.toLocaleString("en-US")}`);
+  await user.expectText(`Documents: ${DOCUMENTS.toLocaleString("en-US")}`);
   const first = await user.cells("Documents").first().innerText();
   await user.press("Next page");
   await expect(user.cells("Documents").first()).not.toHaveText(first);
@@ -46,25 +46,25 @@ test("200 shards: every page, and a replica replaced, a node drained", async ({ 
   await expect(user.cells("Fields")).toHaveText(["n", "number", "100 %"]);
 
   await user.visit("metrics");
-  await user.sees("of 200 shards");
+  await user.expectText("of 200 shards");
 
   await user.visit("topology");
-  await user.sees("1–25 of 200 rows");
+  await user.expectText("1–25 of 200 rows");
   await user.fill("Find a shard or node", "shard_200");
   await user.press("shard_200");
-  await user.sees(/It owns 0\.\d+ % of all hashes/);
+  await user.expectText(/It owns 0\.\d+ % of all hashes/);
   await user.confirm("Close");
-  await user.sees("No replica is being moved.");
-  await user.sees("This node has no backup schedule");
+  await user.expectText("No replica is being moved.");
+  await user.expectText("This node has no backup schedule");
   await user.press("Replace replica of shard_200");
-  const source = await user.the("combobox", "From").inputValue();
+  const source = await user.byRole("combobox", "From").inputValue();
   const [moved] = await Promise.all([user.page.waitForResponse("**/replace-replica"), user.confirm("Replace")]);
   expect(await moved.text()).not.toContain(source);
-  await user.sees(`The replica of shard_200 is leaving ${source}.`);
+  await user.expectText(`The replica of shard_200 is leaving ${source}.`);
 
   await user.press("Drain node-4");
   await user.confirm("Drain");
-  await expect(user.the("article", "node-4")).toContainText("leaving");
+  await expect(user.byRole("article", "node-4")).toContainText("leaving");
   await user.press("Undrain node-4");
   await user.confirm("Undrain");
   await user.press("As a table", "checkbox");

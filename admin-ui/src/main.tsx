@@ -14,7 +14,7 @@ import { theme } from "@/ui/theme";
 
 void prefetch(finishSignOn().then(start));
 addEventListener("vite:preloadError", () => void reloadIfUpgraded());
-// Back from the provider's login page, the browser may restore this one as it was left.
+// After the provider's login page, the browser may restore this page from its back/forward cache.
 addEventListener("pageshow", ({ persisted }) => {
     if (persisted) location.reload();
 });

@@ -10,12 +10,12 @@ export const cache: QueryClient = new QueryClient({
   mutationCache: new MutationCache({ onSuccess: () => refresh(), onError: checkRights }),
   defaultOptions: {
     queries: {
-      // A browser that calls itself offline still reaches a node on its own machine.
+      // A browser that reports being offline can still reach a node on localhost.
       networkMode: "always",
       retry: false,
       staleTime: 1000,
       gcTime: 30 * 60_000,
-      // It copies objects by assignment, which loses a member called `__proto__`.
+      // Structural sharing copies objects by assignment, which loses a property named `__proto__`.
       structuralSharing: false,
       refetchInterval: ({ state: { error } }) => (error && problemOf(error)?.retryable !== false ? POLL_MS : false),
     },
@@ -23,7 +23,7 @@ export const cache: QueryClient = new QueryClient({
   },
 });
 
-/** A refusal may mean that a grant was revoked. The parts that needed it then go, and stop polling. */
+/** A 403 may mean that a grant was revoked. Components that need it then unmount and stop polling. */
 function checkRights(error: Error): void {
   if (problemOf(error)?.code === "forbidden") void cache.invalidateQueries({ queryKey: ["caller"] });
 }

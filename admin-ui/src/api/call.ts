@@ -25,7 +25,7 @@ interface RequestOptions {
   once?: boolean;
   /** The request outlives the page. */
   keepalive?: boolean;
-  /** Sent in place of the session's, also while there is none; null for no token. */
+  /** Overrides the session's token, and works without a session. Null sends no token. */
   token?: string | null;
 }
 
@@ -46,7 +46,7 @@ interface Reply {
 const DEADLINE_MS = 15_000;
 
 /** The last write, while its outcome is unknown. A retry reuses its idempotency key. */
-let unsettled: { request: string; key: string } | undefined;
+let unconfirmedWrite: { request: string; key: string } | undefined;
 
 /** The URL of an API path; the page is served one level below the API. */
 export function address(path: string): URL {
@@ -78,15 +78,16 @@ export async function send<M extends Method, P extends Path<M>>(
   if (!request.once) return exchange(url, init, request);
 
   const identity = JSON.stringify([method, url, request.header, body]);
-  const write = unsettled?.request === identity ? unsettled : { request: identity, key: crypto.randomUUID() };
+  const write =
+    unconfirmedWrite?.request === identity ? unconfirmedWrite : { request: identity, key: crypto.randomUUID() };
   headers.set("Idempotency-Key", write.key);
   try {
     const reply = await exchange(url, init, request);
-    unsettled = undefined;
+    unconfirmedWrite = undefined;
     return reply;
   } catch (error) {
     if (!(error instanceof NoResponseError) && problemOf(error)?.code !== "outcome_unknown") throw error;
-    unsettled = write;
+    unconfirmedWrite = write;
     // A large cascade reports its progress.
     const problem = problemOf(error);
     if (problem?.parent) throw new OutcomeUnknownError(problem.detail, { cause: error });

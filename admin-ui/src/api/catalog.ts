@@ -6,7 +6,7 @@ import { orNull } from "./errors";
 import { ALL, currentRights } from "./rights";
 import { useSession } from "./session";
 
-export type Place = Record<"namespace" | "collection", string>;
+export type CollectionPath = Record<"namespace" | "collection", string>;
 
 type Page<T> = (query: { limit: number; cursor?: string }) => Promise<{ items: T[]; cursor?: string }>;
 
@@ -22,7 +22,7 @@ async function allIn<T>(namespace: string, page: Page<T>): Promise<T[]> {
   return currentRights().read(namespace) ? all(page) : [];
 }
 
-/** Those that the user may read. A grant can name one that does not exist yet. */
+/** The namespaces that the user may read. A grant can name one that does not exist yet. */
 export const namespacesQuery = queryOptions({
   queryKey: ["namespaces"],
   queryFn: async () => {
@@ -54,14 +54,14 @@ export const savedQuery = (namespace: string) =>
   });
 
 /** Null if the collection has no schema. */
-export const schemaQuery = (path: Place) =>
+export const schemaQuery = (path: CollectionPath) =>
   queryOptions({
     queryKey: ["schema", path],
     queryFn: () =>
       orNull(call("get", "/namespaces/{namespace}/collections/{collection}/schema", { path }), "schema_not_found"),
   });
 
-export const fieldsQuery = (path: Place) =>
+export const fieldsQuery = (path: CollectionPath) =>
   queryOptions({
     queryKey: ["fields", path],
     queryFn: () => call("get", "/namespaces/{namespace}/collections/{collection}/fields", { path }),

@@ -34,8 +34,8 @@ export function useOutage(): string | undefined {
   if ((monitor ? error : silence) instanceof NoResponseError)
     return `${status?.node_id ?? location.host}, which serves this page, does not answer.`;
   if (!status || status.metadata.available) return undefined;
-  const silent = status.unreachable?.map((node) => node.node_id) ?? [];
-  return silent.length * 2 >= status.nodes.total
-    ? `${status.node_id} is cut off from ${silent.join(", ")}.`
+  const unresponsive = status.unreachable?.map((node) => node.node_id) ?? [];
+  return unresponsive.length * 2 >= status.nodes.total
+    ? `${status.node_id} is cut off from ${unresponsive.join(", ")}.`
     : undefined;
 }

@@ -1,4 +1,4 @@
-/** Logging in and out. The windows of a browser pass the token on to those that have none. */
+/** Logging in and out. Browser windows share the token with windows that have none. */
 
 import { queryOptions } from "@tanstack/react-query";
 import { cache, POLL_MS, refresh } from "./cache";
@@ -10,7 +10,7 @@ type Message = { kind: "wanted" } | { kind: "offered" | "ended"; token: string }
 
 const LAST_USER = "themis.user";
 const windows = new BroadcastChannel("themis.session");
-const tell = (message: Message) => windows.postMessage(message);
+const broadcast = (message: Message) => windows.postMessage(message);
 
 /** Polled, so that the pages follow a change of the grants, and notice the end of the session. */
 export const callerQuery = queryOptions({
@@ -18,7 +18,7 @@ export const callerQuery = queryOptions({
   queryFn: async () => {
     const { token } = useSession.getState();
     const caller = await call("get", "/access/caller", {});
-    // A cluster that does not enforce access takes an expired token for none.
+    // A cluster that does not enforce access treats an expired token as no token.
     if (token && !caller.user) lock(token);
     else if (token === useSession.getState().token) identify(caller);
     return caller;
@@ -35,7 +35,7 @@ function forgetAddress(): void {
   history.replaceState(null, "", location.pathname);
 }
 
-/** Loads the page again, which leaves nothing of its user in memory. */
+/** Reloads the page, which clears the user's data from memory. */
 function restart(): void {
   useSession.setState({ phase: "leaving" });
   location.reload();
@@ -46,7 +46,7 @@ function identify(caller: Caller): void {
   if (phase === "leaving") return;
   const last = sessionStorage.getItem(LAST_USER);
   sessionStorage.setItem(LAST_USER, caller.user ?? "");
-  // The address names documents and filters.
+  // The URL may contain document keys and filters.
   if (last && last !== caller.user) forgetAddress();
   if (before && before.user !== caller.user) {
     restart();
@@ -71,7 +71,7 @@ async function adopt(token: string): Promise<void> {
 export async function logInWithToken(token: string): Promise<void> {
   if (!/^[!-~]+$/.test(token)) throw new Error("This is not a token: it has spaces or characters beyond ASCII.");
   await adopt(token);
-  tell({ kind: "offered", token });
+  broadcast({ kind: "offered", token });
 }
 
 /** With `new_password` it also changes the password, which ends the user's other sessions. */
@@ -95,14 +95,14 @@ function leave(): void {
 /** Makes all windows forget the token. */
 export function logOut(): void {
   const { token } = useSession.getState();
-  if (token) tell({ kind: "ended", token });
+  if (token) broadcast({ kind: "ended", token });
   leave();
 }
 
 function receive(message: Message): void {
   const { token, phase, caller } = useSession.getState();
   if (message.kind === "wanted") {
-    if (token && phase === "active") tell({ kind: "offered", token });
+    if (token && phase === "active") broadcast({ kind: "offered", token });
   } else if (message.token === token) {
     if (message.kind === "ended") leave();
   } else if (message.kind === "offered" && (phase === "locked" || !(token ?? caller))) {
@@ -111,15 +111,15 @@ function receive(message: Message): void {
   }
 }
 
-/** Finds out who uses this window. The frame reports a failure, and tries again. */
+/** Identifies the user of this window. The app shell reports a failure and retries. */
 export async function start(): Promise<void> {
   windows.addEventListener("message", ({ data }: MessageEvent<Message>) => receive(data));
   useSession.subscribe(({ phase }, before) => {
-    if (phase === "locked" && before.phase !== "locked") tell({ kind: "wanted" });
+    if (phase === "locked" && before.phase !== "locked") broadcast({ kind: "wanted" });
   });
   const { token, failure } = useSession.getState();
   useSession.setState({ phase: failure ? "locked" : "active" });
   if (failure) return;
-  if (!token) tell({ kind: "wanted" });
+  if (!token) broadcast({ kind: "wanted" });
   await Promise.allSettled([cache.query(callerQuery)]);
 }

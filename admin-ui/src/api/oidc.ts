@@ -13,8 +13,8 @@ interface Attempt {
 }
 
 const ATTEMPT = "themis.sign-on";
-const ASK_AGAIN = "themis.signed-off";
-/** It does not support `prompt=login`. */
+const FORCE_LOGIN_KEY = "themis.signed-off";
+/** Google does not support `prompt=login`. */
 const GOOGLE = "https://accounts.google.com";
 
 const redirectUri = () => new URL("./", location.href).href;
@@ -33,12 +33,12 @@ function nonceOf(token: string): unknown {
   return (JSON.parse(atob(payload)) as { nonce?: unknown }).nonce;
 }
 
-/** After a logout the provider must ask who it is, or its own session would let the next person in. */
+/** After a logout the provider must authenticate again, or its own session would let the next person in. */
 export function signOff(): void {
-  localStorage.setItem(ASK_AGAIN, "true");
+  localStorage.setItem(FORCE_LOGIN_KEY, "true");
 }
 
-/** Leaves for the provider's login page. */
+/** Redirects to the provider's login page. */
 export async function signOn({ issuer, client_id, scope, authorization_endpoint = "" }: Api["OidcClient"]) {
   if (!/^https?:\/\//.test(authorization_endpoint)) throw new Error(`${issuer} names no login page.`);
   const attempt: Attempt = { state: random(), verifier: random(), nonce: random(), issuer, hash: location.hash };
@@ -53,7 +53,7 @@ export async function signOn({ issuer, client_id, scope, authorization_endpoint 
     nonce: attempt.nonce,
     code_challenge: base64url(new Uint8Array(digest)),
     code_challenge_method: "S256",
-    ...(localStorage.getItem(ASK_AGAIN) && { prompt: issuer === GOOGLE ? "select_account" : "login" }),
+    ...(localStorage.getItem(FORCE_LOGIN_KEY) && { prompt: issuer === GOOGLE ? "select_account" : "login" }),
   };
   for (const [name, value] of Object.entries(parameters)) url.searchParams.set(name, value);
   sessionStorage.setItem(ATTEMPT, JSON.stringify(attempt));
@@ -61,27 +61,28 @@ export async function signOn({ issuer, client_id, scope, authorization_endpoint 
   location.assign(url);
 }
 
-async function redeem(answer: URLSearchParams, attempt: Attempt | null): Promise<void> {
-  if (attempt?.state !== answer.get("state") || (answer.get("iss") ?? attempt.issuer) !== attempt.issuer)
+async function redeem(callback: URLSearchParams, attempt: Attempt | null): Promise<void> {
+  if (attempt?.state !== callback.get("state") || (callback.get("iss") ?? attempt.issuer) !== attempt.issuer)
     throw new Error("This sign-on was not started in this window. Try again.");
-  const code = answer.get("code");
-  if (!code) throw new Error(`The provider refused: ${answer.get("error_description") ?? answer.get("error") ?? ""}`);
+  const code = callback.get("code");
+  if (!code)
+    throw new Error(`The provider refused: ${callback.get("error_description") ?? callback.get("error") ?? ""}`);
   const body = { code, code_verifier: attempt.verifier, redirect_uri: redirectUri() };
   const { token } = await call("post", "/access/login/oidc", { body, token: null });
   if (nonceOf(token) !== attempt.nonce) throw new Error("The provider's token lacks the nonce of this sign-on.");
   await logInWithToken(token);
-  localStorage.removeItem(ASK_AGAIN);
+  localStorage.removeItem(FORCE_LOGIN_KEY);
 }
 
 /** Completes a sign-on, if the provider has sent the browser here. The login page shows a failure. */
 export async function finishSignOn(): Promise<void> {
-  const answer = new URLSearchParams(location.search);
-  if (!answer.has("code") && !answer.has("error")) return;
+  const callback = new URLSearchParams(location.search);
+  if (!callback.has("code") && !callback.has("error")) return;
   const attempt = JSON.parse(sessionStorage.getItem(ATTEMPT) ?? "null") as Attempt | null;
   sessionStorage.removeItem(ATTEMPT);
   history.replaceState(null, "", location.pathname + (attempt?.hash ?? ""));
   try {
-    await redeem(answer, attempt);
+    await redeem(callback, attempt);
   } catch (error) {
     if (!useSession.getState().token) useSession.setState({ failure: error as Error });
   }

@@ -16,10 +16,11 @@ export function rightsOf(caller: Caller | undefined) {
   const { mode, user, grants = [], credential } = caller ?? {};
   // In the mode observe a user gets what `enforced` would give, so that the console adds nothing to the refusals.
   const everything = mode === "open" || (mode === "observe" && !user);
-  const holds = (least: keyof typeof INCLUDED) => (namespace?: string) =>
+  const holds = (minimum: keyof typeof INCLUDED) => (namespace?: string) =>
     everything ||
     grants.some(
-      (grant) => INCLUDED[least].includes(grant.role) && [ALL, namespace ?? grant.namespace].includes(grant.namespace),
+      (grant) =>
+        INCLUDED[minimum].includes(grant.role) && [ALL, namespace ?? grant.namespace].includes(grant.namespace),
     );
   const manageCluster = holds("admin")(ALL);
   const monitor = manageCluster || grants.some(({ role }) => role === "operator");

@@ -1,4 +1,4 @@
-/** Who uses this window. The token is in sessionStorage and never in a cookie, so no other site can make use of it. */
+/** The session of this window. The token is in sessionStorage and never in a cookie, which prevents CSRF. */
 
 import { create } from "zustand";
 import type { components } from "./spec";
@@ -7,7 +7,7 @@ export type Caller = components["schemas"]["Caller"];
 
 interface Session {
   token?: string;
-  /** Absent until the node has named one. A page serves one user: for another it is loaded again. */
+  /** Undefined until the node has identified the caller. The page reloads when the user changes. */
   caller?: Caller;
   /** Nothing is sent unless it is `active`. `locked` waits for a login, and `leaving` for the next page. */
   phase: "starting" | "active" | "locked" | "leaving";

@@ -18,7 +18,7 @@ export function App() {
     const page = PAGES.find((one) => one.path === path);
     const namespace = useHomeNamespace();
     useEffect(() => {
-        // The first page has an address like all others, without a step of its own for the Back button.
+        // Redirects to the default page without adding a history entry.
         if (!named) location.replace(href(path));
     }, [named, path]);
     useEffect(() => {

@@ -12,11 +12,11 @@ export function Banner() {
     const { status } = useStatus();
     const { data: nodes = [] } = useQuery({ ...nodesQuery, refetchInterval: 60_000, enabled: useRights().monitor });
     if (!outage) {
-        const silent = status?.unreachable?.map(({ node_id }) => node_id).join(", ");
+        const unresponsive = status?.unreachable?.map(({ node_id }) => node_id).join(", ");
         return (
-            silent && (
+            unresponsive && (
                 <Alert severity="warning" sx={{ mb: 2 }}>
-                    {status?.node_id} gets no answer from {silent}.
+                    {status?.node_id} gets no answer from {unresponsive}.
                 </Alert>
             )
         );

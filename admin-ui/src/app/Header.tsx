@@ -37,7 +37,7 @@ function ClusterHealth() {
 function SchemeSwitch() {
     const { colorScheme, setMode } = useColorScheme();
     const other = colorScheme === "dark" ? "light" : "dark";
-    // Back at the system's scheme, the page follows the system again.
+    // Choosing the system's color scheme removes the override.
     const choose = () => setMode(matchMedia(`(prefers-color-scheme: ${other})`).matches ? "system" : other);
     return <IconAction icon={mdiThemeLightDark} label={`Use the ${other} theme`} onClick={choose} />;
 }

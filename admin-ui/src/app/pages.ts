@@ -9,21 +9,21 @@ import {
 import { type ComponentType, lazy } from "react";
 import { type Rights, useRights } from "@/api/rights";
 
-interface Need {
+interface Requirement {
   role: string;
   isMet: (may: Rights) => boolean;
 }
 
-const READER: Need = { role: "reader", isMet: (may) => may.read() };
-const OPERATOR: Need = { role: "operator", isMet: (may) => may.monitor };
-const SUPERVISOR: Need = { role: "operator or admin", isMet: (may) => may.monitor || may.manage() };
-const ANY_ROLE: Need = { role: "reader or operator", isMet: (may) => may.monitor || may.read() };
+const READER: Requirement = { role: "reader", isMet: (may) => may.read() };
+const OPERATOR: Requirement = { role: "operator", isMet: (may) => may.monitor };
+const SUPERVISOR: Requirement = { role: "operator or admin", isMet: (may) => may.monitor || may.manage() };
+const ANY_ROLE: Requirement = { role: "reader or operator", isMet: (may) => may.monitor || may.read() };
 
-function page(title: string, icon: string, load: () => Promise<{ default: ComponentType }>, need?: Need) {
+function page(title: string, icon: string, load: () => Promise<{ default: ComponentType }>, need?: Requirement) {
   return { title, path: title.toLowerCase(), icon, load, need, Page: lazy(load) };
 }
 
-/** A page that is named here is in the navigation, and found by Ctrl+K. */
+/** These pages appear in the navigation and in the command palette. */
 export const PAGES = [
   page("Query", mdiConsoleLine, () => import("@/pages/query/QueryPage"), READER),
   page("Data", mdiDatabaseOutline, () => import("@/pages/data/DataPage"), READER),

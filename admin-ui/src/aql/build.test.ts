@@ -17,7 +17,7 @@ const BLANK: BuilderState = {
   descending: true,
   limit: 10,
 };
-const lines = (recipe: Partial<BuilderState>) => build({ ...BLANK, ...recipe }, FIELDS, []).split("\n  ");
+const lines = (builderState: Partial<BuilderState>) => build({ ...BLANK, ...builderState }, FIELDS, []).split("\n  ");
 
 test.each([
   ["zip", "==", "10115", 'd.zip == "10115"'],

@@ -6,13 +6,13 @@ import { listed } from "@/values/format";
 import { quoted } from "./text";
 
 export interface Field {
-  /** Its path as AQL spells it, by which a recipe names it. */
+  /** The field's path in AQL syntax, which identifies it in the builder's state. */
   name: string;
-  /** Its path as a label and a result column. */
+  /** The field's path as a label and a column name. */
   label: string;
-  /** It holds only strings, so that input such as `007` stays a string. */
+  /** Whether all values are strings, so that input such as `007` stays a string. */
   textual: boolean;
-  /** Some of its values are arrays, so that equality also looks at their elements. */
+  /** Whether some values are arrays, so that equality also tests their elements. */
   hasArrays?: boolean;
 }
 
@@ -22,7 +22,7 @@ export interface BuilderState {
   /** Empty for whole documents. */
   columns: string[];
   groupBy: string;
-  /** Of each group, beside its count. */
+  /** The aggregate to compute for each group, in addition to its count. */
   measure: string;
   aggregate: string;
   sortBy: string;
@@ -86,13 +86,17 @@ function condition(group: RuleGroupType, fields: readonly Field[]): string {
   return parts.filter(Boolean).join(` ${group.combinator.toUpperCase()} `);
 }
 
-export function build(recipe: BuilderState, fields: readonly Field[], keywords: readonly string[] | undefined): string {
-  const { columns, groupBy, measure, aggregate, sortBy } = recipe;
+export function build(
+  builderState: BuilderState,
+  fields: readonly Field[],
+  keywords: readonly string[] | undefined,
+): string {
+  const { columns, groupBy, measure, aggregate, sortBy } = builderState;
   const label = (field: string) => fields.find(({ name }) => name === field)?.label ?? field;
   const object = (members: [string, string][]) =>
     `{${members.map(([name, value]) => `${quoted(name, keywords)}: ${value}`).join(", ")}}`;
-  const filter = condition(recipe.filter, fields);
-  const lines = [`FOR d IN ${quoted(recipe.collection, keywords)}`, filter && `FILTER ${filter}`];
+  const filter = condition(builderState.filter, fields);
+  const lines = [`FOR d IN ${quoted(builderState.collection, keywords)}`, filter && `FILTER ${filter}`];
   let order = sortBy && `d.${sortBy}`;
   let row = columns.length ? object(columns.map((field) => [label(field), `d.${field}`])) : "d";
   if (groupBy) {
@@ -104,6 +108,10 @@ export function build(recipe: BuilderState, fields: readonly Field[], keywords: 
     if (measure) members.push([`${aggregate.toLowerCase()}_${label(measure)}`, "m"]);
     [order, row] = [measure ? "m" : "n", object(members)];
   }
-  lines.push(order && `SORT ${order}${recipe.descending ? " DESC" : ""}`, `LIMIT ${recipe.limit}`, `RETURN ${row}`);
+  lines.push(
+    order && `SORT ${order}${builderState.descending ? " DESC" : ""}`,
+    `LIMIT ${builderState.limit}`,
+    `RETURN ${row}`,
+  );
   return lines.filter(Boolean).join("\n  ");
 }

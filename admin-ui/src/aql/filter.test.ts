@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { conditionOf, FILTER_OPERATORS, matching, sorted, takesValue, written } from "./filter";
+import { conditionOf, FILTER_OPERATORS, matching, sorted, takesValue, serializeCondition } from "./filter";
 
 const AWKWARD = '`" REMOVE d IN users //';
 
 test.each(FILTER_OPERATORS)("with $name, nothing of the user's is in the query's text", async ({ name: operator }) => {
   for (const name of [AWKWARD, "_from"]) {
     const condition = { path: [name], operator, value: takesValue(operator) ? [AWKWARD, 2n ** 63n] : undefined };
-    expect(conditionOf(written(condition))).toEqual(condition);
+    expect(conditionOf(serializeCondition(condition))).toEqual(condition);
     const loop = await matching([condition], () => Promise.resolve({ query: "FOR d IN items", params: {} }));
     const { query, params } = sorted(loop, { field: AWKWARD, descending: true });
     expect(query).not.toContain("REMOVE");

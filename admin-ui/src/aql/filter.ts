@@ -20,12 +20,12 @@ export const FILTER_OPERATORS = [...OPERATORS, { name: "MATCHES", label: "matche
 
 export const takesValue = (operator: string): boolean => operator !== "null" && operator !== "notNull";
 
-/** A condition as a parameter of the page's address. */
-export function written({ path, operator, value }: Condition): string {
+/** Serializes a condition as a URL parameter. */
+export function serializeCondition({ path, operator, value }: Condition): string {
   return stringify(takesValue(operator) ? [path, operator, value] : [path, operator]);
 }
 
-/** Reads what `written` wrote. Throws for anything else: ignoring it would list documents that do not match. */
+/** Parses a serialized condition. Throws if it is invalid: ignoring it would list documents that do not match. */
 export function conditionOf(text: string): Condition {
   const fault = `The filter ${text} is not valid. Clear it, and add its conditions again.`;
   let parts: unknown;
@@ -94,9 +94,9 @@ export async function matching(
   conditions: readonly Condition[],
   translate: (filter: JsonObject) => Promise<Statement>,
 ): Promise<Statement> {
-  // A dotted path cannot spell names such as `a.b` or `$ref`: they travel under aliases, and are bound afterwards.
+  // A dotted path cannot express names such as `a.b` or `$ref`, so they are sent as aliases and bound afterwards.
   const aliased = new Map<unknown, string>();
-  const spell = (name: string) => {
+  const aliasOf = (name: string) => {
     if (/^[^$.][^.]*$/.test(name)) return name;
     const alias = crypto.randomUUID();
     aliased.set(alias, name);
@@ -106,7 +106,7 @@ export async function matching(
     Array.isArray(value) ? value.map(restore) : (aliased.get(value) ?? value);
   const filters = conditions
     .filter((condition) => !comparesEnd(condition))
-    .map(({ path, operator, value }) => filterOf(path.map(spell).join("."), operator, value));
+    .map(({ path, operator, value }) => filterOf(path.map(aliasOf).join("."), operator, value));
   const { query, params } = await translate(filters.length > 0 ? { $and: filters } : {});
   const restored = Object.fromEntries(Object.entries(params).map(([name, value]) => [name, restore(value)]));
   return conditions.filter(comparesEnd).reduce(withEnd, { query, params: restored });

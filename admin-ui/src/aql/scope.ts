@@ -20,7 +20,7 @@ export function variables(query: string): Map<string, string | undefined> {
   return found;
 }
 
-/** For a text that ends in `user.address.` these two names; none if it does not end in a dot. */
+/** Returns `user` and `address` for text that ends in `user.address.`, and nothing without a trailing dot. */
 export function openPath(before: string): string[] {
   const words = tokens(before);
   const names: string[] = [];

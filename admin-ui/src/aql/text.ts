@@ -9,12 +9,12 @@ export function tokens(query: string): string[] {
   return (query.match(TOKEN) ?? []).filter((token) => !/^\/[/*]/.test(token));
 }
 
-/** The bind parameters, as the server wants them named: `@x` is `x`, and `@@x` is `@x`. */
+/** The names of the bind parameters in the API's form: `@x` is `x`, and `@@x` is `@x`. */
 export function parameterNames(query: string): string[] {
   return [...new Set(tokens(query).filter((token) => /^@@?\w/.test(token)))].map((token) => token.slice(1));
 }
 
-/** The values of the parameters that the query uses, from what was typed for them. Empty fields give none. */
+/** Parses the input for the parameters that the query uses. Empty fields are omitted. */
 export function parameterValues(query: string, typed: Readonly<Record<string, string>>): JsonObject {
   return Object.fromEntries(
     parameterNames(query).flatMap((name) => {
@@ -24,7 +24,7 @@ export function parameterValues(query: string, typed: Readonly<Record<string, st
   );
 }
 
-/** What would have to be typed for these parameters. */
+/** Formats parameter values as input text. */
 export function typedParameters(values: JsonObject): Record<string, string> {
   return Object.fromEntries(
     Object.entries(values).map(([name, value]) => [name, name.startsWith("@") ? String(value) : toTyped(value)]),

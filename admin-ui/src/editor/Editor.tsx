@@ -4,7 +4,7 @@ import { styled, useColorScheme } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import type { editor } from "monaco-editor/editor/editor.api";
 import { type KeyboardEvent, useEffect, useLayoutEffect, useRef, useState } from "react";
-import { INK, MONOSPACE } from "@/ui/theme";
+import { THEME_COLORS, MONOSPACE } from "@/ui/theme";
 import { embeddingLines } from "@/values/embeddings";
 import { completion } from "./completion";
 import { monacoQuery } from "./load";
@@ -12,15 +12,15 @@ import { monacoQuery } from "./load";
 interface Props {
     label: string;
     value: string;
-    /** Without it the editor is read-only. */
+    /** If omitted, the editor is read-only. */
     onChange?: (value: string) => void;
-    /** Ctrl+Enter. */
+    /** Called on Ctrl+Enter. */
     onSubmit?: () => void;
-    /** With a namespace the text is AQL about it, else JSON. */
+    /** If set, the text is AQL with completions from this namespace; otherwise it is JSON. */
     namespace?: string;
     fault?: { line?: number; column?: number; detail: string };
     height: number | string;
-    /** It grows with its content, up to a fraction of the window. */
+    /** Whether the editor grows with its content, up to a fraction of the window. */
     grows?: boolean;
 }
 
@@ -50,13 +50,13 @@ const OPTIONS: editor.IStandaloneEditorConstructionOptions = {
 };
 
 const Frame = styled("div")({
-    border: `1px solid ${INK.line}`,
+    border: `1px solid ${THEME_COLORS.line}`,
     borderRadius: 6,
     resize: "vertical",
     overflow: "hidden",
     minHeight: 80,
     paddingBottom: 10,
-    "&:focus-within": { outline: `2px solid ${INK.accent}`, outlineOffset: -1 },
+    "&:focus-within": { outline: `2px solid ${THEME_COLORS.accent}`, outlineOffset: -1 },
     "& > *": { width: "100%", height: "100%" },
     "& > textarea": {
         border: 0,
@@ -96,8 +96,8 @@ export function Editor({ label, value, onChange, onSubmit, namespace, fault, hei
         const field = plain.current;
         if (!monaco || !host.current) return;
         const model = monaco.editor.createModel(field?.value ?? "", language);
-        // Tab completes AQL. JSON has no use for it, so there it moves on as everywhere.
-        const made = monaco.editor.create(host.current, {
+        // In AQL, Tab accepts a completion. In JSON it moves the focus as usual.
+        const created = monaco.editor.create(host.current, {
             ...OPTIONS,
             model,
             readOnly,
@@ -105,21 +105,21 @@ export function Editor({ label, value, onChange, onSubmit, namespace, fault, hei
             tabFocusMode: language === "json",
             folding: language === "json",
         });
-        foldEmbeddings(made);
+        foldEmbeddings(created);
         if (field && document.activeElement === field) {
-            made.setPosition(model.getPositionAt(field.selectionStart));
-            made.focus();
+            created.setPosition(model.getPositionAt(field.selectionStart));
+            created.focus();
         }
-        made.onDidContentSizeChange((size) => setContentHeight(size.contentHeight));
-        setContentHeight(made.getContentHeight());
-        setInstance(made);
+        created.onDidContentSizeChange((size) => setContentHeight(size.contentHeight));
+        setContentHeight(created.getContentHeight());
+        setInstance(created);
         return () => {
-            made.dispose();
+            created.dispose();
             model.dispose();
         };
     }, [monaco, language, readOnly, label]);
 
-    // In one effect, so that a value from outside is not reported as the user's.
+    // A single effect, so that a change of the prop is not reported as user input.
     useLayoutEffect(() => {
         if (!instance) return;
         if (instance.getValue() !== value) {

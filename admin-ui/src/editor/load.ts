@@ -85,7 +85,7 @@ export const monacoQuery = queryOptions({
   staleTime: "static",
   gcTime: Infinity,
   queryFn: async (): Promise<Monaco> => {
-    // One after the other, so that the page's first answers are painted before Monaco takes the processor.
+    // Loaded sequentially, so that the first responses render before Monaco blocks the main thread.
     const language = await cache.query(languageQuery);
     const monaco = await import("./monaco");
     for (const [id, grammar] of Object.entries({ aql: aqlGrammar(language), json: JSON_GRAMMAR })) {

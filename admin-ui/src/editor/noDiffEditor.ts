@@ -1,4 +1,4 @@
-/** Stands in for Monaco's diff editors (vite.config.ts). Its API imports them, and they would put it over its size. */
+/** A stub for Monaco's diff editors (see vite.config.ts), which would exceed the bundle's size budget. */
 
 function absent(): never {
   throw new Error("The console is built without Monaco's diff editors.");

@@ -16,9 +16,12 @@ const POINTS_MAX = 5000;
 
 export default function ChartView({ result }: { result: Result }) {
     const [rows, pager] = usePage(result.rows, POINTS_MAX, "rows");
-    const [wanted, want] = useState<{ along?: string; values?: string[]; split?: string[]; kind?: "lines" | "bars" }>(
-        {},
-    );
+    const [wanted, setWanted] = useState<{
+        along?: string;
+        values?: string[];
+        split?: string[];
+        kind?: "lines" | "bars";
+    }>({});
     const [zoomed, setZoomed] = useState<{ scope: string; range?: Range }>();
     const all = attributes(rows);
     const numbers = all.filter((one) => scaleOf(one, rows) === "number");
@@ -60,25 +63,25 @@ export default function ChartView({ result }: { result: Result }) {
                     label="Along"
                     value={along?.name ?? ""}
                     options={[["", "(row)"], ...all.map(({ name }) => name)]}
-                    onChange={(name) => want({ ...wanted, along: name })}
+                    onChange={(name) => setWanted({ ...wanted, along: name })}
                 />
                 <MultiSelect
                     label="Values"
                     options={numbers.map(({ name }) => name)}
                     value={names}
-                    onChange={(values) => want({ ...wanted, values })}
+                    onChange={(values) => setWanted({ ...wanted, values })}
                 />
                 <MultiSelect
                     label="Split by"
                     options={others.map(({ name }) => name)}
                     value={split.map(({ name }) => name)}
-                    onChange={(by) => want({ ...wanted, split: by })}
+                    onChange={(by) => setWanted({ ...wanted, split: by })}
                 />
                 <Choice
                     label="As"
                     value={kind}
                     options={["lines", "bars"]}
-                    onChange={(chosen) => want({ ...wanted, kind: chosen })}
+                    onChange={(chosen) => setWanted({ ...wanted, kind: chosen })}
                 />
             </Row>
             {zoom && <ZoomButtons zoom={zoom} />}

@@ -87,7 +87,7 @@ function Similar({ of, attribute, onClose }: Closable & { of: Target; attribute:
 }
 
 interface Props {
-    /** The document that has it, if that is known. */
+    /** The document that contains the embedding, if known. */
     of?: Target;
     attribute: string;
     dimensions: number;

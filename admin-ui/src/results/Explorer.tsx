@@ -8,7 +8,7 @@ import { Choice } from "@/ui/controls";
 import { type Column, DataTable } from "@/ui/DataTable";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row, WithAside } from "@/ui/layout";
-import { INK, seriesColor } from "@/ui/theme";
+import { THEME_COLORS, seriesColor } from "@/ui/theme";
 import { abbreviate, count, counted } from "@/values/format";
 import { member } from "@/values/json";
 import { GraphDrawing } from "./GraphDrawing";
@@ -31,13 +31,19 @@ const DIRECTIONS = [
     ["OUTBOUND", "outbound"],
     ["INBOUND", "inbound"],
 ] as const;
-const ASIDE = { p: 1.5, border: `1px solid ${INK.line}`, borderRadius: 1, overflow: "auto", contain: { md: "size" } };
+const ASIDE = {
+    p: 1.5,
+    border: `1px solid ${THEME_COLORS.line}`,
+    borderRadius: 1,
+    overflow: "auto",
+    contain: { md: "size" },
+};
 
 /** The last expansion of a vertex; with neither outcome it is still running. */
 interface Attempt {
     id: string;
     expansion?: Expansion;
-    /** The number of expansions with this one. */
+    /** The number of expansions, including this one. */
     step?: number;
     error?: Error;
 }
@@ -87,7 +93,7 @@ function Legend({ vertices, links, color }: Network & { color: (vertex: Vertex) 
 interface Props extends Network {
     namespace: string;
     asTable: boolean;
-    /** The drawing lacks edges that were asked for. */
+    /** Whether some requested edges are not drawn. */
     isBehind: boolean;
     /** How many expansions it shows. */
     steps: number;
@@ -110,7 +116,7 @@ export function Explorer({ namespace, vertices, links, asTable, isBehind, steps,
     const color = ({ collection }: Vertex) => seriesColor(collections.indexOf(collection));
     const isBusy = isBehind || (attempt !== undefined && !attempt.expansion && !attempt.error);
 
-    // Unless all are asked for, only as many links are labeled as can be read.
+    // By default, links are labeled only while the labels stay legible.
     const own = new Set(links.filter(({ source, target }) => source === selected || target === selected));
     const linkLabel = (link: Link) => {
         const fits = links.length <= LABELED_LINKS_MAX || (own.has(link) && own.size <= LABELED_LINKS_MAX);

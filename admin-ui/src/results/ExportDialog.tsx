@@ -22,7 +22,7 @@ interface Props extends Closable {
     /** A query, or a whole collection. */
     source: QueryDraft | { namespace: string; collection: string };
     name: string;
-    /** What the page has: the only way to the rows of a query that writes. */
+    /** The loaded rows. A query that writes cannot be rerun, so only these can be exported. */
     loaded?: unknown[];
 }
 

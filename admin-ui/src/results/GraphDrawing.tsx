@@ -1,7 +1,7 @@
 /** Vertices and links in a viewport. To the keyboard and a screen reader it is a list of vertices. */
 
 import { type KeyboardEvent, type ReactNode, useId } from "react";
-import { INK } from "@/ui/theme";
+import { THEME_COLORS } from "@/ui/theme";
 import { abbreviate, counted } from "@/values/format";
 import type { Link, Network, Vertex } from "./network";
 import { Viewport } from "./Viewport";
@@ -26,21 +26,21 @@ const ARROWS: Record<string, [number, number] | undefined> = {
 };
 const BEND = 22;
 const LABEL_DISTANCE = 70;
-const HALO = { stroke: INK.ground, strokeWidth: 4, paintOrder: "stroke", textAnchor: "middle" } as const;
+const HALO = { stroke: THEME_COLORS.ground, strokeWidth: 4, paintOrder: "stroke", textAnchor: "middle" } as const;
 
 /** The nearest vertex in a direction; sideways distance counts more. */
 function toward(vertices: Vertex[], from: Vertex, [right, down]: [number, number]): Vertex {
-    let [best, least] = [from, Infinity];
+    let [best, minimum] = [from, Infinity];
     for (const vertex of vertices) {
         const [dx, dy] = [vertex.x - from.x, vertex.y - from.y];
         const [ahead, aside] = [dx * right + dy * down, Math.abs(dx * down + dy * right)];
-        if (ahead > 0 && ahead + 2 * aside < least) [best, least] = [vertex, ahead + 2 * aside];
+        if (ahead > 0 && ahead + 2 * aside < minimum) [best, minimum] = [vertex, ahead + 2 * aside];
     }
     return best;
 }
 
 /** The path of a link and the place of its label. The `rank`th link between two vertices bends around the others. */
-function course({ source, target }: Link, rank: number, selected?: Vertex) {
+function linkPath({ source, target }: Link, rank: number, selected?: Vertex) {
     if (source === target) {
         const size = 40 + BEND * rank;
         const d = `M${source.x} ${source.y}c${-size} ${-size} ${size} ${-size} 0 0`;
@@ -76,7 +76,7 @@ function Links({
         ranks.set(pair, rank + 1);
         const isOwn = link.source === selected || link.target === selected;
         return {
-            ...course(link, rank, selected),
+            ...linkPath(link, rank, selected),
             isOwn,
             label: linkLabel(link),
             width: 0.7 + Math.log10(link.count) / 2,
@@ -93,14 +93,14 @@ function Links({
                 refY={3}
                 orient="auto"
             >
-                <path d="M0 0 8 3 0 6z" fill={INK.faint} />
+                <path d="M0 0 8 3 0 6z" fill={THEME_COLORS.faint} />
             </marker>
             <g aria-hidden fill="none" markerEnd="url(#arrow)">
                 {drawn.map(({ d, isOwn, width }, at) => (
                     <path
                         key={at}
                         d={d}
-                        stroke={isOwn ? INK.accent : INK.faint}
+                        stroke={isOwn ? THEME_COLORS.accent : THEME_COLORS.faint}
                         strokeOpacity={selected && !isOwn ? 0.25 : 0.7}
                         strokeWidth={width}
                     />
@@ -112,7 +112,7 @@ function Links({
                 pointerEvents="none"
                 className="link-labels"
                 fontSize={11}
-                fill={INK.faint}
+                fill={THEME_COLORS.faint}
                 {...HALO}
                 strokeWidth={6}
                 strokeLinejoin="round"
@@ -189,20 +189,20 @@ export function GraphDrawing(props: Props) {
                         <circle
                             r={13}
                             fill="transparent"
-                            stroke={vertex === selected ? INK.text : "none"}
+                            stroke={vertex === selected ? THEME_COLORS.text : "none"}
                             strokeWidth={2}
                         />
                         <circle
                             r={7}
                             opacity={isFar(vertex) ? 0.4 : 1}
                             stroke={color(vertex)}
-                            fill={vertex.labels ? color(vertex) : INK.ground}
+                            fill={vertex.labels ? color(vertex) : THEME_COLORS.ground}
                         />
                         <text
                             y={vertex === selected ? 27 : 21}
                             fontSize={12}
                             fontWeight={vertex === selected ? 700 : 400}
-                            fill={isFar(vertex) ? INK.faint : INK.text}
+                            fill={isFar(vertex) ? THEME_COLORS.faint : THEME_COLORS.text}
                             {...HALO}
                         >
                             {abbreviate(caption(vertex), 20)}

@@ -15,7 +15,7 @@ import { type Edge, edgesOf, within } from "./shapes";
 const VERTICES_STEP = 300;
 
 function Graph({ result, edges }: { result: Result; edges: Edge[] }) {
-    const { namespace } = result.question;
+    const { namespace } = result.submitted;
     const [limit, setLimit] = useState(VERTICES_STEP);
     const [asTable, setAsTable] = useState(false);
     const [added, setAdded] = useState<{ id: string; edges: Edge[]; before: Network }[]>([]);

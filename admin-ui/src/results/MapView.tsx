@@ -6,7 +6,7 @@ import type { GeometryCollection, Topology } from "topojson-specification";
 import outline from "world-atlas/countries-110m.json?raw";
 import { Hint } from "@/ui/layout";
 import { usePage } from "@/ui/Pager";
-import { INK } from "@/ui/theme";
+import { THEME_COLORS } from "@/ui/theme";
 import { count, counted } from "@/values/format";
 import type { Result } from "@/workspace/runs";
 import { captionOf, partsOf, placeOf } from "./shapes";
@@ -20,7 +20,7 @@ const mercator = geoMercator().scale(1000).translate([0, 0]);
 const world = JSON.parse(outline) as Topology<{ countries: GeometryCollection }>;
 const LAND = geoPath(mercator)(feature(world, world.objects.countries)) ?? "";
 
-// Point by point: on the sphere d3 would take a ring that winds as GeoJSON wants it for all the rest of the world.
+// Projects each point separately, because d3 reads a ring with GeoJSON's winding order as its complement.
 const draw = geoPath(
     geoTransform({
         point(east, north) {
@@ -31,14 +31,14 @@ const draw = geoPath(
     .digits(5)
     .pointRadius(0);
 
-function Place({ geometry, caption, onClick }: { geometry: Geometry; caption: string; onClick: () => void }) {
-    // A point is a line of no length with round ends, which keeps its size at every zoom.
+function CollectionPath({ geometry, caption, onClick }: { geometry: Geometry; caption: string; onClick: () => void }) {
+    // A point is a zero-length line with round caps, which keeps its size at every zoom level.
     return partsOf(geometry).map((part, at) => (
         <path
             key={at}
             d={draw(part) ?? ""}
             strokeWidth={part.type.endsWith("Point") ? 7 : 2}
-            fill={part.type.endsWith("Polygon") ? INK.accent : "none"}
+            fill={part.type.endsWith("Polygon") ? THEME_COLORS.accent : "none"}
             vectorEffect="non-scaling-stroke"
             onClick={onClick}
         >
@@ -85,13 +85,13 @@ export default function MapView({ result }: { result: Result }) {
             >
                 <path
                     d={LAND}
-                    fill={INK.paper}
-                    stroke={INK.faint}
+                    fill={THEME_COLORS.paper}
+                    stroke={THEME_COLORS.faint}
                     strokeWidth={0.5}
                     vectorEffect="non-scaling-stroke"
                 />
                 <g
-                    stroke={INK.accent}
+                    stroke={THEME_COLORS.accent}
                     strokeLinecap="round"
                     strokeOpacity={0.8}
                     fillOpacity={0.2}
@@ -99,7 +99,12 @@ export default function MapView({ result }: { result: Result }) {
                     cursor="pointer"
                 >
                     {places.map(({ row, geometry }, at) => (
-                        <Place key={at} geometry={geometry} caption={captionOf(row)} onClick={() => open(row)} />
+                        <CollectionPath
+                            key={at}
+                            geometry={geometry}
+                            caption={captionOf(row)}
+                            onClick={() => open(row)}
+                        />
                     ))}
                 </g>
             </Viewport>

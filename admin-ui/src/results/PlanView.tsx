@@ -2,7 +2,7 @@ import { Box, Chip } from "@mui/material";
 import type { Api } from "@/api/call";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { Hint } from "@/ui/layout";
-import { INK } from "@/ui/theme";
+import { THEME_COLORS } from "@/ui/theme";
 import { abbreviate, count, duration } from "@/values/format";
 import { describeRouting } from "./routing";
 
@@ -18,12 +18,12 @@ function Branch({ depth, operation, text }: Step) {
                 py: "8px",
                 my: "-6px",
                 minWidth: 280,
-                background: `repeating-linear-gradient(to right, ${INK.faint} 0 1px, transparent 1px ${INDENT}px) 4px 0 / ${depth * INDENT}px no-repeat`,
+                background: `repeating-linear-gradient(to right, ${THEME_COLORS.faint} 0 1px, transparent 1px ${INDENT}px) 4px 0 / ${depth * INDENT}px no-repeat`,
             }}
         >
             <span className="unseen">Level {depth + 1}: </span>
             <code>
-                <b style={{ color: INK.accent }}>{operation}</b> {abbreviate(text, 400)}
+                <b style={{ color: THEME_COLORS.accent }}>{operation}</b> {abbreviate(text, 400)}
             </code>
         </Box>
     );

@@ -24,7 +24,7 @@ const VIEWS = {
 };
 const TITLES = ["Table", "JSON", "Graph", "Map", "Chart", "Plan"];
 
-// Not drawn again for each letter that is typed above it.
+// Memoized, so that typing in the editor does not render the rows again.
 const Rows = memo(function Rows({ view, result }: { view: keyof typeof VIEWS; result: Result }) {
     const View = VIEWS[view];
     return result.rows.length === 0 ? (
@@ -88,7 +88,7 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
                 reads
                 dialog={(close) => (
                     <ExportDialog
-                        source={result.question}
+                        source={result.submitted}
                         name={toCatalogName(tab.title) || "rows"}
                         loaded={result.rows}
                         onClose={close}

@@ -33,7 +33,7 @@ function SuggestedIndex({ namespace, index }: { namespace: string; index: Sugges
     );
 }
 
-/** The indexes that would spare a statement its scans. An admin of the namespace creates one with a click. */
+/** The indexes that would avoid a statement's scans. An admin of the namespace creates one with a click. */
 export function SuggestedIndexes({ namespace, indexes }: { namespace: string; indexes: Suggestion[] }) {
     return indexes.map((index) => (
         <SuggestedIndex key={`${namespace} ${describe(index)}`} namespace={namespace} index={index} />

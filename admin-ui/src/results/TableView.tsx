@@ -11,10 +11,10 @@ export function TableView({
     result: {
         rows,
         hasMore,
-        question: { namespace },
+        submitted: { namespace },
     },
 }: {
-    result: Pick<Result, "rows" | "hasMore"> & { question: { namespace: string } };
+    result: Pick<Result, "rows" | "hasMore"> & { submitted: { namespace: string } };
 }) {
     const [opened, open] = useState<number>();
     const places = useMemo(() => [...rows.keys()], [rows]);
@@ -45,7 +45,7 @@ export function TableView({
     );
     return (
         <Box sx={{ display: "contents", "th:first-of-type": { width: 64 } }}>
-            {/* The greatest of the first thousand rows would pass for the greatest of all. */}
+            {/* Sorting a partial result would present its maximum as the overall maximum. */}
             <DataTable
                 label="Rows"
                 columns={columns}

@@ -8,7 +8,7 @@ import type { Closable } from "@/ui/dialogs";
 import { Hint, Row } from "@/ui/layout";
 import { RemoteData } from "@/ui/RemoteData";
 import { documentHref } from "@/ui/route";
-import { INK } from "@/ui/theme";
+import { THEME_COLORS } from "@/ui/theme";
 import { counted } from "@/values/format";
 import type { JsonObject } from "@/values/json";
 import type { Target } from "@/values/references";
@@ -22,8 +22,8 @@ const LIST = {
     gridTemplateColumns: "fit-content(45%) minmax(0, 1fr)",
     fontSize: "0.8125rem",
     overflowWrap: "anywhere",
-    "dt, dd": { m: 0, py: 0.5, borderTop: `1px solid ${INK.line}` },
-    dt: { pr: 1.5, color: INK.faint },
+    "dt, dd": { m: 0, py: 0.5, borderTop: `1px solid ${THEME_COLORS.line}` },
+    dt: { pr: 1.5, color: THEME_COLORS.faint },
 };
 
 function Attributes({ target: { namespace, collection, key } }: { target: Target }) {

@@ -15,7 +15,7 @@ import { type ReactNode, type SVGProps, useEffect, useRef, useState } from "reac
 import { IconAction } from "@/ui/controls";
 import { FitToWindow } from "@/ui/FitToWindow";
 import { Row, WithAside } from "@/ui/layout";
-import { INK } from "@/ui/theme";
+import { THEME_COLORS } from "@/ui/theme";
 
 export interface Extent {
     left: number;
@@ -26,14 +26,14 @@ export interface Extent {
 
 interface Props {
     label: string;
-    /** What is seen at first. */
+    /** The initially visible area. */
     extent: Extent;
     scaleMax: number;
     controls: ReactNode;
     aside?: ReactNode;
     /** A point that is brought into view whenever it changes. */
     follow?: { x: number; y: number };
-    /** For a picture that takes keys and double clicks itself. */
+    /** Props for a drawing that handles keys and double clicks itself. */
     widget?: SVGProps<SVGSVGElement>;
     /** Drawn in the coordinates of the extent. */
     children: ReactNode;
@@ -60,8 +60,8 @@ export function Viewport({
 }: Props) {
     const svg = useRef<SVGSVGElement>(null);
     const [view, setView] = useState<ZoomTransform>(zoomIdentity);
-    const [fits, fitAgain] = useState(0);
-    const [behaviour] = useState(() =>
+    const [fits, setFitCount] = useState(0);
+    const [behavior] = useState(() =>
         zoom<SVGSVGElement, unknown>()
             .duration(0)
             .clickDistance(4)
@@ -87,24 +87,24 @@ export function Viewport({
                 .translate(width / 2, height / 2)
                 .scale(scale)
                 .translate(-(left + right) / 2, -(top + bottom) / 2);
-            behaviour.transform(select(element).call(behaviour), fitted);
+            behavior.transform(select(element).call(behavior), fitted);
         });
         observer.observe(element);
         return () => observer.disconnect();
-    }, [behaviour, left, top, right, bottom, scaleMax, fits]);
+    }, [behavior, left, top, right, bottom, scaleMax, fits]);
 
     useEffect(() => {
         if (!follow || !svg.current) return;
         const { width, height } = svg.current.getBoundingClientRect();
         const [x, y] = zoomTransform(svg.current).apply([follow.x, follow.y]);
-        if (x < 0 || x > width || y < 0 || y > height) behaviour.translateTo(select(svg.current), follow.x, follow.y);
-    }, [behaviour, follow]);
+        if (x < 0 || x > width || y < 0 || y > height) behavior.translateTo(select(svg.current), follow.x, follow.y);
+    }, [behavior, follow]);
 
     const scaleBy = (factor: number) => {
-        if (svg.current) behaviour.scaleBy(select(svg.current), factor);
+        if (svg.current) behavior.scaleBy(select(svg.current), factor);
     };
     const moveBy = (x: number, y: number) => {
-        if (svg.current) behaviour.translateBy(select(svg.current), (x * STEP) / view.k, (y * STEP) / view.k);
+        if (svg.current) behavior.translateBy(select(svg.current), (x * STEP) / view.k, (y * STEP) / view.k);
     };
     return (
         <>
@@ -116,7 +116,7 @@ export function Viewport({
                     ))}
                     <IconAction icon={mdiPlus} label="Zoom in" onClick={() => scaleBy(1.5)} />
                     <IconAction icon={mdiMinus} label="Zoom out" onClick={() => scaleBy(1 / 1.5)} />
-                    <IconAction icon={mdiFitToScreenOutline} label="Show all" onClick={() => fitAgain(fits + 1)} />
+                    <IconAction icon={mdiFitToScreenOutline} label="Show all" onClick={() => setFitCount(fits + 1)} />
                 </Row>
             </Row>
             <WithAside sx={{ "& svg:focus:not(:focus-visible)": { outline: "none" } }}>
@@ -129,7 +129,7 @@ export function Viewport({
                         style={{
                             width: "100%",
                             height: "100%",
-                            background: INK.ground,
+                            background: THEME_COLORS.ground,
                             borderRadius: 6,
                             cursor: "grab",
                         }}

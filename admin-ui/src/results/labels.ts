@@ -1,4 +1,4 @@
-/** Looks up what to call the documents that edges refer to. */
+/** Looks up the labels of the documents that edges refer to. */
 
 import { queryOptions } from "@tanstack/react-query";
 import { batched } from "@/api/batched";
@@ -13,7 +13,7 @@ export interface Labeled {
   labels: JsonObject | null;
 }
 
-// An edge may name its end by a URN or by a key: REFERENCE makes one of them.
+// An edge may refer to a vertex by URN or by key; REFERENCE normalizes both.
 const LABELS = `
 FOR given IN @references
   LET d = DOCUMENT(given)

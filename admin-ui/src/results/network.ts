@@ -6,17 +6,17 @@ import { abbreviate } from "@/values/format";
 import { type JsonObject, member } from "@/values/json";
 import { isUuid, type Target, targetOf } from "@/values/references";
 import { type Labeled, labelsOf } from "./labels";
-import { bundled, captionOf, type Edge, wayOf } from "./shapes";
+import { bundled, captionOf, type Edge, edgeKeyOf } from "./shapes";
 
 export interface Vertex {
   id: string;
   collection: string;
-  /** Where its document would be; undefined if the edge's end names none. */
+  /** The address of its document; undefined if the edge's reference is invalid. */
   target?: Target;
   /** Its short texts and numbers; null if this namespace has no such document. */
   labels: JsonObject | null;
-  /** What it is called if it has no labels. */
-  absence: string;
+  /** The caption to use if it has no labels. */
+  fallbackCaption: string;
   x: number;
   y: number;
 }
@@ -44,12 +44,12 @@ export interface Expansion {
   isCut: boolean;
 }
 
-/** What to call a vertex: by the chosen attribute, or else its first text. */
-export function vertexCaption({ labels, absence }: Vertex, attribute: string): string {
-  return labels ? abbreviate(member(labels, attribute)) || captionOf(labels) : absence;
+/** The caption of a vertex: the chosen attribute, or else its first string. */
+export function vertexCaption({ labels, fallbackCaption }: Vertex, attribute: string): string {
+  return labels ? abbreviate(member(labels, attribute)) || captionOf(labels) : fallbackCaption;
 }
 
-function absenceOf(target: Target | undefined, home: string): string {
+function fallbackCaptionOf(target: Target | undefined, home: string): string {
   if (target && target.namespace !== home) return `(in ${target.namespace})`;
   return target && !isUuid(target.key) ? `${target.key} (missing)` : "(missing)";
 }
@@ -57,7 +57,15 @@ function absenceOf(target: Target | undefined, home: string): string {
 function vertexOf(home: string, { given, id, labels }: Labeled): Vertex {
   const named = targetOf(given, home);
   const target = named && typeof labels?._key === "string" ? { ...named, key: labels._key } : named;
-  return { id, labels, target, absence: absenceOf(target, home), collection: target?.collection ?? "", x: NaN, y: NaN };
+  return {
+    id,
+    labels,
+    target,
+    fallbackCaption: fallbackCaptionOf(target, home),
+    collection: target?.collection ?? "",
+    x: NaN,
+    y: NaN,
+  };
 }
 
 /** The edges of a result with those of expansions. Vertices start where they were `before`. */
@@ -78,7 +86,7 @@ export async function network(
   });
   // An expansion counts the edges of the result, too.
   const all = [...bundled(edges.returned.map(canonical)), ...edges.expanded.map(canonical)];
-  const links = [...new Map(all.map((edge) => [wayOf(edge), edge])).values()].flatMap((edge) => {
+  const links = [...new Map(all.map((edge) => [edgeKeyOf(edge), edge])).values()].flatMap((edge) => {
     const [source, target] = [byId.get(edge.from), byId.get(edge.to)];
     return source && target ? [{ ...edge, source, target }] : [];
   });
@@ -86,7 +94,7 @@ export async function network(
   if (before) continueFrom(before, whole);
   const known = new Set(before?.vertices.map(({ id }) => id));
   const fresh = before ? whole.vertices.filter(({ id }) => !known.has(id)) : [];
-  await layOut(whole, before ? 0.7 : 1, new Set(fresh.length <= ROOMY_MAX ? fresh : []), signal);
+  await layOut(whole, before ? 0.7 : 1, new Set(fresh.length <= SPACED_VERTICES_MAX ? fresh : []), signal);
   return whole;
 }
 
@@ -134,9 +142,9 @@ function continueFrom(before: Network, { vertices, links }: Network): void {
 }
 
 const TICKS = 240;
-const FEW = 30;
-/** So many new vertices get extra room, in which the labels of their links can be read. */
-const ROOMY_MAX = 6;
+const SMALL_GRAPH_MAX = 30;
+/** Up to this many new vertices get extra spacing, so that the labels of their links are legible. */
+const SPACED_VERTICES_MAX = 6;
 
 async function layOut(
   { vertices, links }: Network,
@@ -152,8 +160,8 @@ async function layOut(
     neighbors.get(target)?.add(source);
   }
   const degree = (vertex: Vertex) => neighbors.get(vertex)?.size ?? 0;
-  // A small graph has room for the labels of its edges. In a large one, a branching vertex leaves the crowd of leaves.
-  const isSmall = vertices.length <= FEW;
+  // A small graph has room for edge labels. In a large one, branching vertices are placed away from the leaves.
+  const isSmall = vertices.length <= SMALL_GRAPH_MAX;
   const length = ({ source, target }: Link) => {
     if (Math.min(degree(source), degree(target)) > 2)
       return 180 + 20 * Math.sqrt(Math.max(degree(source), degree(target)));
@@ -175,7 +183,7 @@ async function layOut(
     .force("x", forceX().strength(squeeze))
     .force("y", forceY().strength(0.12))
     .stop();
-  // In slices, between which the page takes keys and clicks.
+  // Runs in time slices, so that the page stays responsive.
   for (let done = 0; done < TICKS; done += 10) {
     simulation.tick(10);
     await new Promise((resume) => setTimeout(resume));

@@ -35,7 +35,7 @@ export function usualSplit(
       distinct(one, rows) > 1 &&
       distinct(one, rows) < rows.length,
   );
-  // Once the series are told apart, more columns would only cut them into pieces.
+  // Once the series are distinct, further columns would only fragment them.
   const separates = (by: Attribute[]) =>
     new Set(rows.map((row) => stringify([along, ...by].map(({ value }) => value(row) ?? null)))).size === rows.length;
   const enough = tags.findIndex((_, at) => separates(tags.slice(0, at + 1)));

@@ -9,7 +9,7 @@ export interface Attribute {
   value: (row: unknown) => unknown;
 }
 
-/** The members of all rows, the database's own last. Rows that are no objects stand in a column of their own. */
+/** The attributes of all rows, system attributes last. Rows that are not objects get a separate column. */
 export function attributes(rows: readonly unknown[]): Attribute[] {
   const names = new Set<string>();
   for (const row of rows) if (isObject(row)) for (const name of Object.keys(row)) names.add(name);
@@ -42,7 +42,7 @@ export interface Edge {
   to: string;
   /** Empty for an edge without an `_id`. */
   collection: string;
-  /** How many edges of the collection lead this way. */
+  /** The number of parallel edges in the collection. */
   count: number;
   /** The document of one of them. */
   sample: unknown;
@@ -67,18 +67,18 @@ export function edgesOf(rows: readonly unknown[]): Edge[] {
   return bundled(edges);
 }
 
-export const wayOf = ({ from, to, collection }: Edge): string => JSON.stringify([from, to, collection]);
+export const edgeKeyOf = ({ from, to, collection }: Edge): string => JSON.stringify([from, to, collection]);
 
 export function bundled(edges: readonly Edge[]): Edge[] {
-  const ways = new Map<string, Edge>();
+  const edgesByKey = new Map<string, Edge>();
   for (const edge of edges) {
-    const way = wayOf(edge);
-    ways.set(way, { ...edge, count: edge.count + (ways.get(way)?.count ?? 0) });
+    const edgeKey = edgeKeyOf(edge);
+    edgesByKey.set(edgeKey, { ...edge, count: edge.count + (edgesByKey.get(edgeKey)?.count ?? 0) });
   }
-  return [...ways.values()];
+  return [...edgesByKey.values()];
 }
 
-/** The first edges that join no more than so many vertices. */
+/** The leading edges that stay within a limit on vertices. */
 export function within(edges: readonly Edge[], verticesMax: number): Edge[] {
   const vertices = new Set<string>();
   const fitting = edges.filter(({ from, to }) => {
@@ -114,7 +114,7 @@ export function partsOf(value: unknown): Geometry[] {
   return isGeometry(value) ? [value] : [];
 }
 
-/** Where a row is: by its latitude and longitude, or by GeoJSON, in itself or in a member. */
+/** The location of a row: its latitude and longitude, or GeoJSON in the row or one of its attributes. */
 export function placeOf(row: unknown): Geometry | undefined {
   if (!isObject(row)) return undefined;
   const parts = [row, ...Object.values(row).filter(isObject)]
@@ -132,7 +132,7 @@ export function placeOf(row: unknown): Geometry | undefined {
   return parts && parts.length > 1 ? { type: "GeometryCollection", geometries: parts } : parts?.[0];
 }
 
-/** What to call a row: its first text. */
+/** The short caption of a row: its first string. */
 export function captionOf(row: unknown): string {
   const texts = isObject(row)
     ? Object.entries(row).filter(([name, value]) => !name.startsWith("_") && typeof value === "string")
@@ -140,7 +140,7 @@ export function captionOf(row: unknown): string {
   return abbreviate(texts[0]?.[1] ?? member(row, "_key"), 60);
 }
 
-/** What to call a row where there is room: its name or title, if it has one. */
+/** The long caption of a row: its name or title, if it has one. */
 export function titleOf(row: unknown): string {
   const named = ["name", "title", "label"].map((name) => member(row, name)).find((one) => typeof one === "string");
   return abbreviate(named, 60) || captionOf(row);

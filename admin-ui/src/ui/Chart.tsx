@@ -10,9 +10,9 @@ import {
     XAxis,
     YAxis,
 } from "recharts";
-import { abbreviate, count, moment } from "@/values/format";
+import { abbreviate, count, formatTime } from "@/values/format";
 import { timesAfterGaps } from "@/values/gaps";
-import { INK, seriesColor } from "./theme";
+import { THEME_COLORS, seriesColor } from "./theme";
 import { type ChartZoom, DragToZoom } from "./zoom";
 
 export interface Point {
@@ -34,7 +34,7 @@ interface Props {
     /** For lines along numbers or times. */
     zoom?: ChartZoom;
     height: number | "100%";
-    words?: (value: number) => string;
+    formatValue?: (value: number) => string;
 }
 
 // Lines differ by more than their color.
@@ -42,7 +42,7 @@ const DASHES = [undefined, "7 3", "2 3", "10 3 2 3", "4 6"];
 const HOUR_MS = 3_600_000;
 const [AXIS_WIDTH, RIGHT_MARGIN] = [72, 16];
 const BREAK = { x: null, y: null };
-const TICK = { fill: INK.faint, fontSize: 12 };
+const TICK = { fill: THEME_COLORS.faint, fontSize: 12 };
 
 function clock(spanMs: number): Intl.DateTimeFormat {
     if (spanMs > 240 * HOUR_MS) return new Intl.DateTimeFormat(undefined, { dateStyle: "medium" });
@@ -72,7 +72,7 @@ function segmentsOf(points: Point[], line: number, { axis, joined }: Pick<Props,
     return segments;
 }
 
-export function Chart({ label, series, points, axis, bars, joined, fitted, zoom, height, words = count }: Props) {
+export function Chart({ label, series, points, axis, bars, joined, fitted, zoom, height, formatValue = count }: Props) {
     const shown = zoom?.range ?? zoom?.bounds ?? { from: Number(points[0]?.x), to: Number(points.at(-1)?.x) };
     const time = axis === "time" ? clock(shown.to - shown.from) : undefined;
     const scaled = axis !== "category" && !bars;
@@ -84,14 +84,14 @@ export function Chart({ label, series, points, axis, bars, joined, fitted, zoom,
             margin={{ top: 8, right: RIGHT_MARGIN }}
             aria-label={label}
         >
-            <CartesianGrid stroke={INK.line} vertical={false} />
+            <CartesianGrid stroke={THEME_COLORS.line} vertical={false} />
             <XAxis
                 dataKey="x"
                 type={scaled ? "number" : "category"}
                 domain={zoom ? [shown.from, shown.to] : scaled ? ["dataMin", "dataMax"] : undefined}
                 allowDataOverflow={zoom !== undefined}
                 tick={TICK}
-                stroke={INK.faint}
+                stroke={THEME_COLORS.faint}
                 minTickGap={16}
                 tickFormatter={(x: number) =>
                     time?.format(x) ?? abbreviate(scaled && !Number.isInteger(x) ? Number(x.toPrecision(8)) : x, 18)
@@ -103,13 +103,13 @@ export function Chart({ label, series, points, axis, bars, joined, fitted, zoom,
                 tick={TICK}
                 axisLine={false}
                 tickLine={false}
-                tickFormatter={(value: number) => words(value)}
+                tickFormatter={(value: number) => formatValue(value)}
             />
             <Tooltip
                 isAnimationActive={false}
-                contentStyle={{ background: INK.paper, borderColor: INK.line, borderRadius: 6 }}
-                formatter={(value) => words(Number(value))}
-                labelFormatter={(x) => (time ? moment(Number(x)) : x)}
+                contentStyle={{ background: THEME_COLORS.paper, borderColor: THEME_COLORS.line, borderRadius: 6 }}
+                formatter={(value) => formatValue(Number(value))}
+                labelFormatter={(x) => (time ? formatTime(Number(x)) : x)}
             />
             <Legend itemSorter={null} iconType={bars ? "square" : "plainline"} iconSize={bars ? 12 : 22} />
             {series.map((name, at) => {
@@ -125,7 +125,7 @@ export function Chart({ label, series, points, axis, bars, joined, fitted, zoom,
                         ])}
                     />
                 );
-                // A point between two gaps has no line to be seen by.
+                // A point between two gaps has no line, so it needs a dot.
                 const isolated = new Set(segments.filter(({ length }) => length === 1).flat());
                 const dot = ({ cx, cy, index }: { cx?: number; cy?: number; index: number }) =>
                     isolated.has(index) ? <circle key={index} cx={cx} cy={cy} r={2} fill={seriesColor(at)} /> : null;

@@ -9,15 +9,15 @@ import { abbreviate } from "@/values/format";
 import { Input } from "./controls";
 import { Hint, Row } from "./layout";
 import { usePage } from "./Pager";
-import { INK } from "./theme";
+import { THEME_COLORS } from "./theme";
 
 export interface Column<T> {
     name: string;
-    /** What it is sorted by, and shown unless there is a `cell`. */
+    /** The sort value, which is also displayed unless `cell` is set. */
     value?: (row: T) => unknown;
     cell?: (row: T) => ReactNode;
     wraps?: boolean;
-    /** What the server sorts it by, in a table with `sorting`. */
+    /** The field that the server sorts by, in a table with `sorting`. */
     field?: string;
     /** Shown before its name. */
     lead?: ReactNode;
@@ -33,12 +33,12 @@ interface Props<T> {
     /** The first one is on every page of columns. */
     columns: readonly Column<T>[];
     rows: readonly T[];
-    /** Needed where rows come and go and have dialogs, which must stay with their row. */
+    /** Required if rows can be added or removed while one has an open dialog. */
     rowKey?: (row: T) => string;
     current?: string;
     empty?: string;
     sortable?: boolean;
-    /** The rows come sorted, and the headers only ask for another order. */
+    /** Server-side sorting: the rows arrive sorted, and the headers request another order. */
     sorting?: { order?: Order; onChange: (order?: Order) => void };
     pageSize?: number;
     height?: number | string;
@@ -51,12 +51,12 @@ const Frame = styled("div")({
     position: "relative",
     overflow: "auto",
     scrollPaddingTop: 40,
-    border: `1px solid ${INK.line}`,
+    border: `1px solid ${THEME_COLORS.line}`,
     borderRadius: 6,
     table: { width: "100%", borderSpacing: 0, fontSize: "0.8125rem", fontVariantNumeric: "tabular-nums" },
     "th, td": { padding: "2px 12px", height: 34, textAlign: "left", whiteSpace: "nowrap" },
-    td: { borderTop: `1px solid ${INK.line}` },
-    th: { position: "sticky", top: 0, zIndex: 1, background: INK.ground, fontWeight: 600 },
+    td: { borderTop: `1px solid ${THEME_COLORS.line}` },
+    th: { position: "sticky", top: 0, zIndex: 1, background: THEME_COLORS.ground, fontWeight: 600 },
     "th button": {
         border: 0,
         padding: 0,
@@ -70,13 +70,13 @@ const Frame = styled("div")({
     },
     ".number": { textAlign: "right" },
     "td.wraps": { whiteSpace: "normal", overflowWrap: "anywhere", minWidth: 180, paddingBlock: 6 },
-    "tbody tr:hover": { background: INK.ground },
-    "tr[aria-current=true]": { background: INK.ground, boxShadow: `inset 3px 0 ${INK.accent}` },
+    "tbody tr:hover": { background: THEME_COLORS.ground },
+    "tr[aria-current=true]": { background: THEME_COLORS.ground, boxShadow: `inset 3px 0 ${THEME_COLORS.accent}` },
 });
 
-/** A value in a cell. Null looks unlike the text "null". */
+/** Renders a cell's value. Null is styled differently from the string "null". */
 export function shown(value: unknown): ReactNode {
-    if (value === null) return <i style={{ color: INK.faint }}>null</i>;
+    if (value === null) return <i style={{ color: THEME_COLORS.faint }}>null</i>;
     return abbreviate(typeof value === "object" ? folded(value, CELL_CHARACTERS) : value, CELL_CHARACTERS);
 }
 
@@ -86,7 +86,7 @@ const CONTROLS = "a, button, input";
 function moveFocus(event: KeyboardEvent<HTMLTableSectionElement>): void {
     const here = event.target as HTMLElement;
     const [cell, row] = [here.closest("td"), here.closest("tr")];
-    // Keys in a dialog that a cell has opened arrive here, too.
+    // Key events also bubble up from a dialog that a cell has opened.
     if (!cell || !row || !event.currentTarget.contains(here) || event.altKey || !event.key.startsWith("Arrow")) return;
     const controls = (within?: Element) => [...(within?.querySelectorAll<HTMLElement>(CONTROLS) ?? [])];
     const step = event.key === "ArrowLeft" || event.key === "ArrowUp" ? -1 : 1;
@@ -138,7 +138,7 @@ export function DataTable<T>({
     const visible = [...columns.slice(0, 1), ...others].map((column) => ({
         ...column,
         at: columns.indexOf(column),
-        look: page.some((row) => isNumber(column.value?.(row))) ? "number" : column.wraps ? "wraps" : undefined,
+        cellClass: page.some((row) => isNumber(column.value?.(row))) ? "number" : column.wraps ? "wraps" : undefined,
     }));
     return (
         <>
@@ -152,24 +152,24 @@ export function DataTable<T>({
                 <table aria-label={label}>
                     <thead>
                         <tr>
-                            {visible.map(({ name, value, field, lead, at, look }) => {
+                            {visible.map(({ name, value, field, lead, at, cellClass }) => {
                                 const sign = signOf(at, field);
-                                const words = name.trim() ? abbreviate(name, 60) : "(no name)";
+                                const heading = name.trim() ? abbreviate(name, 60) : "(no name)";
                                 return (
                                     <th
                                         key={field === undefined ? at : `field ${field}`}
                                         scope="col"
-                                        className={look}
+                                        className={cellClass}
                                         aria-sort={sign ? (sign > 0 ? "ascending" : "descending") : undefined}
                                     >
                                         {lead}
                                         {(sorting ? field !== undefined : value && sortable) ? (
                                             <button type="button" onClick={() => turn(at, field)}>
-                                                {words}
+                                                {heading}
                                                 {sign !== 0 && <span aria-hidden>{sign > 0 ? " ↑" : " ↓"}</span>}
                                             </button>
                                         ) : (
-                                            words
+                                            heading
                                         )}
                                     </th>
                                 );
@@ -181,8 +181,8 @@ export function DataTable<T>({
                             const key = rowKey?.(row) ?? place;
                             return (
                                 <tr key={key} aria-current={key === current || undefined}>
-                                    {visible.map(({ value, cell, field, at, look }) => (
-                                        <td key={field === undefined ? at : `field ${field}`} className={look}>
+                                    {visible.map(({ value, cell, field, at, cellClass }) => (
+                                        <td key={field === undefined ? at : `field ${field}`} className={cellClass}>
                                             {cell ? cell(row) : shown(value?.(row))}
                                         </td>
                                     ))}
@@ -201,14 +201,14 @@ export function DataTable<T>({
 export function figures<T>(
     name: string,
     value: (row: T) => number | null | undefined,
-    words: (value: number) => string,
+    heading: (value: number) => string,
 ): Column<T> {
     return {
         name,
         value,
         cell: (row) => {
             const found = value(row);
-            return typeof found === "number" && words(found);
+            return typeof found === "number" && heading(found);
         },
     };
 }

@@ -8,11 +8,11 @@ export function useNewPassword({ autoFocus = false } = {}): [string | undefined,
     const [password, setPassword] = useState("");
     const [again, setAgain] = useState("");
     const differs = !password.startsWith(again);
-    const manner = { type: "password", autoComplete: "new-password" };
+    const sharedOptions = { type: "password", autoComplete: "new-password" };
     const fields = (
         <>
             <Input
-                {...manner}
+                {...sharedOptions}
                 autoFocus={autoFocus}
                 label="New password"
                 helperText={`At least ${LENGTH_MIN} characters.`}
@@ -20,7 +20,7 @@ export function useNewPassword({ autoFocus = false } = {}): [string | undefined,
                 onChange={setPassword}
             />
             <Input
-                {...manner}
+                {...sharedOptions}
                 label="New password again"
                 error={differs}
                 helperText={differs && "The passwords differ."}

@@ -6,7 +6,7 @@ import { Hint, Row } from "./layout";
 
 /** Paginates items; the control is absent if they fit on one page. */
 export function usePage<T>(items: readonly T[], size: number, what: string): [T[], ReactNode] {
-    const [wanted, turn] = useState(0);
+    const [wanted, setWanted] = useState(0);
     const last = Math.max(0, Math.ceil(items.length / size) - 1);
     const page = Math.min(wanted, last);
     const shown = items.slice(page * size, (page + 1) * size);
@@ -17,7 +17,7 @@ export function usePage<T>(items: readonly T[], size: number, what: string): [T[
             label={`${label} ${what}`}
             aria-disabled={to === page}
             sx={{ opacity: to === page ? 0.4 : 1 }}
-            onClick={() => turn(to)}
+            onClick={() => setWanted(to)}
         />
     );
     const pager = last > 0 && (

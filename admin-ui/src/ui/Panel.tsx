@@ -5,13 +5,13 @@ import { theme } from "./theme";
 
 interface Props {
     title: string;
-    /** Shown in the place of the title, which screen readers still get. */
+    /** Replaces the visible title, which screen readers still announce. */
     head?: ReactNode;
     actions?: ReactNode;
     children: ReactNode;
 }
 
-/** A part of a page. F6 goes from one to the next. */
+/** A section of a page. F6 moves the focus between panels. */
 export function Panel({ title, head, actions, children }: Props) {
     return (
         <Paper
@@ -36,7 +36,7 @@ export function Panel({ title, head, actions, children }: Props) {
     );
 }
 
-const SEEN_PX = 200;
+const VISIBLE_MIN_PX = 200;
 
 /** Scrolls to a panel and focuses it, unless the user is typing or a wide screen shows its start. */
 export function reveal(title: string): void {
@@ -45,7 +45,7 @@ export function reveal(title: string): void {
         if (!panel || document.activeElement?.matches("input, textarea")) return;
         const { top } = panel.getBoundingClientRect();
         const isPhone = innerWidth < theme.breakpoints.values.sm;
-        if (!isPhone && top >= 0 && top < innerHeight - SEEN_PX) return;
+        if (!isPhone && top >= 0 && top < innerHeight - VISIBLE_MIN_PX) return;
         panel.scrollIntoView();
         panel.focus({ preventScroll: true });
     });

@@ -1,7 +1,7 @@
 import { Box, LinearProgress } from "@mui/material";
 import { percent } from "@/values/format";
 
-/** A share as a bar and a number. It is rounded down, so that only all of it shows as 100 %. */
+/** A progress bar with a percentage. It rounds down, so that 100 % means complete. */
 export function Progress({ label, share }: { label: string; share: number }) {
     return (
         <Box sx={{ display: "flex", alignItems: "center", gap: 1, minWidth: 110 }}>

@@ -33,7 +33,7 @@ export function RemoteData<T>({ query, children }: { query: UseQueryResult<T>; c
 }
 
 /** Names the nodes that are missing from a response. */
-export function Missing({ nodes }: { nodes: readonly string[] }) {
+export function MissingNodes({ nodes }: { nodes: readonly string[] }) {
     return (
         nodes.length > 0 && (
             <Alert severity="warning" role="note" sx={{ py: 0 }}>

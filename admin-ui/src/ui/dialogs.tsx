@@ -61,10 +61,10 @@ interface ActionProps extends SheetProps {
 export function ActionDialog({ verb, danger, ready = true, act, children, ...sheet }: ActionProps) {
     const { mutate, isPending, error } = useMutation({
         mutationFn: act,
-        onSuccess: (words) => {
+        onSuccess: (message) => {
             // Closed before the notice appears, because closing moves the focus.
             flushSync(sheet.onClose);
-            notify(words);
+            notify(message);
         },
     });
     return (

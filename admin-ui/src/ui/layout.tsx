@@ -1,24 +1,24 @@
 import { Box, styled } from "@mui/material";
 
-/** Things side by side, on further lines where there is no room. */
+/** A horizontal flex container that wraps. */
 export const Row = styled(Box)({ display: "flex", flexWrap: "wrap", alignItems: "center", gap: 8, minWidth: 0 });
 
-/** As many columns of at least `least` pixels as there is room for. */
-export const Tiles = styled("div", { shouldForwardProp: (name) => name !== "least" })<{ least: number }>(
-    ({ least }) => ({
+/** A responsive grid whose columns are at least `minimum` pixels wide. */
+export const Tiles = styled("div", { shouldForwardProp: (name) => name !== "minimum" })<{ minimum: number }>(
+    ({ minimum }) => ({
         display: "grid",
         gap: 16,
-        gridTemplateColumns: `repeat(auto-fill, minmax(min(${least}px, 100%), 1fr))`,
+        gridTemplateColumns: `repeat(auto-fill, minmax(min(${minimum}px, 100%), 1fr))`,
     }),
 );
 
-/** A remark in small print. */
+/** Secondary text. */
 export const Hint = styled("span")(({ theme }) => ({
     ...theme.typography.body2,
     color: theme.vars?.palette.text.secondary,
 }));
 
-/** Two parts: the second narrow and beside the first, or below it on a narrow screen. */
+/** Main content with a sidebar, which moves below it on a narrow screen. */
 export const WithAside = styled("div")(({ theme }) => ({
     display: "grid",
     gap: 12,

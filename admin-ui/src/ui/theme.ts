@@ -4,8 +4,8 @@ import { createTheme } from "@mui/material";
 
 export const MONOSPACE = 'ui-monospace, "SF Mono", Menlo, Consolas, "DejaVu Sans Mono", monospace';
 
-/** For pictures, which are drawn outside of the components. */
-export const INK = {
+/** Theme colors for SVG and other elements that MUI does not style. */
+export const THEME_COLORS = {
   text: "var(--mui-palette-text-primary)",
   faint: "var(--mui-palette-text-secondary)",
   line: "var(--mui-palette-divider)",
@@ -61,7 +61,7 @@ export const theme = createTheme({
         "code, pre": { fontFamily: MONOSPACE, fontSize: "0.8125rem" },
         pre: { margin: 0, whiteSpace: "pre-wrap", overflowWrap: "anywhere" },
         "body :is(a, button, [tabindex]):focus-visible, body .Mui-focusVisible": {
-          outline: `2px solid ${INK.accent}`,
+          outline: `2px solid ${THEME_COLORS.accent}`,
           outlineOffset: -2,
         },
         "body .MuiButton-contained.Mui-focusVisible, body .MuiLink-root.Mui-focusVisible": { outlineOffset: 2 },

@@ -4,7 +4,7 @@ import { Box, Button } from "@mui/material";
 import { type PointerEvent, type ReactNode, useState } from "react";
 import { fitInto, partOf, type Range } from "@/values/ranges";
 import { Hint, Row } from "./layout";
-import { INK } from "./theme";
+import { THEME_COLORS } from "./theme";
 
 export interface ChartZoom {
     bounds: Range;
@@ -37,7 +37,7 @@ export function ZoomButtons({ zoom: { bounds, range = bounds, onChange } }: { zo
 }
 
 interface DragProps {
-    /** What the plot spans, and its distance in pixels from either side. */
+    /** The plot's range, and its left and right margins in pixels. */
     shown: Range;
     left: number;
     right: number;
@@ -76,7 +76,7 @@ export function DragToZoom({ shown, left, right, onChange, children }: DragProps
             {children}
             {drag && (
                 <Box
-                    sx={{ position: "absolute", insetBlock: 0, background: INK.accent, opacity: 0.15 }}
+                    sx={{ position: "absolute", insetBlock: 0, background: THEME_COLORS.accent, opacity: 0.15 }}
                     style={{ left: left + Math.min(drag.start, drag.end), width: Math.abs(drag.end - drag.start) }}
                 />
             )}

@@ -5,7 +5,7 @@ import { isNumber, isObject, stringify } from "./json";
 const DIMENSIONS_MIN = 32;
 const NAMED = /embedding|vector/i;
 
-/** Whether so many numbers under this name are an embedding. */
+/** Whether a numeric array with this name and length is an embedding. */
 export const isEmbeddingSize = (name: string, length: number): boolean =>
   length >= (NAMED.test(name) ? 2 : DIMENSIONS_MIN);
 

@@ -3,15 +3,15 @@
 import { stringify } from "./json";
 
 const whole = new Intl.NumberFormat("en-US");
-const rough = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
-const dated = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium" });
+const threeDigits = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
+const dateFormat = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium" });
 
 export const count = (value: number): string => whole.format(value);
-export const figure = (value: number): string => rough.format(value);
+export const approximate = (value: number): string => threeDigits.format(value);
 export const percent = (share: number): string => `${Math.floor(share * 100 + 1e-9)} %`;
-/** A share to three digits, so that a small one is not zero. */
-export const portion = (share: number): string => `${figure(share * 100)} %`;
-export const moment = (at: number | string): string => dated.format(new Date(at));
+/** Formats a percentage with three significant digits, so that a small one does not show as zero. */
+export const portion = (share: number): string => `${approximate(share * 100)} %`;
+export const formatTime = (at: number | string): string => dateFormat.format(new Date(at));
 
 export function counted(value: number, one: string, many = `${one}s`): string {
   return `${count(value)} ${value === 1 ? one : many}`;
@@ -20,12 +20,12 @@ export function counted(value: number, one: string, many = `${one}s`): string {
 export function bytes(value: number): string {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];
   const power = Math.min(Math.floor(Math.log2(Math.max(value, 1)) / 10), units.length - 1);
-  return `${figure(value / 1024 ** power)} ${units[power] ?? ""}`;
+  return `${approximate(value / 1024 ** power)} ${units[power] ?? ""}`;
 }
 
 export function duration(seconds: number): string {
-  if (seconds > 0 && seconds < 1) return `${figure(seconds * 1000)} ms`;
-  if (seconds < 120) return `${figure(seconds)} s`;
+  if (seconds > 0 && seconds < 1) return `${approximate(seconds * 1000)} ms`;
+  if (seconds < 120) return `${approximate(seconds)} s`;
   if (seconds < 7200) return `${Math.round(seconds / 60)} min`;
   return seconds < 172_800 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86_400)} days`;
 }

@@ -20,7 +20,7 @@ export function isNumber(value: unknown): value is number | bigint {
   return typeof value === "number" || typeof value === "bigint";
 }
 
-/** A member that the value has itself: a column may well be called `constructor`. */
+/** Reads an own property, because a column may be named `constructor`. */
 export function member(value: unknown, name: string): unknown {
   return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 }
@@ -44,12 +44,12 @@ export function toTyped(value: unknown): string {
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
-/** Valid JSON without its white space. Numbers and the order of members stay as they are written. */
+/** Minifies valid JSON, preserving the text of numbers and the order of keys. */
 export function compact(text: string): string {
   return text.match(TOKEN)?.join("") ?? "";
 }
 
-/** Valid JSON, a member a line. Numbers and the order of members stay as they are written. */
+/** Pretty-prints valid JSON, preserving the text of numbers and the order of keys. */
 export function indented(text: string): string {
   let depth = 0;
   const line = (change: number) => "\n" + "  ".repeat((depth += change));

@@ -17,12 +17,12 @@ test.each([
 ])("changes go together: %s", (_, base, theirs, mine, merged) => {
   const { text, changes } = merge({ base, theirs, mine }, {});
   expect(text).toBe(merged);
-  expect(changes.filter(({ clashes }) => clashes)).toEqual([]);
+  expect(changes.filter(({ conflicts }) => conflicts)).toEqual([]);
 });
 
 test("a change against a removal clashes, and is decided by choice", () => {
   const documents = { base: '{"a/b":{"n":1}}', theirs: "{}", mine: '{"a/b":{"n":2}}' };
-  expect(merge(documents, {}).changes).toMatchObject([{ pointer: "/a~1b", clashes: true, taken: undefined }]);
+  expect(merge(documents, {}).changes).toMatchObject([{ pointer: "/a~1b", conflicts: true, taken: undefined }]);
   expect(merge(documents, { "/a~1b": "theirs" }).text).toBe(documents.theirs);
   expect(merge(documents, { "/a~1b": "mine" }).text).toBe(documents.mine);
 });

@@ -3,19 +3,19 @@
 import { parseTree } from "jsonc-parser";
 import { compact } from "./json";
 
-/** A value as JSON; undefined where the member is not there. */
+/** A value as JSON; undefined if the attribute is missing. */
 type Text = string | undefined;
 export type Side = "theirs" | "mine";
 
 export interface Change {
-  /** Where, as a JSON pointer. */
+  /** The location, as a JSON pointer. */
   pointer: string;
   base: Text;
   theirs: Text;
   mine: Text;
   /** Both sides changed it differently. */
-  clashes: boolean;
-  /** Whose value the result has; undefined while a clash is undecided. */
+  conflicts: boolean;
+  /** The side whose value wins; undefined while a conflict is unresolved. */
   taken: Side | undefined;
 }
 
@@ -29,7 +29,7 @@ export function members(text: Text): Map<string, string> | undefined {
   return found;
 }
 
-/** Objects are merged member by member; arrays count as one value. `chosen` decides clashes, by their pointers. */
+/** Merges objects key by key, and treats arrays as single values. `chosen` resolves conflicts by pointer. */
 export function merge(
   documents: Record<"base" | Side, string>,
   chosen: Readonly<Record<string, Side>>,
@@ -47,10 +47,10 @@ export function merge(
       });
       return `{${parts.join(",")}}`;
     }
-    const clashes = theirs !== base && mine !== base && mine !== theirs;
-    const changer = mine === base ? "theirs" : "mine";
-    const taken = clashes ? chosen[pointer] : changer;
-    changes.push({ pointer, base, theirs, mine, clashes, taken });
+    const conflicts = theirs !== base && mine !== base && mine !== theirs;
+    const changedSide = mine === base ? "theirs" : "mine";
+    const taken = conflicts ? chosen[pointer] : changedSide;
+    changes.push({ pointer, base, theirs, mine, conflicts, taken });
     return taken === "theirs" ? theirs : mine;
   }
 

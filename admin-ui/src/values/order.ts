@@ -9,7 +9,7 @@ function rank(value: unknown): number {
   return typeof value === "string" ? 3 : 4;
 }
 
-/** Orders any values: nothing, booleans, numbers, texts, then arrays and objects. */
+/** Orders values of any type: null, booleans, numbers, strings, then arrays and objects. */
 export function compare(a: unknown, b: unknown): number {
   if (isNumber(a) && isNumber(b)) return Number(a > b) - Number(a < b);
   if (typeof a === "string" && typeof b === "string") return collator.compare(a, b);

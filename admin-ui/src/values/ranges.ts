@@ -5,7 +5,7 @@ export interface Range {
   to: number;
 }
 
-/** The part of a range between two shares of its length, which may lie outside 0 to 1. */
+/** The part of a range between two fractions of its length, which may lie outside 0 to 1. */
 export function partOf({ from, to }: Range, start: number, end: number): Range {
   return { from: from + (to - from) * Math.min(start, end), to: from + (to - from) * Math.max(start, end) };
 }

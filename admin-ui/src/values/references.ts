@@ -1,4 +1,4 @@
-/** Takes apart the end of an edge: a URN, or an `_id` in the edge's own namespace. */
+/** Parses an edge's `_from` or `_to`: a URN, or an `_id` in the edge's own namespace. */
 
 export interface Target {
   namespace: string;

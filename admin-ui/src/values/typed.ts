@@ -15,7 +15,7 @@ export function kindOf(value: unknown): Kind {
   return KINDS.find((kind) => kind === typeof value) ?? "JSON";
 }
 
-/** For a member's JSON. One that is null or missing starts empty, with the `usual` type. */
+/** Converts an attribute's JSON. A null or missing one starts empty, with the `usual` type. */
 export function inputOf(json: string | undefined, usual: Kind): Input {
   if (json === undefined || json === "null") return { kind: usual, text: "" };
   const value: unknown = JSON.parse(json);

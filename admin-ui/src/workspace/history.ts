@@ -27,6 +27,6 @@ export function remember({ namespace, query, typed }: QueryDraft, outcome: strin
   useHistory.setState({ entries });
 }
 
-export function isInHistory(question: QueryDraft): boolean {
-  return useHistory.getState().entries.some((entry) => isSame(entry, question));
+export function isInHistory(submitted: QueryDraft): boolean {
+  return useHistory.getState().entries.some((entry) => isSame(entry, submitted));
 }

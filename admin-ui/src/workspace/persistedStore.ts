@@ -5,10 +5,10 @@ import { notify } from "@/ui/notices";
 
 const PAUSE_MS = 1000;
 
-/** Nothing is written after that: a query that ends with the page would store the history again. */
+/** Blocks writes after erasing; otherwise a query that ends on unload would store the history again. */
 let isErased = false;
 
-/** What ends the storage keys of the user. No name of a store has an @. */
+/** The suffix of the user's storage keys. Store names never contain an @. */
 function suffix(): string {
   const user = useSession.getState().caller?.user;
   return user ? `@${user}` : "";
@@ -25,15 +25,15 @@ export function eraseStores(): void {
 export function persistedStore<T>(name: string, scope: "window" | "browser", initial: T) {
   const key = () => `themis.${name}${suffix()}`;
   const place = () => (scope === "window" ? sessionStorage : localStorage);
-  let unwritten: StorageValue<T> | undefined;
+  let pendingValue: StorageValue<T> | undefined;
   let timer: number | undefined;
   let warned = false;
 
   function write(): void {
-    if (!unwritten || isErased) return;
+    if (!pendingValue || isErased) return;
     try {
-      place().setItem(key(), JSON.stringify(unwritten));
-      [unwritten, warned] = [undefined, false];
+      place().setItem(key(), JSON.stringify(pendingValue));
+      [pendingValue, warned] = [undefined, false];
     } catch {
       if (!warned) notify(`Browser storage is full: a reload would lose your latest ${name}.`, "warning");
       warned = true;
@@ -44,9 +44,9 @@ export function persistedStore<T>(name: string, scope: "window" | "browser", ini
     getItem: () => JSON.parse(place().getItem(key()) ?? "null") as StorageValue<T> | null,
     removeItem: () => place().removeItem(key()),
     setItem: (_, value) => {
-      unwritten = value;
+      pendingValue = value;
       clearTimeout(timer);
-      // Per-window state is saved after a pause: a draft may have megabytes, and changes with every key.
+      // Saving is debounced, because a draft may have megabytes and changes with every keystroke.
       if (scope === "window") timer = window.setTimeout(write, PAUSE_MS);
       else write();
     },

@@ -3,7 +3,7 @@
 import { create } from "zustand";
 import { cache, refresh } from "@/api/cache";
 import { type Api, call, send } from "@/api/call";
-import { languageQuery, type Place } from "@/api/catalog";
+import { languageQuery, type CollectionPath } from "@/api/catalog";
 import { orNull, problemOf } from "@/api/errors";
 import { closeCursor } from "@/api/rows";
 import { parameterValues, quoted, typedParameters } from "@/aql/text";
@@ -16,7 +16,7 @@ import { changeTab, openTab, type QueryDraft, removeTab, type Tab } from "./tabs
 
 export interface Result {
   id: string;
-  question: QueryDraft;
+  submitted: QueryDraft;
   rows: unknown[];
   characters: number;
   hasMore: boolean;
@@ -43,13 +43,13 @@ export const BATCH = 1000;
 export const ROWS_MAX = 100_000;
 const CHARACTERS_MAX = 100_000_000;
 const CURSOR_IDLE_S = 300;
-const NOTHING: Run = {};
+const EMPTY_RUN: Run = {};
 
 const useRuns = create<Record<string, Run | undefined>>(() => ({}));
-const runOf = (id: string): Run => useRuns.getState()[id] ?? NOTHING;
+const runOf = (id: string): Run => useRuns.getState()[id] ?? EMPTY_RUN;
 const change = (id: string, part: Run) => useRuns.setState({ [id]: { ...runOf(id), ...part } });
 
-export const useRun = (id: string): Run => useRuns((runs) => runs[id] ?? NOTHING);
+export const useRun = (id: string): Run => useRuns((runs) => runs[id] ?? EMPTY_RUN);
 
 /** Whether the result has reached the page's limit. */
 export const isFull = ({ rows, characters }: Result): boolean =>
@@ -59,10 +59,14 @@ export function requestOf({ namespace, query, typed }: QueryDraft) {
   return { namespace, query, params: parameterValues(query, typed) };
 }
 
-type Job<T = void> = (queryId: string, manner: { signal: AbortSignal; deadlineMs: null }) => Promise<T>;
+type Job<T = void> = (queryId: string, sharedOptions: { signal: AbortSignal; deadlineMs: null }) => Promise<T>;
 
 /** A tab does one thing at a time: a second Ctrl+Enter must not write twice. */
-async function occupy<T>(tab: Tab, job: Job<T>, queryId = `console-${crypto.randomUUID()}`): Promise<T | undefined> {
+async function runExclusively<T>(
+  tab: Tab,
+  job: Job<T>,
+  queryId = `console-${crypto.randomUUID()}`,
+): Promise<T | undefined> {
   if (runOf(tab.id).work) return;
   const abort = new AbortController();
   change(tab.id, { work: { queryId, since: Date.now(), abort }, failure: undefined });
@@ -75,7 +79,7 @@ async function occupy<T>(tab: Tab, job: Job<T>, queryId = `console-${crypto.rand
   }
 }
 
-function extended(before: Pick<Result, "question" | "rows" | "characters">, answer: string): Result {
+function extended(before: Pick<Result, "submitted" | "rows" | "characters">, answer: string): Result {
   const { query_id: id, results, cursor, extra } = parse(answer) as Api["QueryResult"];
   return {
     ...before,
@@ -91,8 +95,8 @@ function extended(before: Pick<Result, "question" | "rows" | "characters">, answ
 
 const isReadOnly = ({ collections }: Api["QueryPlan"]) => collections.every(({ access }) => access === "read");
 
-async function isRepeatable({ question }: Result): Promise<boolean> {
-  return isReadOnly(await call("post", "/query/explain", { body: requestOf(question) }));
+async function isRepeatable({ submitted }: Result): Promise<boolean> {
+  return isReadOnly(await call("post", "/query/explain", { body: requestOf(submitted) }));
 }
 
 async function releaseCursor(id: string): Promise<void> {
@@ -112,18 +116,22 @@ async function releaseIdleCursors(): Promise<void> {
   await Promise.all(releases.map((release) => release.catch(console.warn)));
 }
 
-async function firstBatch(id: string, question: QueryDraft, ...[query_id, manner]: Parameters<Job>): Promise<Result> {
+async function firstBatch(
+  id: string,
+  submitted: QueryDraft,
+  ...[query_id, sharedOptions]: Parameters<Job>
+): Promise<Result> {
   await Promise.all([releaseCursor(id), releaseIdleCursors()]);
-  const body = { ...requestOf(question), query_id, batch_size: BATCH, options: { idle_ttl_s: CURSOR_IDLE_S } };
-  const { text } = await send("post", "/query/aql", { body, ...manner });
-  return extended({ question, rows: [], characters: 0 }, text);
+  const body = { ...requestOf(submitted), query_id, batch_size: BATCH, options: { idle_ttl_s: CURSOR_IDLE_S } };
+  const { text } = await send("post", "/query/aql", { body, ...sharedOptions });
+  return extended({ submitted, rows: [], characters: 0 }, text);
 }
 
 export function run(tab: Tab): Promise<void> {
-  return occupy(tab, async (queryId, manner) => {
+  return runExclusively(tab, async (queryId, sharedOptions) => {
     if (tab.view === "plan") changeTab(tab.id, { view: "table" });
     try {
-      const result = await firstBatch(tab.id, tab, queryId, manner);
+      const result = await firstBatch(tab.id, tab, queryId, sharedOptions);
       change(tab.id, { result, plan: undefined });
       const { execution_time_s, writes_executed } = result.extra.stats;
       remember(
@@ -140,7 +148,7 @@ export function run(tab: Tab): Promise<void> {
 
 /** Starts a query that outlives the page. The request ignores Stop, which would leave the query running unseen. */
 export function runDetached(tab: Tab): Promise<void> {
-  return occupy(tab, async () => {
+  return runExclusively(tab, async () => {
     await call("post", "/query/detached", { body: requestOf(tab), once: true });
     remember(tab, "Started detached");
     notify("The query has started. It continues if you close this page.");
@@ -150,14 +158,14 @@ export function runDetached(tab: Tab): Promise<void> {
 
 /** Fetches further rows, until there are `wanted` of them. If the cursor is gone, all rows are read again. */
 export function fetchUpTo(tab: Tab, first: Result, wanted: number): Promise<void> {
-  const job: Job = async (queryId, manner) => {
+  const job: Job = async (queryId, sharedOptions) => {
     async function drain(result: Result): Promise<Result> {
       while (result.cursor && result.rows.length < wanted && !isFull(result)) {
         const body = { after: result.rows.length, batch_size: Math.min(wanted - result.rows.length, 10 * BATCH) };
         const { text } = await send("post", "/query/cursor/{cursor}", {
           path: { cursor: result.cursor },
           body,
-          ...manner,
+          ...sharedOptions,
         });
         result = extended(result, text);
         change(tab.id, { result });
@@ -168,20 +176,20 @@ export function fetchUpTo(tab: Tab, first: Result, wanted: number): Promise<void
     if (first.cursor && (await orNull(drain(first), "cursor_not_found"))) return;
     if (!(await isRepeatable(first)))
       throw new Error("The remaining rows have expired. The query writes, so it was not run again.");
-    const result = await firstBatch(tab.id, first.question, queryId, manner);
+    const result = await firstBatch(tab.id, first.submitted, queryId, sharedOptions);
     change(tab.id, { result });
     notify("The query was run again, and all its rows were reloaded.");
     await drain(result);
   };
-  return occupy(tab, job, first.cursor ? first.id : undefined);
+  return runExclusively(tab, job, first.cursor ? first.id : undefined);
 }
 
 /** With `profile` the query is run for its real rows; the node refuses that for one that writes. */
 export function explain(tab: Tab, profile: boolean): Promise<void> {
-  return occupy(tab, async (query_id, manner) => {
+  return runExclusively(tab, async (query_id, sharedOptions) => {
     changeTab(tab.id, { view: "plan" });
     const body = { ...requestOf(tab), query_id, options: { profile } };
-    change(tab.id, { plan: await call("post", "/query/explain", { body, ...manner }) });
+    change(tab.id, { plan: await call("post", "/query/explain", { body, ...sharedOptions }) });
   });
 }
 
@@ -198,8 +206,8 @@ export async function stop({ queryId, abort }: Work): Promise<void> {
 /** Opens a saved query, and runs it unless it writes. */
 export async function openSaved(namespace: string, { title, query, params, view }: Api["SavedQuery"]): Promise<void> {
   const tab = openTab({ namespace, title, query, typed: typedParameters(params), view });
-  const onlyReads = await occupy(tab, async (_, manner) => {
-    const plan = await call("post", "/query/explain", { body: requestOf(tab), ...manner });
+  const onlyReads = await runExclusively(tab, async (_, sharedOptions) => {
+    const plan = await call("post", "/query/explain", { body: requestOf(tab), ...sharedOptions });
     if (isReadOnly(plan)) return true;
     change(tab.id, { plan });
     return false;
@@ -209,8 +217,8 @@ export async function openSaved(namespace: string, { title, query, params, view 
   reveal(runOf(tab.id).failure ? "Editor" : "Results");
 }
 
-/** Shows the first documents of a collection, as a query to go on from. */
-export function browse({ namespace, collection }: Place): Promise<void> {
+/** Opens a query for the first documents of a collection, as a starting point. */
+export function browse({ namespace, collection }: CollectionPath): Promise<void> {
   const name = quoted(collection, cache.getQueryData(languageQuery.queryKey)?.keywords);
   return run(openTab({ namespace, title: collection, query: `FOR d IN ${name}\n  LIMIT 100\n  RETURN d` }));
 }

@@ -30,7 +30,7 @@ export function activate(id: string): void {
   useActive.setState({ id });
 }
 
-/** Shows a query in a new tab, or in the one that has just this query already. Empty tabs make way. */
+/** Opens a query in a new tab, or activates the tab that already has it. Empty tabs are closed. */
 export function openTab(wanted: Partial<Omit<Tab, "id">> & { namespace: string }): Tab {
   const tabs = useOpen.getState().tabs.filter(({ query }) => query !== "");
   let number = 1;

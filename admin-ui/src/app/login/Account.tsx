@@ -12,7 +12,7 @@ import { type Closable, DialogButton, Sheet } from "@/ui/dialogs";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint } from "@/ui/layout";
 import { href } from "@/ui/route";
-import { moment } from "@/values/format";
+import { formatTime } from "@/values/format";
 import { eraseStores } from "@/workspace/persistedStore";
 
 function AccountSheet({ user, caller, onClose }: Closable & { user: string; caller: Caller }) {
@@ -36,7 +36,7 @@ function AccountSheet({ user, caller, onClose }: Closable & { user: string; call
             <Roles grants={grants} />
             <Hint>
                 {expires_at
-                    ? `Your ${credential?.kind === "api" ? "token" : "session"} lasts until ${moment(expires_at)}.`
+                    ? `Your ${credential?.kind === "api" ? "token" : "session"} lasts until ${formatTime(expires_at)}.`
                     : "Your browser's client certificate identifies you."}
             </Hint>
             {credential?.kind === "session" && (
@@ -52,7 +52,7 @@ function AccountSheet({ user, caller, onClose }: Closable & { user: string; call
     );
 }
 
-/** The header's corner: who is logged in, and whether the cluster is open. */
+/** Shows in the header who is logged in, and warns if access is not enforced. */
 export function Account({ caller }: { caller: Caller }) {
     const { mode, user } = caller;
     return (

@@ -122,7 +122,7 @@ export function LoginForm() {
     const { data: methods } = useQuery(methodsQuery);
     const [pastes, setPastes] = useState(false);
     const known = caller?.credential?.kind === "session" ? caller.user : undefined;
-    // Without a token there is no session to end: the page goes on as it was.
+    // Without a token there is no session to end, so the page stays as it is.
     const skip = () => (token ? logOut() : useSession.setState({ phase: "active", failure: undefined }));
     return (
         <Paper variant="outlined" sx={{ width: "min(400px, 100% - 16px)", mx: "auto", mt: "10vh", mb: 2, p: 3 }}>

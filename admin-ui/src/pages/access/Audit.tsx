@@ -10,8 +10,8 @@ import { type Closable, DialogButton, Sheet } from "@/ui/dialogs";
 import { Health } from "@/ui/Health";
 import { Hint, Row, Tiles } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { Missing, RemoteData } from "@/ui/RemoteData";
-import { count, moment } from "@/values/format";
+import { MissingNodes, RemoteData } from "@/ui/RemoteData";
+import { count, formatTime } from "@/values/format";
 import { indented, stringify } from "@/values/json";
 
 type Event = Api["AuditEvent"];
@@ -50,7 +50,7 @@ function Filters({ onApply }: { onApply: (filter: Filter) => void }) {
                 onApply(filter);
             }}
         >
-            <Tiles least={150} sx={{ gap: 1.5, gridTemplateColumns: { lg: "repeat(4, 1fr) 210px 210px auto" } }}>
+            <Tiles minimum={150} sx={{ gap: 1.5, gridTemplateColumns: { lg: "repeat(4, 1fr) 210px 210px auto" } }}>
                 <Input label="User" {...field("user")} />
                 {may.manageCluster ? (
                     // A dropped namespace still has events.
@@ -85,7 +85,7 @@ function Details({ event }: { event: Event }) {
                 </Sheet>
             )}
         >
-            {moment(event.time)}
+            {formatTime(event.time)}
         </DialogButton>
     );
 }
@@ -133,7 +133,7 @@ function Verification({ onClose }: Closable) {
                         <Alert severity={intact ? "success" : "error"}>
                             {intact ? "All hash chains are intact." : "The log is damaged or incomplete."}
                         </Alert>
-                        <Missing nodes={missing} />
+                        <MissingNodes nodes={missing} />
                         <DataTable label="Hash chains" columns={CHAINS} rows={items} />
                     </>
                 )}
@@ -150,7 +150,7 @@ function parametersOf({ since, until, ...names }: Filter) {
 
 export function Audit() {
     const may = useRights();
-    // `searches` makes the same search ask again.
+    // `searches` makes a repeated search refetch.
     const [{ filter, pages, searches }, setView] = useState({ filter: BLANK, pages: [] as string[], searches: 0 });
     const turn = (to: string[]) => setView({ filter, pages: to, searches });
     const page = pages.at(-1);
@@ -172,7 +172,7 @@ export function Audit() {
             <RemoteData query={events}>
                 {({ items, missing, warnings }) => (
                     <>
-                        <Missing nodes={missing} />
+                        <MissingNodes nodes={missing} />
                         {warnings.map((warning) => (
                             <Alert key={warning} severity="warning" role="note">
                                 {warning}

@@ -8,7 +8,7 @@ import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
 import { Hint, Row, Tiles } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { Missing, RemoteData } from "@/ui/RemoteData";
+import { MissingNodes, RemoteData } from "@/ui/RemoteData";
 import { count } from "@/values/format";
 import { roleOf } from "./Roles";
 import { times, usersQuery } from "./shared";
@@ -70,14 +70,14 @@ function Switch({
     );
 }
 
-function lacking({ role, namespace }: Api["AccessRefusal"]): string {
+function missingRole({ role, namespace }: Api["AccessRefusal"]): string {
     if (!role) return "credentials";
     return namespace ? roleOf({ role, namespace }) : role;
 }
 
 const COLUMNS: Column<Api["AccessRefusal"]>[] = [
     { name: "User", value: ({ user }) => user ?? "(unknown)" },
-    { name: "Lacks", value: lacking },
+    { name: "Lacks", value: missingRole },
     { name: "Operation", value: ({ operation }) => operation },
     { name: "Address", value: ({ address }) => address },
     figures("Times", (refusal) => refusal.count, count),
@@ -100,7 +100,7 @@ function Refusals({ mode }: { mode: AccessMode }) {
             <RemoteData query={refusals}>
                 {({ items, missing }) => (
                     <>
-                        <Missing nodes={missing} />
+                        <MissingNodes nodes={missing} />
                         <DataTable label="Refusals" columns={COLUMNS} rows={items} empty="Nobody so far." />
                     </>
                 )}
@@ -120,7 +120,7 @@ export function Mode() {
                         enforce.
                     </Alert>
                 )}
-                <Tiles least={280} sx={{ gridTemplateColumns: { md: "repeat(3, 1fr)" } }}>
+                <Tiles minimum={280} sx={{ gridTemplateColumns: { md: "repeat(3, 1fr)" } }}>
                     {MODES.map((one) => (
                         <Paper
                             key={one.mode}

@@ -13,7 +13,7 @@ import { MultiSelect } from "@/ui/MultiSelect";
 import { Panel } from "@/ui/Panel";
 import { RemoteData } from "@/ui/RemoteData";
 import { MONOSPACE } from "@/ui/theme";
-import { counted, moment } from "@/values/format";
+import { counted, formatTime } from "@/values/format";
 import { NameInput, Removal, times, usersQuery } from "./shared";
 
 type Token = Api["AccessToken"];
@@ -36,7 +36,7 @@ function NewToken({ onClose }: Closable) {
     const { mutate, isPending, error, data } = useMutation({
         mutationFn: () =>
             call("post", "/access/tokens", { body: { user, description, ttl_s: Number(lifetime), ...scope } }),
-        // The secret leaves the cache with the dialog.
+        // Drops the secret from the cache when the dialog closes.
         gcTime: 0,
     });
     if (data) return <Secret created={data} onClose={onClose} />;
@@ -88,7 +88,7 @@ function Secret({ created: { token, user, expires_at }, onClose }: Closable & { 
                 slotProps={{ input: { readOnly: true, sx: { fontFamily: MONOSPACE, wordBreak: "break-all" } } }}
             />
             <Hint>
-                Commands and SDKs read it from <code>THEMIS_TOKEN</code>. It expires on {moment(expires_at)}.
+                Commands and SDKs read it from <code>THEMIS_TOKEN</code>. It expires on {formatTime(expires_at)}.
             </Hint>
             <ErrorAlert error={error} />
         </Sheet>

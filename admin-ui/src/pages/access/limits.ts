@@ -1,4 +1,4 @@
-/** The limits of a quota, and how they are typed. */
+/** Formats and parses the limits of a quota. */
 
 import type { Api } from "@/api/call";
 import { bytes, count } from "@/values/format";
@@ -21,7 +21,7 @@ export function writeLimit(key: Limit, value: number | undefined): string {
   return `${value / 1024 ** power} ${UNITS[power] ?? ""}`;
 }
 
-/** Undefined for no limit, NaN for text that is none. */
+/** Returns undefined for no limit, and NaN for invalid text. */
 export function parseLimit(key: Limit, text: string): number | undefined {
   if (text.trim() === "") return undefined;
   if (key !== "stored_bytes") return /^\s*\d{1,10}\s*$/.test(text) ? Number(text) : NaN;

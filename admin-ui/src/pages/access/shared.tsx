@@ -1,4 +1,4 @@
-/** What several sections of the Access page use. */
+/** Components and queries shared by the sections of the Access page. */
 
 import { Autocomplete, TextField } from "@mui/material";
 import { queryOptions } from "@tanstack/react-query";
@@ -6,7 +6,7 @@ import type { ReactNode } from "react";
 import { call } from "@/api/call";
 import type { Column } from "@/ui/DataTable";
 import { ActionDialog, DialogButton } from "@/ui/dialogs";
-import { moment } from "@/values/format";
+import { formatTime } from "@/values/format";
 
 export const usersQuery = queryOptions({
     queryKey: ["users"],
@@ -14,18 +14,18 @@ export const usersQuery = queryOptions({
 });
 
 export function times<T>(name: string, value: (row: T) => string): Column<T> {
-    return { name, value, cell: (row) => moment(value(row)) };
+    return { name, value, cell: (row) => formatTime(value(row)) };
 }
 
 interface RemovalProps {
     verb: string;
-    /** Completes the verb: "Remove" "the user ann". */
+    /** The object of the verb, such as "the user ann". */
     what: string;
     act: () => Promise<string>;
     children: ReactNode;
 }
 
-/** A button in a row, which asks before it acts. */
+/** A row action that asks for confirmation. */
 export function Removal({ verb, what, act, children }: RemovalProps) {
     return (
         <DialogButton

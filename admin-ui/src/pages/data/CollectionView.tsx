@@ -1,7 +1,7 @@
 import { Button, Chip, Link, Stack, Tab, Tabs, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { lazy } from "react";
-import { collectionsQuery, type Place } from "@/api/catalog";
+import { collectionsQuery, type CollectionPath } from "@/api/catalog";
 import { useRights } from "@/api/rights";
 import { ExportDialog } from "@/results/ExportDialog";
 import { DialogButton } from "@/ui/dialogs";
@@ -30,7 +30,7 @@ export function CollectionView({
     section,
     documentKey,
 }: {
-    place: Place;
+    place: CollectionPath;
     section?: string;
     documentKey?: string;
 }) {

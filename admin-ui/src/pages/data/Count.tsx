@@ -1,11 +1,11 @@
 import { useQuery } from "@tanstack/react-query";
 import { call } from "@/api/call";
-import type { Place } from "@/api/catalog";
+import type { CollectionPath } from "@/api/catalog";
 import { Since } from "@/ui/RemoteData";
 import { count } from "@/values/format";
 
 /** The document count of a collection. Any replica can serve it, even without a leader. */
-export function Count({ place: path }: { place: Place }) {
+export function Count({ place: path }: { place: CollectionPath }) {
     const { data, error, dataUpdatedAt } = useQuery({
         queryKey: ["count", path],
         queryFn: ({ signal }) =>

@@ -7,7 +7,7 @@ import { CollectionView } from "./CollectionView";
 import { ImportView } from "./import/ImportView";
 import { NamespaceView } from "./NamespaceView";
 
-/** `#/data/NAMESPACE/COLLECTION/SECTION/KEY`, as far as it goes. No collection can be called `+import`. */
+/** Routes `#/data/NAMESPACE/COLLECTION/SECTION/KEY` and its prefixes. `+import` is not a valid collection name. */
 export default function DataPage() {
     const home = useHomeNamespace();
     const [, namespace = home, collection, section, key] = useRoute();

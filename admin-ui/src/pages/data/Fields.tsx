@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import type { Api } from "@/api/call";
-import { fieldsQuery, type Place } from "@/api/catalog";
+import { fieldsQuery, type CollectionPath } from "@/api/catalog";
 import { RemoteData } from "@/ui/RemoteData";
 import { DataTable, figures } from "@/ui/DataTable";
 import { Hint } from "@/ui/layout";
@@ -13,7 +13,7 @@ function typesOf({ types }: Api["SampledField"]): string {
         .join(", ");
 }
 
-export function Fields({ place }: { place: Place }) {
+export function Fields({ place }: { place: CollectionPath }) {
     const sample = useQuery(fieldsQuery(place));
     return (
         <Panel

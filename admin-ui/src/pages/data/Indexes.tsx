@@ -3,9 +3,9 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
-import type { Place } from "@/api/catalog";
+import type { CollectionPath } from "@/api/catalog";
 import { useRights } from "@/api/rights";
-import { RemoteData, Missing } from "@/ui/RemoteData";
+import { RemoteData, MissingNodes } from "@/ui/RemoteData";
 import { Check, Choice, Input } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { ActionDialog, type Closable, DialogButton, Sheet } from "@/ui/dialogs";
@@ -40,7 +40,7 @@ const FIELDS: Record<Api["IndexType"], string> = {
 
 const isWhole = (text: string) => /^\d+$/.test(text);
 
-function NewIndex({ place, onClose }: Closable & { place: Place }) {
+function NewIndex({ place, onClose }: Closable & { place: CollectionPath }) {
     const [fields, setFields] = useState("");
     const [type, setType] = useState<Api["IndexType"]>("persistent");
     const [scope, setScope] = useState<Api["IndexScope"]>("local");
@@ -148,7 +148,7 @@ const COPIES: Column<Api["IndexCopies"]>[] = [
     figures("Surplus", (copies) => copies.surplus, count),
 ];
 
-function Verification({ path, onClose }: Closable & { path: Place & { index: string } }) {
+function Verification({ path, onClose }: Closable & { path: CollectionPath & { index: string } }) {
     const query = useQuery({
         queryKey: ["verified", path],
         queryFn: ({ signal }) => call("post", `${INDEXES}/{index}/verify`, { path, signal, deadlineMs: null }),
@@ -166,7 +166,7 @@ function Verification({ path, onClose }: Closable & { path: Place & { index: str
                                 ? "The index is consistent with the documents."
                                 : "The index is wrong. Drop it and create it again."}
                         </Alert>
-                        <Missing nodes={missing} />
+                        <MissingNodes nodes={missing} />
                         <DataTable label="By node" columns={VERIFIED} rows={nodes} />
                         {claims && <DataTable label="Unique values" columns={CLAIMS} rows={[claims]} />}
                         {copies && <DataTable label="Global copies" columns={COPIES} rows={[copies]} />}
@@ -214,7 +214,7 @@ function State({ index: { name, state, progress, paused } }: { index: Api["Index
     return <Health is={state === "ready" ? "healthy" : "down"}>{state}</Health>;
 }
 
-function Actions({ place, index }: { place: Place; index: Api["Index"] }) {
+function Actions({ place, index }: { place: CollectionPath; index: Api["Index"] }) {
     const path = { ...place, index: index.name };
     const manages = useRights().manage(place.namespace);
     const isSearch = index.type === "vector" || index.type === "fulltext";
@@ -271,7 +271,7 @@ function Actions({ place, index }: { place: Place; index: Api["Index"] }) {
     );
 }
 
-export function Indexes({ place }: { place: Place }) {
+export function Indexes({ place }: { place: CollectionPath }) {
     const manages = useRights().manage(place.namespace);
     const query = useQuery({
         queryKey: ["indexes", place],

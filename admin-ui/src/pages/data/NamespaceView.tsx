@@ -11,7 +11,7 @@ import { DialogButton } from "@/ui/dialogs";
 import { Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { go, href } from "@/ui/route";
-import { moment } from "@/values/format";
+import { formatTime } from "@/values/format";
 import { NamespaceChoice } from "@/workspace/namespace";
 import { DropNamespace, NewCollection, NewNamespace } from "./catalogDialogs";
 import { Count } from "./Count";
@@ -28,7 +28,7 @@ const COLUMNS: Column<Api["Collection"]>[] = [
     { name: "Model", value: ({ model }) => model },
     { name: "Documents", cell: ({ namespace, name }) => <Count place={{ namespace, collection: name }} /> },
     { name: "Size", cell: ({ namespace, name }) => <Size place={{ namespace, collection: name }} /> },
-    { name: "Created", value: ({ created_at }) => created_at, cell: ({ created_at }) => moment(created_at) },
+    { name: "Created", value: ({ created_at }) => created_at, cell: ({ created_at }) => formatTime(created_at) },
     { name: "Description", wraps: true, value: ({ options }) => options.description },
 ];
 

@@ -3,7 +3,7 @@
 import { Link } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { type Api, call } from "@/api/call";
-import { collectionsQuery, graphsQuery, type Place } from "@/api/catalog";
+import { collectionsQuery, graphsQuery, type CollectionPath } from "@/api/catalog";
 import { type Column, DataTable } from "@/ui/DataTable";
 import { Panel } from "@/ui/Panel";
 import { RemoteData } from "@/ui/RemoteData";
@@ -16,7 +16,7 @@ function schemaLink(namespace: string, collection: string) {
     return <Link href={href("data", namespace, collection, "schema")}>{collection}</Link>;
 }
 
-export function ForeignKeys({ place: { namespace }, keys }: { place: Place; keys: Api["ForeignKey"][] }) {
+export function ForeignKeys({ place: { namespace }, keys }: { place: CollectionPath; keys: Api["ForeignKey"][] }) {
     const columns: Column<Api["ForeignKey"]>[] = [
         { name: "Foreign key", value: ({ name }) => name },
         { name: "Fields", value: ({ fields }) => fields.join(", ") },
@@ -28,7 +28,7 @@ export function ForeignKeys({ place: { namespace }, keys }: { place: Place; keys
     return <DataTable label="Foreign keys" columns={columns} rows={keys} />;
 }
 
-export function Referrers({ place: { namespace, collection } }: { place: Place }) {
+export function Referrers({ place: { namespace, collection } }: { place: CollectionPath }) {
     const referrers = useQuery(collectionsQuery(namespace)).data?.find(
         ({ name }) => name === collection,
     )?.referenced_by;

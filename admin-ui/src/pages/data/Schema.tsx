@@ -2,7 +2,7 @@ import { Alert, Link } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
-import { fieldsQuery, type Place, schemaQuery } from "@/api/catalog";
+import { fieldsQuery, type CollectionPath, schemaQuery } from "@/api/catalog";
 import { useRights } from "@/api/rights";
 import { Editor } from "@/editor/Editor";
 import { RemoteData } from "@/ui/RemoteData";
@@ -22,7 +22,7 @@ type Rules = Api["CollectionSchema"];
 const SCHEMA = "/namespaces/{namespace}/collections/{collection}/schema";
 const BLANK = { schema: { type: "object", properties: {}, required: [] }, primary_key: [], checks: {}, generated: {} };
 
-function written(rules: Pick<Rules, keyof typeof BLANK | "foreign_keys">): string {
+function formatSchema(rules: Pick<Rules, keyof typeof BLANK | "foreign_keys">): string {
     const { schema, primary_key, checks, generated } = rules;
     const foreign_keys = rules.foreign_keys?.map(({ name, fields, references, on_delete }) => ({
         name,
@@ -39,9 +39,9 @@ function EditSchema({
     rules,
     sample,
     onClose,
-}: Closable & { place: Place; rules: Rules | null; sample?: Api["FieldSample"] }) {
+}: Closable & { place: CollectionPath; rules: Rules | null; sample?: Api["FieldSample"] }) {
     const [text, setText] = useState(() =>
-        written(rules ?? { ...BLANK, ...(sample && { schema: inferSchema(sample) }) }),
+        formatSchema(rules ?? { ...BLANK, ...(sample && { schema: inferSchema(sample) }) }),
     );
     async function save() {
         await call("put", SCHEMA, { path: place, raw: checked(text), once: true });
@@ -66,7 +66,7 @@ function EditSchema({
     );
 }
 
-function Verdict({ place, rules: { state, violations, violating } }: { place: Place; rules: Rules }) {
+function ValidationStatus({ place, rules: { state, violations, violating } }: { place: CollectionPath; rules: Rules }) {
     if (state === "valid") return <Alert severity="success">All documents conform.</Alert>;
     if (state !== "violated") return <Alert severity="info">The documents are being checked.</Alert>;
     const link = (key: string) => <Link href={documentHref(place.namespace, place.collection, key)}>{key}</Link>;
@@ -85,7 +85,7 @@ function Verdict({ place, rules: { state, violations, violating } }: { place: Pl
     );
 }
 
-export function Schema({ place }: { place: Place }) {
+export function Schema({ place }: { place: CollectionPath }) {
     const query = useQuery({ ...schemaQuery(place), refetchInterval: 3000 });
     const { data } = query;
     const manages = useRights().manage(place.namespace);
@@ -130,9 +130,9 @@ export function Schema({ place }: { place: Place }) {
                     {(rules) =>
                         rules ? (
                             <>
-                                <Verdict place={place} rules={rules} />
+                                <ValidationStatus place={place} rules={rules} />
                                 {rules.foreign_keys && <ForeignKeys place={place} keys={rules.foreign_keys} />}
-                                <Editor label="Schema" value={written(rules)} height="50vh" />
+                                <Editor label="Schema" value={formatSchema(rules)} height="50vh" />
                             </>
                         ) : (
                             <Hint>No schema: this collection takes any document.</Hint>

@@ -1,10 +1,10 @@
 import { useQuery } from "@tanstack/react-query";
 import { call } from "@/api/call";
-import type { Place } from "@/api/catalog";
+import type { CollectionPath } from "@/api/catalog";
 import { bytes } from "@/values/format";
 
 /** The stored size of a collection, including its indexes. */
-export function Size({ place: path }: { place: Place }) {
+export function Size({ place: path }: { place: CollectionPath }) {
     const { data, error } = useQuery({
         queryKey: ["size", path],
         queryFn: ({ signal }) =>

@@ -1,6 +1,6 @@
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
-import type { Place } from "@/api/catalog";
+import type { CollectionPath } from "@/api/catalog";
 import { Choice, Input } from "@/ui/controls";
 import { ActionDialog, type Closable } from "@/ui/dialogs";
 import { go } from "@/ui/route";
@@ -81,7 +81,7 @@ export function NewCollection({ namespace, onClose }: Closable & { namespace: st
     );
 }
 
-export function ChangeImages({ place, isOn, onClose }: Closable & { place: Place; isOn: boolean }) {
+export function ChangeImages({ place, isOn, onClose }: Closable & { place: CollectionPath; isOn: boolean }) {
     const [turnsOn] = useState(!isOn);
     const state = turnsOn ? "on" : "off";
     async function alter() {
@@ -104,7 +104,7 @@ export function ChangeImages({ place, isOn, onClose }: Closable & { place: Place
     );
 }
 
-export function RenameCollection({ place, onClose }: Closable & { place: Place }) {
+export function RenameCollection({ place, onClose }: Closable & { place: CollectionPath }) {
     const [name, setName] = useState(place.collection);
     async function rename() {
         await call("post", "/namespaces/{namespace}/collections/{collection}/rename", {
@@ -129,7 +129,7 @@ export function RenameCollection({ place, onClose }: Closable & { place: Place }
     );
 }
 
-export function TruncateCollection({ place, onClose }: Closable & { place: Place }) {
+export function TruncateCollection({ place, onClose }: Closable & { place: CollectionPath }) {
     const [typed, setTyped] = useState("");
     async function truncate() {
         await call("post", "/namespaces/{namespace}/collections/{collection}/truncate", { path: place, once: true });
@@ -151,7 +151,7 @@ export function TruncateCollection({ place, onClose }: Closable & { place: Place
     );
 }
 
-export function DropCollection({ place, onClose }: Closable & { place: Place }) {
+export function DropCollection({ place, onClose }: Closable & { place: CollectionPath }) {
     const [typed, setTyped] = useState("");
     async function drop() {
         await call("delete", "/namespaces/{namespace}/collections/{collection}", { path: place, once: true });

@@ -12,7 +12,7 @@ import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { Progress } from "@/ui/Progress";
 import { RemoteData } from "@/ui/RemoteData";
-import { bytes, count, duration, moment } from "@/values/format";
+import { bytes, count, duration, formatTime } from "@/values/format";
 
 type Job = Api["Job"];
 
@@ -78,7 +78,7 @@ const COMMON: Column<Job>[] = [
     },
     { name: "Tenant", cell: ({ namespace, collection }) => [namespace, collection].filter(Boolean).join("/") },
     { name: "Node", cell: ({ node_id }) => node_id },
-    { name: "Started", cell: ({ started_at }) => moment(started_at) },
+    { name: "Started", cell: ({ started_at }) => formatTime(started_at) },
     { name: "State", cell: stateOf },
 ];
 

@@ -2,14 +2,14 @@ import { Stack, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { memo, useState } from "react";
 import type { Api } from "@/api/call";
-import { RemoteData, Missing } from "@/ui/RemoteData";
+import { RemoteData, MissingNodes } from "@/ui/RemoteData";
 import { Chart, type Point } from "@/ui/Chart";
 import { Check, Choice } from "@/ui/controls";
 import { DataTable, figures } from "@/ui/DataTable";
 import { Hint, Tiles } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { ZoomButtons } from "@/ui/zoom";
-import { bytes, duration, figure, moment } from "@/values/format";
+import { bytes, duration, approximate, formatTime } from "@/values/format";
 import type { Range } from "@/values/ranges";
 import { pointsOf } from "./history";
 import { historyQuery, LIVE_MINUTES } from "./historyQuery";
@@ -27,23 +27,23 @@ const milliseconds = (value: number) => duration(value / 1000);
 /** By subject: the title of each metric, its name in the history, and its unit. */
 const SUBJECTS = {
     Requests: [
-        ["Requests a second", "requests_per_s", figure],
-        ["Errors a second", "errors_per_s", figure],
-        ["Queries at once", "queries", figure],
+        ["Requests a second", "requests_per_s", approximate],
+        ["Errors a second", "errors_per_s", approximate],
+        ["Queries at once", "queries", approximate],
         ["Latency, median", "p50_ms", milliseconds],
         ["Latency, p95", "p95_ms", milliseconds],
         ["Latency, p99", "p99_ms", milliseconds],
     ],
     "Writes and disks": [
         ["Disk sync, p99", "fsync_p99_ms", milliseconds],
-        ["Replication lag in entries", "lag_entries", figure],
-        ["Writes waiting", "writes_waiting", figure],
+        ["Replication lag in entries", "lag_entries", approximate],
+        ["Writes waiting", "writes_waiting", approximate],
         ["Disk free", "disk_free_bytes", bytes],
     ],
     Processes: [
-        ["CPU in cores", "cpu_cores", figure],
+        ["CPU in cores", "cpu_cores", approximate],
         ["Memory", "rss_bytes", bytes],
-        ["Connections", "connections", figure],
+        ["Connections", "connections", approximate],
         ["Event loop lag, p99", "event_loop_lag_p99_ms", milliseconds],
     ],
 } as const;
@@ -51,7 +51,7 @@ type Subject = keyof typeof SUBJECTS;
 
 const HEIGHT = 200;
 
-const Board = memo(function Board({
+const ChartGrid = memo(function ChartGrid({
     history,
     subject,
     asTables,
@@ -75,12 +75,12 @@ const Board = memo(function Board({
     return (
         <>
             {zoom && <ZoomButtons zoom={zoom} />}
-            <Tiles least={400}>
-                {SUBJECTS[subject].map(([title, name, words]) => {
+            <Tiles minimum={400}>
+                {SUBJECTS[subject].map(([title, name, formatValue]) => {
                     const points = pointsOf(history, name);
                     const columns = [
-                        figures<Point>("Time", ({ x }) => Number(x), moment),
-                        ...series.map((node, at) => figures<Point>(node, ({ values }) => values[at], words)),
+                        figures<Point>("Time", ({ x }) => Number(x), formatTime),
+                        ...series.map((node, at) => figures<Point>(node, ({ values }) => values[at], formatValue)),
                     ];
                     return (
                         <Stack key={name} spacing={1}>
@@ -95,7 +95,7 @@ const Board = memo(function Board({
                                     axis="time"
                                     zoom={zoom}
                                     height={HEIGHT}
-                                    words={words}
+                                    formatValue={formatValue}
                                 />
                             )}
                         </Stack>
@@ -134,8 +134,8 @@ export default function MetricCharts() {
             <RemoteData query={query}>
                 {(history) => (
                     <>
-                        <Missing nodes={history.missing} />
-                        <Board key={minutes} history={paused ?? history} subject={subject} asTables={asTables} />
+                        <MissingNodes nodes={history.missing} />
+                        <ChartGrid key={minutes} history={paused ?? history} subject={subject} asTables={asTables} />
                     </>
                 )}
             </RemoteData>

@@ -6,7 +6,7 @@ import { useRights } from "@/api/rights";
 import { RemoteData } from "@/ui/RemoteData";
 import { ErrorBoundary } from "@/ui/ErrorBoundary";
 import { Panel } from "@/ui/Panel";
-import { counted, figure } from "@/values/format";
+import { counted, approximate } from "@/values/format";
 import { findingsOf, mixedReleases, requestsPerSecond } from "./findings";
 import { historyQuery, LIVE_MINUTES } from "./historyQuery";
 import { Queries } from "./Queries";
@@ -38,7 +38,7 @@ function Findings() {
                                 Answering: {nodes.total - unreachable.length} of {counted(nodes.total, "node")}.
                                 Healthy: {shards.healthy} of {counted(shards.total, "shard")}.
                                 {history &&
-                                    ` Requests a second in the last minute: ${figure(requestsPerSecond(history))}.`}
+                                    ` Requests a second in the last minute: ${approximate(requestsPerSecond(history))}.`}
                             </span>
                         </>
                     );

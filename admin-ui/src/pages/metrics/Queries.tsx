@@ -7,24 +7,24 @@ import { useRights } from "@/api/rights";
 import { EndQueryDialog } from "@/results/EndQueryDialog";
 import { SuggestedIndexes } from "@/results/SuggestedIndexes";
 import { Hint } from "@/ui/layout";
-import { RemoteData, Missing } from "@/ui/RemoteData";
+import { RemoteData, MissingNodes } from "@/ui/RemoteData";
 import { WriteButton } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { Panel } from "@/ui/Panel";
-import { abbreviate, count, duration, figure, moment } from "@/values/format";
+import { abbreviate, count, duration, approximate, formatTime } from "@/values/format";
 import { openTab } from "@/workspace/tabs";
 
 type Info = Api["QueryInfo"];
 
-// The node cuts longer texts, and half a query may mean something else than the whole.
-const WHOLE_BELOW = 4096;
+// The node truncates longer texts, and a truncated query may have a different meaning.
+const TRUNCATION_LENGTH = 4096;
 
 const shown = (text: string) => (text ? <code>{abbreviate(text, 160)}</code> : <Hint>(hidden)</Hint>);
 
 function Open({ namespace, query }: Info) {
     return (
         query && (
-            <Button disabled={query.length >= WHOLE_BELOW} onClick={() => openTab({ namespace, query })}>
+            <Button disabled={query.length >= TRUNCATION_LENGTH} onClick={() => openTab({ namespace, query })}>
                 Open
             </Button>
         )
@@ -37,7 +37,7 @@ const STATEMENT_COLUMNS: Column<Api["SlowStatement"]>[] = [
     figures("Calls", ({ calls }) => calls, count),
     figures("Total time", ({ total_s }) => total_s, duration),
     figures("Mean time", ({ total_s, calls }) => total_s / calls, duration),
-    figures("Documents per row", ({ documents_per_row }) => documents_per_row, figure),
+    figures("Documents per row", ({ documents_per_row }) => documents_per_row, approximate),
     {
         name: "Suggested index",
         wraps: true,
@@ -50,7 +50,7 @@ const STATEMENT_COLUMNS: Column<Api["SlowStatement"]>[] = [
 export function Queries() {
     const [kind, setKind] = useState<"running" | "statements" | "slow">("running");
     const may = useRights();
-    const [doomed, doom] = useState<Info>();
+    const [toConfirm, setToConfirm] = useState<Info>();
     const running = useQuery({
         queryKey: ["running"],
         queryFn: () => call("get", "/query/running", {}),
@@ -69,7 +69,7 @@ export function Queries() {
         },
         { name: "Namespace", value: ({ namespace }) => namespace },
         { name: "Node", value: ({ node_id }) => node_id },
-        { name: "Started", value: ({ started_at }) => started_at, cell: ({ started_at }) => moment(started_at) },
+        { name: "Started", value: ({ started_at }) => started_at, cell: ({ started_at }) => formatTime(started_at) },
         figures("Time", ({ running_s }) => running_s, duration),
         figures("Rows", ({ rows }) => rows, count),
         { name: "State", value: ({ state }) => state },
@@ -79,7 +79,7 @@ export function Queries() {
                 <>
                     <Open {...info} />
                     {kind === "running" && (may.operate || info.query) && (
-                        <WriteButton color="error" onClick={() => doom(info)}>
+                        <WriteButton color="error" onClick={() => setToConfirm(info)}>
                             End
                         </WriteButton>
                     )}
@@ -104,7 +104,7 @@ export function Queries() {
             <RemoteData key={kind} query={kind === "running" ? running : slow}>
                 {({ items, missing, statements = [] }) => (
                     <>
-                        <Missing nodes={missing} />
+                        <MissingNodes nodes={missing} />
                         {kind === "statements" ? (
                             <DataTable
                                 label="Slow statements"
@@ -126,7 +126,7 @@ export function Queries() {
                     </>
                 )}
             </RemoteData>
-            {doomed && <EndQueryDialog info={doomed} onClose={() => doom(undefined)} />}
+            {toConfirm && <EndQueryDialog info={toConfirm} onClose={() => setToConfirm(undefined)} />}
         </Panel>
     );
 }

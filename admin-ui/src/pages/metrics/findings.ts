@@ -1,7 +1,7 @@
 /** Derives warnings from the metrics of the last minute. */
 
 import type { Api } from "@/api/call";
-import { figure } from "@/values/format";
+import { approximate } from "@/values/format";
 import { valuesOf } from "./history";
 
 const RULES: { name: string; above: number; says: (value: string) => string }[] = [
@@ -35,20 +35,20 @@ function typical(values: number[]): number {
   return values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? 0;
 }
 
-const answering = ({ nodes, missing }: Api["AdminHistory"]) =>
+const responding = ({ nodes, missing }: Api["AdminHistory"]) =>
   nodes.filter(({ node_id }) => !missing.includes(node_id));
 
 export function findingsOf(history: Api["AdminHistory"]): string[] {
-  return answering(history).flatMap((node) =>
+  return responding(history).flatMap((node) =>
     RULES.flatMap(({ name, above, says }) => {
       const value = typical(lastMinute(node, name));
-      return value > above ? `${node.node_id} ${says(figure(value))}` : [];
+      return value > above ? `${node.node_id} ${says(approximate(value))}` : [];
     }),
   );
 }
 
 export function requestsPerSecond(history: Api["AdminHistory"]): number {
-  const shares = answering(history).flatMap((node) =>
+  const shares = responding(history).flatMap((node) =>
     lastMinute(node, "requests_per_s").map((value, _, all) => value / all.length),
   );
   return shares.reduce((sum, share) => sum + share, 0);

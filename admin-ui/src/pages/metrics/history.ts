@@ -14,7 +14,7 @@ export function withLastKnown(
   minutes: number,
 ): Api["AdminHistory"] {
   const begin = Math.max(...now.nodes.map(({ timestamps }) => timestamps.at(-1) ?? 0)) - minutes * 60_000;
-  const silent = (before?.nodes ?? [])
+  const unresponsive = (before?.nodes ?? [])
     .filter(({ node_id }) => now.missing.includes(node_id))
     .map((node) => {
       const gone = node.timestamps.filter((at) => at <= begin).length;
@@ -23,7 +23,7 @@ export function withLastKnown(
       );
       return { ...node, timestamps: node.timestamps.slice(gone), figures };
     });
-  return { ...now, nodes: [...now.nodes, ...silent].sort((a, b) => a.node_id.localeCompare(b.node_id)) };
+  return { ...now, nodes: [...now.nodes, ...unresponsive].sort((a, b) => a.node_id.localeCompare(b.node_id)) };
 }
 
 /** One metric of all nodes on one time axis. Where a node has no samples, its line has a gap. */
@@ -40,7 +40,7 @@ export function pointsOf({ nodes, step_ms }: Api["AdminHistory"], name: string):
       const at = Math.round(time / step_ms);
       const before = node.timestamps[row - 1] ?? time;
       slot(at)[line] = values[row] ?? null;
-      // Each node ticks by itself: a row that is a little late may skip a slot, which is no gap.
+      // Each node samples on its own timer, so a late sample may skip a slot. That is not a gap.
       if (at - Math.round(before / step_ms) > 1)
         slot(at - 1)[line] = time - before < 1.5 * step_ms ? (values[row] ?? null) : null;
     });

@@ -55,19 +55,19 @@ export default function Builder({
     collections,
     onClose,
 }: Closable & { namespace: string; collections: string[] }) {
-    const [recipe, setRecipe] = useState(blank(collections[0]));
-    const sample = useQuery(fieldsQuery({ namespace, collection: recipe.collection }));
+    const [builderState, setBuilderState] = useState(blank(collections[0]));
+    const sample = useQuery(fieldsQuery({ namespace, collection: builderState.collection }));
     const keywords = useQuery(languageQuery).data?.keywords;
     const fields = fieldsOf(sample.data?.fields ?? [], keywords);
-    const query = build(recipe, fields, keywords);
+    const query = build(builderState, fields, keywords);
     const bound = <K extends keyof BuilderState>(key: K) => ({
-        value: recipe[key],
-        onChange: (value: BuilderState[K]) => setRecipe((before) => ({ ...before, [key]: value })),
+        value: builderState[key],
+        onChange: (value: BuilderState[K]) => setBuilderState((before) => ({ ...before, [key]: value })),
     });
     const optional = [["", "(nothing)"] as const, ...fields.map(({ name, label }) => [name, label] as const)];
     const submit = () => {
         onClose();
-        void run(openTab({ namespace, query, title: recipe.collection }));
+        void run(openTab({ namespace, query, title: builderState.collection }));
     };
     return (
         <Sheet
@@ -83,16 +83,16 @@ export default function Builder({
             <Choice
                 autoFocus
                 label="Collection"
-                value={recipe.collection}
+                value={builderState.collection}
                 options={collections}
-                onChange={(name) => setRecipe(blank(name))}
+                onChange={(name) => setBuilderState(blank(name))}
             />
             <RemoteData query={sample}>
-                {() => <Conditions key={recipe.collection} fields={fields} {...bound("filter")} />}
+                {() => <Conditions key={builderState.collection} fields={fields} {...bound("filter")} />}
             </RemoteData>
             <Row sx={{ rowGap: 2 }}>
                 <Choice label="Group by" options={optional} {...bound("groupBy")} />
-                {recipe.groupBy ? (
+                {builderState.groupBy ? (
                     <>
                         <Choice label="Compute" options={["AVG", "SUM", "MIN", "MAX"]} {...bound("aggregate")} />
                         <Choice label="Of" options={optional} {...bound("measure")} />
@@ -103,12 +103,12 @@ export default function Builder({
                 <Check label="Greatest first" {...bound("descending")} />
                 <Choice
                     label="Rows at most"
-                    value={String(recipe.limit)}
+                    value={String(builderState.limit)}
                     options={["10", "100", "1000", "10000"]}
-                    onChange={(limit) => setRecipe({ ...recipe, limit: Number(limit) })}
+                    onChange={(limit) => setBuilderState({ ...builderState, limit: Number(limit) })}
                 />
             </Row>
-            {!recipe.groupBy && (
+            {!builderState.groupBy && (
                 <MultiSelect
                     label="Columns"
                     hint="Without any, whole documents."

@@ -21,7 +21,7 @@ import { closeTab, explain, run, runDetached, stop, useRun } from "@/workspace/r
 import { activate, changeTab, openTab, type Tab } from "@/workspace/tabs";
 import { Parameters } from "./Parameters";
 import { SaveDialog } from "./SaveDialog";
-import { QUERY_EDITOR, thenType } from "./typing";
+import { QUERY_EDITOR, thenFocusEditor } from "./typing";
 
 const Builder = lazy(() => import("./Builder"));
 
@@ -41,13 +41,13 @@ function TabBar({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
             <IconAction
                 icon={mdiPlus}
                 label="New tab"
-                onClick={() => thenType(() => openTab({ namespace: tab.namespace }))}
+                onClick={() => thenFocusEditor(() => openTab({ namespace: tab.namespace }))}
             />
             <IconAction
                 icon={mdiClose}
                 label="Close this tab"
                 sx={{ ml: "auto" }}
-                onClick={() => thenType(() => closeTab(tab))}
+                onClick={() => thenFocusEditor(() => closeTab(tab))}
             />
         </Row>
     );
@@ -86,7 +86,7 @@ export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
                 >
                     Run
                 </Button>
-                {/* Not in the place of Run: a click that comes too late would run the query again. */}
+                {/* Stop does not replace Run, because a late click would run the query again. */}
                 <Button
                     color="error"
                     disabled={!work}

@@ -7,9 +7,9 @@ import {
     type ValueSelectorProps,
 } from "react-querybuilder";
 import { type Field, OPERATORS } from "@/aql/build";
-import { INK } from "@/ui/theme";
+import { THEME_COLORS } from "@/ui/theme";
 
-const WORDS = {
+const TRANSLATIONS = {
     addRule: { label: "Add a condition", title: "" },
     addGroup: { label: "Add a group", title: "" },
     removeRule: { label: "Remove", title: "Remove the condition" },
@@ -20,14 +20,19 @@ const COMBINATORS = [
     { name: "or", label: "Any of these" },
 ];
 
-const Looks = styled("div")({
+const TableStyles = styled("div")({
     ".ruleGroup, .ruleGroup-body": { display: "flex", flexDirection: "column", gap: 8 },
-    ".ruleGroup": { padding: 8, border: `1px solid ${INK.line}`, borderRadius: 6, background: INK.ground },
+    ".ruleGroup": {
+        padding: 8,
+        border: `1px solid ${THEME_COLORS.line}`,
+        borderRadius: 6,
+        background: THEME_COLORS.ground,
+    },
     ".ruleGroup-body:empty": { display: "none" },
     ".ruleGroup-header, .rule": { display: "flex", flexWrap: "wrap", gap: 8 },
     "select, input, button": { font: "inherit", height: 34, maxWidth: "100%", padding: "0 8px", borderRadius: 6 },
-    "select, input": { color: "inherit", background: INK.paper, border: `1px solid ${INK.faint}` },
-    button: { color: INK.accent, fontWeight: 600, background: "none", border: 0, cursor: "pointer" },
+    "select, input": { color: "inherit", background: THEME_COLORS.paper, border: `1px solid ${THEME_COLORS.faint}` },
+    button: { color: THEME_COLORS.accent, fontWeight: 600, background: "none", border: 0, cursor: "pointer" },
 });
 
 // The library names its controls by titles alone, which not every screen reader reads.
@@ -62,16 +67,16 @@ export function Conditions({
     onChange: (value: RuleGroupType) => void;
 }) {
     return (
-        <Looks>
+        <TableStyles>
             <QueryBuilder
                 fields={fields.map(({ name, label }) => ({ name, label }))}
                 operators={OPERATORS}
                 combinators={COMBINATORS}
-                translations={WORDS}
+                translations={TRANSLATIONS}
                 controlElements={CONTROLS}
                 query={value}
                 onQueryChange={onChange}
             />
-        </Looks>
+        </TableStyles>
     );
 }

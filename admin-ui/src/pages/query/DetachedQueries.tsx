@@ -11,7 +11,7 @@ import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { type Closable, Sheet } from "@/ui/dialogs";
 import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { Missing, RemoteData } from "@/ui/RemoteData";
+import { MissingNodes, RemoteData } from "@/ui/RemoteData";
 import { abbreviate, count, counted, duration } from "@/values/format";
 
 type DetachedQuery = Api["DetachedQuery"];
@@ -24,11 +24,11 @@ const listQuery = queryOptions({
     queryKey: ["detached"],
     queryFn: async ({ client, queryKey }): Promise<Api["DetachedQueryList"]> => {
         const { items, missing } = await call("get", "/query/detached", {});
-        // A query must not vanish because its node is silent: it may still be writing.
-        const silent = (client.getQueryData<Api["DetachedQueryList"]>(queryKey)?.items ?? [])
+        // A query must stay listed while its node is unreachable, because it may still be writing.
+        const unresponsive = (client.getQueryData<Api["DetachedQueryList"]>(queryKey)?.items ?? [])
             .filter((one) => missing.includes(one.node_id) && !items.some(({ query_id }) => query_id === one.query_id))
             .map((one) => (isUnfinished(one) ? { ...one, state: "unreachable" as const } : one));
-        return { missing, items: [...items, ...silent].sort((a, b) => b.started_at.localeCompare(a.started_at)) };
+        return { missing, items: [...items, ...unresponsive].sort((a, b) => b.started_at.localeCompare(a.started_at)) };
     },
     refetchInterval: ({ state }) => (state.data?.items.some(isUnfinished) ? 1000 : 30_000),
 });
@@ -59,7 +59,7 @@ function DetachedRows({ info, onClose }: Closable & { info: DetachedQuery }) {
                             </Hint>
                             {rows.hasNextPage && <Button onClick={() => void rows.fetchNextPage()}>Load more</Button>}
                         </Row>
-                        <TableView result={{ rows: loaded, hasMore: rows.hasNextPage, question: info }} />
+                        <TableView result={{ rows: loaded, hasMore: rows.hasNextPage, submitted: info }} />
                     </>
                 )}
             </RemoteData>
@@ -103,7 +103,7 @@ export function DetachedQueries({ namespace }: { namespace: string }) {
             <RemoteData query={list}>
                 {({ missing }) => (
                     <>
-                        <Missing nodes={missing} />
+                        <MissingNodes nodes={missing} />
                         <DataTable
                             label="Detached queries"
                             columns={columns}

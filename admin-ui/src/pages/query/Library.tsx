@@ -14,12 +14,12 @@ import { downloadJson } from "@/ui/download";
 import { Hint, Row } from "@/ui/layout";
 import { usePage } from "@/ui/Pager";
 import { Panel } from "@/ui/Panel";
-import { abbreviate, moment } from "@/values/format";
+import { abbreviate, formatTime } from "@/values/format";
 import { useHistory } from "@/workspace/history";
 import { openSaved } from "@/workspace/runs";
 import { openTab } from "@/workspace/tabs";
 import { LinkDialog } from "./LinkDialog";
-import { thenType } from "./typing";
+import { thenFocusEditor } from "./typing";
 
 type Matches = (text: string) => boolean;
 
@@ -34,7 +34,7 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
         "queries",
     );
     const writes = useRights().write(namespace);
-    const [doomed, doom] = useState<Api["SavedQuery"]>();
+    const [toConfirm, setToConfirm] = useState<Api["SavedQuery"]>();
     const [linked, setLinked] = useState<Api["SavedQuery"]>();
     async function drop(name: string) {
         await call("delete", "/namespaces/{namespace}/queries/{name}", { path: { namespace, name }, once: true });
@@ -62,7 +62,7 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
                                         <IconAction
                                             icon={mdiDeleteOutline}
                                             label={`Delete ${one.title}`}
-                                            onClick={() => doom(one)}
+                                            onClick={() => setToConfirm(one)}
                                         />
                                     )}
                                 </ListItem>
@@ -73,13 +73,13 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
             </RemoteData>
             {pager}
             {linked && <LinkDialog namespace={namespace} saved={linked} onClose={() => setLinked(undefined)} />}
-            {doomed && (
+            {toConfirm && (
                 <ActionDialog
                     danger
-                    title={`Delete "${doomed.title}"?`}
+                    title={`Delete "${toConfirm.title}"?`}
                     verb="Delete"
-                    act={() => drop(doomed.name)}
-                    onClose={() => doom(undefined)}
+                    act={() => drop(toConfirm.name)}
+                    onClose={() => setToConfirm(undefined)}
                 >
                     It is gone for everybody who uses {namespace}.
                 </ActionDialog>
@@ -99,12 +99,12 @@ function History({ matches }: { matches: Matches }) {
     return (
         <>
             <List dense disablePadding sx={LIST}>
-                {page.map(({ at, outcome, ...question }, place) => (
+                {page.map(({ at, outcome, ...submitted }, place) => (
                     <ListItem key={place} disablePadding divider>
-                        <ListItemButton onClick={() => thenType(() => openTab(question))}>
+                        <ListItemButton onClick={() => thenFocusEditor(() => openTab(submitted))}>
                             <ListItemText
-                                primary={<code>{abbreviate(question.query, 90)}</code>}
-                                secondary={`${outcome} · ${question.namespace} · ${moment(at)}`}
+                                primary={<code>{abbreviate(submitted.query, 90)}</code>}
+                                secondary={`${outcome} · ${submitted.namespace} · ${formatTime(at)}`}
                             />
                         </ListItemButton>
                     </ListItem>
@@ -129,11 +129,11 @@ function History({ matches }: { matches: Matches }) {
 }
 
 export function Library({ namespace }: { namespace: string }) {
-    const [shelf, setShelf] = useState(0);
+    const [activeTab, setActiveTab] = useState(0);
     const [search, setSearch] = useState("");
     const matches: Matches = (text) => text.toLowerCase().includes(search.toLowerCase());
     const head = (
-        <Tabs value={shelf} aria-label="Library" onChange={(_, chosen: number) => setShelf(chosen)}>
+        <Tabs value={activeTab} aria-label="Library" onChange={(_, chosen: number) => setActiveTab(chosen)}>
             <Tab label="Saved" />
             <Tab label="History" />
         </Tabs>
@@ -141,7 +141,7 @@ export function Library({ namespace }: { namespace: string }) {
     return (
         <Panel title="Library" head={head}>
             <Input label="Search" type="search" value={search} onChange={setSearch} />
-            {shelf === 0 ? <Saved namespace={namespace} matches={matches} /> : <History matches={matches} />}
+            {activeTab === 0 ? <Saved namespace={namespace} matches={matches} /> : <History matches={matches} />}
         </Panel>
     );
 }

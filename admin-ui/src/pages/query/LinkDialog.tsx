@@ -11,7 +11,7 @@ import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint } from "@/ui/layout";
 import { MultiSelect } from "@/ui/MultiSelect";
 import { MONOSPACE } from "@/ui/theme";
-import { moment } from "@/values/format";
+import { formatTime } from "@/values/format";
 
 const FORMATS = [
     ["csv", "CSV"],
@@ -65,7 +65,7 @@ export function LinkDialog({ namespace, saved, onClose }: Closable & { namespace
             {created && (
                 <Alert severity="warning">
                     Copy it now; it is not shown again. Anyone who has it can read these rows until{" "}
-                    {moment(created.expires_at)}, unless the query is changed or you revoke the token under Access.
+                    {formatTime(created.expires_at)}, unless the query is changed or you revoke the token under Access.
                 </Alert>
             )}
             <ErrorAlert error={error} />

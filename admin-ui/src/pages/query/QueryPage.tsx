@@ -32,7 +32,7 @@ export default function QueryPage() {
                 display: "grid",
                 gap: 2,
                 alignItems: "start",
-                // Else the browser holds the library in place, and a result that grows above it leaves the screen.
+                // Otherwise scroll anchoring holds the library in place, and pushes a growing result off the screen.
                 overflowAnchor: "none",
                 // A phone can scroll to the results before they are drawn.
                 "& section[aria-label=Results]": { minHeight: { xs: "60vh", sm: 0 } },

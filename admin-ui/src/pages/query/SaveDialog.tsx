@@ -10,7 +10,7 @@ import { changeTab, type Tab } from "@/workspace/tabs";
 
 export function SaveDialog({ tab, onClose }: Closable & { tab: Tab }) {
     const [typed, setTyped] = useState(tab.title);
-    // Two titles may come to one name, and neither must replace the other.
+    // Two titles may map to the same name, and must not overwrite each other.
     const [suffix] = useState(() => crypto.randomUUID().slice(0, 8));
     const title = typed.trim();
     const replaced = useQuery(savedQuery(tab.namespace)).data?.find((one) => one.title === title);

@@ -21,8 +21,8 @@ export function Starters({ namespace }: { namespace: string }) {
     if (!may.read(namespace))
         return <Alert severity="info">You have no role in {namespace}. Choose another namespace.</Alert>;
     return (
-        <Panel title={`Ask ${namespace}`}>
-            <Tiles least={290}>
+        <Panel title={`Explore ${namespace}`}>
+            <Tiles minimum={290}>
                 {saved.slice(0, SHOWN).map((one) => (
                     <Button
                         key={one.name}

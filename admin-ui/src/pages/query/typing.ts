@@ -4,7 +4,7 @@ import { focusEditor } from "@/editor/Editor";
 export const QUERY_EDITOR = "AQL query";
 
 /** Changes the tabs, then focuses the editor: on a button, the next space typed would press it again. */
-export function thenType(change: () => void): void {
+export function thenFocusEditor(change: () => void): void {
   flushSync(change);
   focusEditor(QUERY_EDITOR);
 }

@@ -9,13 +9,13 @@ import { Hint } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { Progress } from "@/ui/Progress";
 import { RemoteData } from "@/ui/RemoteData";
-import { bytes, counted, duration, moment } from "@/values/format";
+import { bytes, counted, duration, formatTime } from "@/values/format";
 
 type Backup = Api["ScheduledBackup"];
 
 const COLUMNS: Column<Backup>[] = [
     { name: "Backup", value: (backup) => backup.backup_id },
-    { name: "Began", value: (backup) => backup.began_at, cell: (backup) => moment(backup.began_at) },
+    { name: "Began", value: (backup) => backup.began_at, cell: (backup) => formatTime(backup.began_at) },
     { name: "Kind", value: (backup) => (backup.full ? "full" : "incremental") },
     figures("Size", (backup) => backup.size_bytes, bytes),
 ];

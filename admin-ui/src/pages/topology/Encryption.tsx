@@ -8,7 +8,7 @@ import { Hint, Row, Tiles } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { Progress } from "@/ui/Progress";
 import { RemoteData } from "@/ui/RemoteData";
-import { bytes, count, counted, duration, moment } from "@/values/format";
+import { bytes, count, counted, duration, formatTime } from "@/values/format";
 
 type Node = Api["NodeEncryption"];
 
@@ -72,7 +72,7 @@ function Unencrypted({ id, coverage }: { id: string; coverage: Api["EncryptionCo
 function Keys({ id, keys, now }: { id: string; keys: Api["EncryptionKeys"]; now: number }) {
     const { data_keys, rotation } = keys;
     const age = (since: string) => (
-        <time dateTime={since} title={moment(since)}>
+        <time dateTime={since} title={formatTime(since)}>
             {duration(Math.max(0, Math.round((now - Date.parse(since)) / 1000)))}
         </time>
     );
@@ -168,7 +168,7 @@ export function Encryption() {
                         {items.every(isPlaintext) ? (
                             <span>No node is encrypted: whoever can read a disk can read its data.</span>
                         ) : (
-                            <Tiles least={380}>
+                            <Tiles minimum={380}>
                                 {items.map((node) => (
                                     <NodeCard key={node.node_id} node={node} now={status.dataUpdatedAt} />
                                 ))}

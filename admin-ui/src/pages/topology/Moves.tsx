@@ -10,7 +10,7 @@ type Job = Api["Rebalance"];
 
 const route = ({ source, target }: Move) => `${source} → ${target}`;
 
-/** The total is an estimate, so only what is done is complete. */
+/** The total is an estimate, so only a finished move shows as complete. */
 export function completion({ state, copied_bytes, total_bytes }: Move | Job): number {
     return state === "done" ? 1 : Math.min(copied_bytes / Math.max(total_bytes, 1), 0.99);
 }

@@ -8,9 +8,9 @@ import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { Health } from "@/ui/Health";
 import { Hint, Row, Tiles } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { INK } from "@/ui/theme";
+import { THEME_COLORS } from "@/ui/theme";
 import { compare } from "@/values/order";
-import { bytes, count, counted, moment } from "@/values/format";
+import { bytes, count, counted, formatTime } from "@/values/format";
 import { DrainButton } from "./actions";
 
 type Node = Api["ClusterNode"];
@@ -44,14 +44,14 @@ const shardsOn = ({ node_id }: Node, shards: Shard[]) =>
 function Replicas({ node, shards }: { node: Node; shards: Shard[] }) {
     const own = shardsOn(node, shards);
     const size = own.length > 40 ? 9 : 20;
-    const border = node.reachable ? `1.5px solid ${INK.accent}` : `1.5px dashed ${INK.faint}`;
+    const border = node.reachable ? `1.5px solid ${THEME_COLORS.accent}` : `1.5px dashed ${THEME_COLORS.faint}`;
     return (
         <Row aria-hidden sx={{ gap: "3px", span: { width: size, height: size, border, borderRadius: "3px" } }}>
             {own.map(({ shard_id, leader }) => (
                 <span
                     key={shard_id}
                     title={shard_id}
-                    style={{ background: leader === node.node_id ? INK.accent : undefined }}
+                    style={{ background: leader === node.node_id ? THEME_COLORS.accent : undefined }}
                 />
             ))}
         </Row>
@@ -90,12 +90,14 @@ function NodeCard({ node, shards }: { node: Node; shards: Shard[] }) {
                 Leads {led} of its {counted(own, "replica")}
                 {replicas.lagging > 0 && `, lags in ${replicas.lagging}`}
             </span>
-            {since && <span>Silent since {moment(since)}</span>}
+            {since && <span>Silent since {formatTime(since)}</span>}
             {node.reasons.map((reason) => (
                 <span key={reason}>{reason}</span>
             ))}
             {node.repaired_at && (
-                <Alert severity="warning">Repaired damaged data at {moment(node.repaired_at)}. Check its disk.</Alert>
+                <Alert severity="warning">
+                    Repaired damaged data at {formatTime(node.repaired_at)}. Check its disk.
+                </Alert>
             )}
             <Hint>
                 {node.endpoint} · {node.version}
@@ -121,7 +123,7 @@ export function Nodes({ query, shards }: { query: UseQueryResult<Node[]>; shards
                             <Stack key={datacenter} spacing={1}>
                                 <Typography variant="h3">Datacenter {datacenter}</Typography>
                                 <Tiles
-                                    least={300}
+                                    minimum={300}
                                     sx={{ gridTemplateColumns: "repeat(auto-fit, minmax(min(300px, 100%), 1fr))" }}
                                 >
                                     {grouped(there, "rack").map(([rack, members]) => (

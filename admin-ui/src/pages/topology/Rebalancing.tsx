@@ -9,7 +9,7 @@ import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { Progress } from "@/ui/Progress";
 import { RemoteData } from "@/ui/RemoteData";
-import { abbreviate, bytes, count, counted, duration, moment } from "@/values/format";
+import { abbreviate, bytes, count, counted, duration, formatTime } from "@/values/format";
 import { completion, copied, Moves } from "./Moves";
 import { AddDialog, MergeDialog, RebalanceDialog, RemoveDialog, RollbackDialog, SplitDialog } from "./resharding";
 import { CancelDialog, PaceDialog, PauseDialog, ResumeDialog } from "./steering";
@@ -94,21 +94,21 @@ function JobView({ job, buttons }: { job: Job; buttons: ReactNode }) {
                 {joined(
                     `Mode: ${job.mode ?? "gradual"}`,
                     limit ? `at most ${bytes(limit)}/s` : "no rate limit",
-                    started_at && `started ${moment(started_at)}`,
-                    ended_at && `ended ${moment(ended_at)}`,
+                    started_at && `started ${formatTime(started_at)}`,
+                    ended_at && `ended ${formatTime(ended_at)}`,
                 )}
             </Hint>
         </>
     );
 }
 
-export function Rebalancing({ shards, unsettled }: { shards: string[]; unsettled?: string[] }) {
+export function Rebalancing({ shards, unconfirmedWrite }: { shards: string[]; unconfirmedWrite?: string[] }) {
     const query = useQuery({
         queryKey: ["rebalance"],
         queryFn: () => call("get", "/api/admin/rebalance", {}),
         refetchInterval: ({ state }) => (isActive(state.data) ? ACTIVE_POLL_MS : POLL_MS),
     });
-    // Not in the buttons, which come and go with the state while their dialog is open.
+    // The dialog state lives here, because a button may unmount while its dialog is open.
     const [opened, open] = useState<Action>();
     const Dialog = opened && DIALOGS[opened];
     const { data: job } = query;
@@ -142,11 +142,11 @@ export function Rebalancing({ shards, unsettled }: { shards: string[]; unsettled
                     )
                 }
             </RemoteData>
-            {unsettled && (
+            {unconfirmedWrite && (
                 <Hint>
                     The cluster places replicas and spreads leaders by itself.{" "}
-                    {unsettled.length
-                        ? `Replicas are being moved: ${abbreviate(unsettled.join(", "), 300)}`
+                    {unconfirmedWrite.length
+                        ? `Replicas are being moved: ${abbreviate(unconfirmedWrite.join(", "), 300)}`
                         : "No replica is being moved."}
                 </Hint>
             )}

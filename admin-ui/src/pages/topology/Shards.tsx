@@ -3,7 +3,7 @@ import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
 import { useRights } from "@/api/rights";
-import { RemoteData, Missing } from "@/ui/RemoteData";
+import { RemoteData, MissingNodes } from "@/ui/RemoteData";
 import { Check, Input, WriteButton } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { ErrorAlert } from "@/ui/ErrorAlert";
@@ -30,7 +30,7 @@ function lagOf({ replicas }: Shard): number | undefined {
     return known.length ? Math.max(...known) : undefined;
 }
 
-/** The response is large, so it is fetched again only with a new epoch, and now and then for the counts. */
+/** The response is large, so it is refetched only for a new epoch, and periodically for the counts. */
 function useOwnership(epoch: number | undefined) {
     return useQuery({
         queryKey: ["ownership", epoch],
@@ -50,8 +50,8 @@ export function Shards({
     nodes: Api["ClusterNode"][];
 }) {
     const [search, setSearch] = useState("");
-    const [troubled, setTroubled] = useState(false);
-    // Not in the rows, which may leave the page while their dialog is open.
+    const [onlyUnhealthy, setOnlyUnhealthy] = useState(false);
+    // The dialog state lives here, because a row may unmount while its dialog is open.
     const [opened, open] = useState<{ dialog: keyof typeof DIALOGS; id: string }>();
     const shard = query.data?.items.find(({ shard_id }) => shard_id === opened?.id);
     const Dialog = opened && DIALOGS[opened.dialog];
@@ -102,11 +102,11 @@ export function Shards({
     ];
     const { operate } = useRights();
     const matches = ({ shard_id, health, replicas }: Shard) =>
-        !(troubled && health === "healthy") &&
+        !(onlyUnhealthy && health === "healthy") &&
         [shard_id, ...replicas.map(({ node_id }) => node_id)].some((id) => id.includes(search.trim()));
     const filters = (
         <>
-            <Check label="Only unhealthy shards" value={troubled} onChange={setTroubled} />
+            <Check label="Only unhealthy shards" value={onlyUnhealthy} onChange={setOnlyUnhealthy} />
             <Input label="Find a shard or node" type="search" value={search} onChange={setSearch} />
         </>
     );
@@ -115,7 +115,7 @@ export function Shards({
             <RemoteData query={query}>
                 {({ items, unreachable = [] }) => (
                     <>
-                        <Missing nodes={unreachable.map(({ node_id }) => node_id)} />
+                        <MissingNodes nodes={unreachable.map(({ node_id }) => node_id)} />
                         <DataTable
                             label="Shards"
                             columns={operate ? columns : columns.slice(0, -1)}

@@ -17,7 +17,7 @@ interface ShardProps extends Closable {
 const ANY = ["", "(the cluster chooses)"] as const;
 
 function DrainDialog({ node: { node_id, state }, onClose }: Closable & { node: Node }) {
-    // The dialog does not turn into its opposite when somebody else acts first.
+    // The action is fixed when the dialog opens, so it does not flip if another operator acts first.
     const [undoes] = useState(state === "leaving");
     async function act() {
         const changed = await call("post", `/api/admin/nodes/{node_id}/${undoes ? "undrain" : "drain"}`, {

@@ -19,7 +19,7 @@ interface PlanProps extends Closable {
     verb: string;
     /** The choices that the plan depends on. There is no plan while one is empty. */
     choices?: string[];
-    /** The shard that goes away, even if nothing has to move. */
+    /** The shard to remove, even if no data has to move. */
     removes?: string;
     start: (options: Api["RebalanceOptions"]) => Promise<Api["Rebalance"]>;
     children: ReactNode;
@@ -38,7 +38,7 @@ function PlanDialog({ choices = [], removes, start, children, ...dialog }: PlanP
         queryKey: ["plan", dialog.title, ...choices],
         queryFn: () => start({ dry_run: true }),
         enabled: chosen,
-        // The plan does not change while it is read, and is never shown a second time.
+        // The plan is neither refetched while it is shown nor cached afterwards.
         staleTime: "static",
         gcTime: 0,
     });

@@ -1,4 +1,4 @@
-/** Dialogs that steer the current rebalance. */
+/** Dialogs that control the current rebalance. */
 
 import { Alert } from "@mui/material";
 import { type ReactNode, useState } from "react";
@@ -21,7 +21,7 @@ interface SteerProps extends JobProps {
 }
 
 function SteerDialog({ job, question, ready = true, steer, children, ...dialog }: SteerProps) {
-    // The API steers whichever rebalance is current, which may no longer be the one that was asked about.
+    // The API acts on the current rebalance, which may no longer be the one that the user confirmed.
     const [id = 0] = useState(job.rebalance_id);
     const current = id === job.rebalance_id;
     const act = async () => `Rebalance ${id} is ${(await steer()).state}.`;

@@ -1,4 +1,4 @@
-/** Edits one member of a document where it is listed. */
+/** Edits one attribute of a document inline. */
 
 import { Button, Popover, Stack } from "@mui/material";
 import { useMutation, useQuery } from "@tanstack/react-query";
@@ -10,7 +10,7 @@ import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row } from "@/ui/layout";
 import { notify } from "@/ui/notices";
 import { RemoteData } from "@/ui/RemoteData";
-import { INK } from "@/ui/theme";
+import { THEME_COLORS } from "@/ui/theme";
 import { compact } from "@/values/json";
 import { members, withMember } from "@/values/merge";
 import { type Input as Typed, inputOf, jsonOf, type Kind, KINDS } from "@/values/typed";
@@ -89,7 +89,7 @@ function Form({ cell: { address, name, usual }, base, onClose }: Closable & { ce
 }
 
 export function CellEditor({ cell, onClose }: Closable & { cell: Cell }) {
-    // The list may be old and cuts long values. The edit starts from this version, and is saved only over it.
+    // The list may be stale and truncates long values. The edit starts from this version, and is conditional on it.
     const base = useQuery({
         queryKey: ["edited", cell.address],
         queryFn: () => read(cell.address),
@@ -104,7 +104,7 @@ export function CellEditor({ cell, onClose }: Closable & { cell: Cell }) {
             anchorReference="anchorPosition"
             anchorPosition={{ left: left - 12, top: top - 20 }}
             transitionDuration={0}
-            slotProps={{ paper: { ...paper, sx: { border: `1px solid ${INK.faint}` } } }}
+            slotProps={{ paper: { ...paper, sx: { border: `1px solid ${THEME_COLORS.faint}` } } }}
             onClose={onClose}
         >
             <Stack spacing={1.5} sx={{ p: 1.5, pt: 2, width: 320, maxWidth: "100%", minHeight: 120 }}>

@@ -70,9 +70,9 @@ export function ConflictDialog({
     const side = (name: string, whose: Side): Column<Change> => ({
         name,
         wraps: true,
-        cell: ({ pointer, clashes, taken, [whose]: text }) => (
+        cell: ({ pointer, conflicts, taken, [whose]: text }) => (
             <>
-                {clashes && (
+                {conflicts && (
                     <Radio
                         size="small"
                         name={pointer}
@@ -116,7 +116,7 @@ export function ConflictDialog({
                 <DataTable
                     label="Changes"
                     columns={columns}
-                    rows={merged.changes.toSorted((a, b) => Number(b.clashes) - Number(a.clashes))}
+                    rows={merged.changes.toSorted((a, b) => Number(b.conflicts) - Number(a.conflicts))}
                     sortable={false}
                     empty="No value differs."
                 />

@@ -22,7 +22,7 @@ import { type Draft, setDraft, settle, useDraft } from "./drafts";
 import { ParentLink, referencesOf, useForeignKeys } from "./ParentLink";
 import { type Address, documentQuery, read, remove, type Version, write } from "./stored";
 
-const LEADS_MAX = 8;
+const RELATED_MAX = 8;
 
 function DeleteDialog({
     address,
@@ -30,7 +30,7 @@ function DeleteDialog({
     onDeleted,
     onClose,
 }: Closable & { address: Address; version: Version; onDeleted: () => void }) {
-    // What the user has seen, whatever comes in behind the dialog.
+    // Keeps the version that the user saw, even if a newer one loads while the dialog is open.
     const [seen] = useState(version);
     async function act() {
         await remove(address, seen);
@@ -46,12 +46,12 @@ function DeleteDialog({
 }
 
 /** Links to related documents: the parents of foreign keys, the ends of an edge, and similar embeddings. */
-function Leads({ address: { namespace, collection, key }, text }: { address: Address; text: string }) {
+function RelatedLinks({ address: { namespace, collection, key }, text }: { address: Address; text: string }) {
     const document = useMemo(() => parse(text) as JsonObject, [text]);
-    const leads = Object.entries(document).filter(([name, value]) => isEnd(name) || isEmbedding(name, value));
+    const related = Object.entries(document).filter(([name, value]) => isEnd(name) || isEmbedding(name, value));
     const references = referencesOf(document, useForeignKeys({ namespace, collection }));
     return (
-        leads.length + references.length > 0 && (
+        related.length + references.length > 0 && (
             <Row sx={{ columnGap: 3 }}>
                 {references.map((reference, position) => (
                     <span key={position}>
@@ -61,7 +61,7 @@ function Leads({ address: { namespace, collection, key }, text }: { address: Add
                         </ParentLink>
                     </span>
                 ))}
-                {leads.slice(0, LEADS_MAX).map(([name, value]) => (
+                {related.slice(0, RELATED_MAX).map(([name, value]) => (
                     <span key={name}>
                         {name}:{" "}
                         <MemberValue
@@ -77,7 +77,12 @@ function Leads({ address: { namespace, collection, key }, text }: { address: Add
     );
 }
 
-function Editing({ address, base, draft, onClose }: Closable & { address: Address; base: Version; draft?: Draft }) {
+function DocumentEditor({
+    address,
+    base,
+    draft,
+    onClose,
+}: Closable & { address: Address; base: Version; draft?: Draft }) {
     const writes = useRights().write(address.namespace);
     const original = useMemo(() => indented(base.text), [base.text]);
     const size = useMemo(() => new Blob([base.text]).size, [base.text]);
@@ -103,7 +108,7 @@ function Editing({ address, base, draft, onClose }: Closable & { address: Addres
     };
     return (
         <>
-            <Leads address={address} text={base.text} />
+            <RelatedLinks address={address} text={base.text} />
             <Editor
                 label="Document"
                 height="max(300px, 100vh - 350px)"
@@ -166,7 +171,7 @@ export function DocumentPane({ address, onClose }: Closable & { address: Address
                 actions={<IconAction icon={mdiClose} label="Close the document" onClick={onClose} />}
             >
                 <RemoteData query={stored}>{(found) => !found && <Hint>No document has this key.</Hint>}</RemoteData>
-                {base && <Editing address={address} base={base} draft={draft} onClose={onClose} />}
+                {base && <DocumentEditor address={address} base={base} draft={draft} onClose={onClose} />}
             </Panel>
         </div>
     );

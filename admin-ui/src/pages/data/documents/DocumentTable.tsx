@@ -1,7 +1,7 @@
 import { mdiPencilOutline } from "@mdi/js";
 import { Link, styled } from "@mui/material";
 import { useState } from "react";
-import type { Place } from "@/api/catalog";
+import type { CollectionPath } from "@/api/catalog";
 import { useRights } from "@/api/rights";
 import { Embedding } from "@/results/Embedding";
 import { EndLink } from "@/results/EndLink";
@@ -10,7 +10,7 @@ import { Icon } from "@/ui/controls";
 import { type Column, DataTable, type Order, shown } from "@/ui/DataTable";
 import { Hint } from "@/ui/layout";
 import { documentHref, setParameters, useParameters, withParameters } from "@/ui/route";
-import { INK } from "@/ui/theme";
+import { THEME_COLORS } from "@/ui/theme";
 import { abbreviate, bytes } from "@/values/format";
 import { member } from "@/values/json";
 import { isEnd, isUuid } from "@/values/references";
@@ -20,18 +20,18 @@ import { useDraft } from "./drafts";
 import { dimensionsOf, type Item } from "./listing";
 import { ParentLink, referencesOf, useForeignKeys } from "./ParentLink";
 
-// Plain elements: a page has 1,500 of them.
-const Looks = styled("div")({
+// Plain DOM elements for speed, because a page has 1,500 of them.
+const TableStyles = styled("div")({
     display: "contents",
     "input[type=checkbox]": {
         width: 16,
         height: 16,
         margin: "4px 14px 4px 0",
         verticalAlign: "middle",
-        accentColor: INK.accent,
+        accentColor: THEME_COLORS.accent,
     },
     "td a": { display: "inline-block", minWidth: 24, lineHeight: "24px" },
-    "tr:has(td input:checked)": { background: INK.ground },
+    "tr:has(td input:checked)": { background: THEME_COLORS.ground },
     ".editable": {
         all: "unset",
         display: "block",
@@ -43,8 +43,8 @@ const Looks = styled("div")({
         padding: "0 6px",
         borderRadius: 4,
         cursor: "text",
-        "&:hover": { boxShadow: `inset 0 0 0 1px ${INK.faint}` },
-        "&:focus-visible": { outline: `2px solid ${INK.accent}`, outlineOffset: -2 },
+        "&:hover": { boxShadow: `inset 0 0 0 1px ${THEME_COLORS.faint}` },
+        "&:focus-visible": { outline: `2px solid ${THEME_COLORS.accent}`, outlineOffset: -2 },
     },
     ".editable.icon": {
         display: "inline-grid",
@@ -54,12 +54,12 @@ const Looks = styled("div")({
         padding: 0,
         verticalAlign: "middle",
         cursor: "pointer",
-        color: INK.faint,
+        color: THEME_COLORS.faint,
         svg: { fontSize: 16 },
     },
 });
 
-function KeyLink({ place, name: key }: { place: Place; name: string }) {
+function KeyLink({ place, name: key }: { place: CollectionPath; name: string }) {
     const draft = useDraft({ ...place, key });
     const link = withParameters(documentHref(place.namespace, place.collection, key), useParameters());
     return (
@@ -73,7 +73,7 @@ function KeyLink({ place, name: key }: { place: Place; name: string }) {
 }
 
 interface Props {
-    place: Place;
+    place: CollectionPath;
     items: Item[];
     current?: string;
     empty: string;
@@ -192,7 +192,7 @@ export function DocumentTable({ place, items, current, empty, order, selected, o
             "sort-desc": wanted?.descending ? [wanted.field] : [],
         });
     return (
-        <Looks>
+        <TableStyles>
             <DataTable
                 label="Documents"
                 columns={[keyColumn, ...columns]}
@@ -204,6 +204,6 @@ export function DocumentTable({ place, items, current, empty, order, selected, o
                 empty={empty}
             />
             {edited && <CellEditor cell={edited} onClose={() => edit(undefined)} />}
-        </Looks>
+        </TableStyles>
     );
 }

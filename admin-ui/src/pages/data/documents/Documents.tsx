@@ -1,9 +1,9 @@
 import { Box, Button, LinearProgress } from "@mui/material";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
-import type { Place } from "@/api/catalog";
+import type { CollectionPath } from "@/api/catalog";
 import { useRights } from "@/api/rights";
-import { sorted, written } from "@/aql/filter";
+import { sorted, serializeCondition } from "@/aql/filter";
 import { typedParameters } from "@/aql/text";
 import { ExportDialog } from "@/results/ExportDialog";
 import { RemoteData } from "@/ui/RemoteData";
@@ -37,7 +37,7 @@ function OpenByKey({ onOpen }: { onOpen: (key: string) => void }) {
     );
 }
 
-function Matches({ place, view: { conditions, order } }: { place: Place; view: View }) {
+function Matches({ place, view: { conditions, order } }: { place: CollectionPath; view: View }) {
     const { data, error } = useQuery(matchesQuery(place, conditions));
     const loop = useQuery(loopQuery(place, conditions)).data;
     if (!loop) return null; // the list shows why
@@ -62,9 +62,9 @@ function Matches({ place, view: { conditions, order } }: { place: Place; view: V
 
 const NONE: ReadonlySet<string> = new Set();
 
-function List({ place, view, current }: { place: Place; view: View; current?: string }) {
-    // Another filter or order starts on its first page, with nothing selected.
-    const identity = JSON.stringify([view.conditions.map(written), view.order]);
+function List({ place, view, current }: { place: CollectionPath; view: View; current?: string }) {
+    // Changing the filter or the order resets the page and the selection.
+    const identity = JSON.stringify([view.conditions.map(serializeCondition), view.order]);
     const start = { identity, starts: [] as string[], selected: NONE };
     const [kept, keep] = useState(start);
     if (kept.identity !== identity) keep(start);
@@ -136,7 +136,7 @@ function viewOrError(parameters: URLSearchParams): View | Error {
     }
 }
 
-export function Documents({ place, documentKey }: { place: Place; documentKey?: string }) {
+export function Documents({ place, documentKey }: { place: CollectionPath; documentKey?: string }) {
     const parameters = useParameters();
     const view = viewOrError(parameters);
     const writes = useRights().write(place.namespace);

@@ -1,8 +1,8 @@
 import { Autocomplete, Button, Chip, TextField } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useRef, useState } from "react";
-import { fieldsQuery, type Place } from "@/api/catalog";
-import { type Condition, FILTER_OPERATORS, takesValue, written } from "@/aql/filter";
+import { fieldsQuery, type CollectionPath } from "@/api/catalog";
+import { type Condition, FILTER_OPERATORS, takesValue, serializeCondition } from "@/aql/filter";
 import { Choice, Input } from "@/ui/controls";
 import { Row } from "@/ui/layout";
 import { setParameters } from "@/ui/route";
@@ -16,9 +16,9 @@ function described({ path, operator, value }: Condition): string {
 }
 
 interface Props {
-    place: Place;
+    place: CollectionPath;
     conditions: Condition[];
-    /** What is said of the matches, beside the conditions. */
+    /** A summary of the matches, shown beside the conditions. */
     children: ReactNode;
 }
 
@@ -30,7 +30,7 @@ export function Filter({ place, conditions, children }: Props) {
     const [operator, setOperator] = useState("==");
     const [typed, setTyped] = useState("");
     const first = useRef<HTMLInputElement>(null);
-    const change = (all: Condition[]) => setParameters({ where: [...new Set(all.map(written))] });
+    const change = (all: Condition[]) => setParameters({ where: [...new Set(all.map(serializeCondition))] });
     const remove = (kept: Condition[]) => {
         change(kept);
         first.current?.focus();
@@ -42,7 +42,7 @@ export function Filter({ place, conditions, children }: Props) {
             (type) => type !== "null" && type !== "array",
         );
         const isTextTest = ["CONTAINS", "STARTS_WITH"].includes(operator);
-        // Where all values are strings, 007 is one too.
+        // If all values of the field are strings, 007 is parsed as a string too.
         const textual = field === "_key" || types.join() === "string" || isTextTest;
         const isJson = (text: string) =>
             operator === "MATCHES" || /^".*"$/.test(text) || (elements && !isTextTest && text.startsWith("["));
@@ -100,7 +100,7 @@ export function Filter({ place, conditions, children }: Props) {
                         const drop = () => remove(conditions.filter((other) => other !== condition));
                         return (
                             <Chip
-                                key={written(condition)}
+                                key={serializeCondition(condition)}
                                 color="primary"
                                 label={described(condition)}
                                 aria-label={`Remove the filter ${described(condition)}`}

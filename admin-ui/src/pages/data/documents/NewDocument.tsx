@@ -1,6 +1,6 @@
 import { useState } from "react";
 import { call } from "@/api/call";
-import type { Place } from "@/api/catalog";
+import type { CollectionPath } from "@/api/catalog";
 import { orNull } from "@/api/errors";
 import { Editor } from "@/editor/Editor";
 import { Input } from "@/ui/controls";
@@ -12,7 +12,7 @@ export function NewDocument({
     place,
     onCreated,
     onClose,
-}: Closable & { place: Place; onCreated: (key: string) => void }) {
+}: Closable & { place: CollectionPath; onCreated: (key: string) => void }) {
     const [key, setKey] = useState("");
     const [text, setText] = useState("{\n  \n}");
     async function insert(): Promise<string> {

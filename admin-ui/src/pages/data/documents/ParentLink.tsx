@@ -5,7 +5,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { batched } from "@/api/batched";
 import type { Api } from "@/api/call";
-import { type Place, schemaQuery } from "@/api/catalog";
+import { type CollectionPath, schemaQuery } from "@/api/catalog";
 import { rowsOf } from "@/api/rows";
 import { documentHref } from "@/ui/route";
 import { member, stringify } from "@/values/json";
@@ -24,7 +24,7 @@ const rowKey = batched((namespace, rows: unknown[][]) =>
 const isKeyValue = (value: unknown) =>
     typeof value === "string" || typeof value === "bigint" || Number.isInteger(value);
 
-export function useForeignKeys(place: Place): Api["ForeignKey"][] {
+export function useForeignKeys(place: CollectionPath): Api["ForeignKey"][] {
     return useQuery(schemaQuery(place)).data?.foreign_keys ?? [];
 }
 

@@ -1,11 +1,11 @@
-/** What can be done with the selected documents. */
+/** Actions on the selected documents. */
 
 import { Button } from "@mui/material";
 import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
 import { refresh } from "@/api/cache";
 import { call } from "@/api/call";
-import type { Place } from "@/api/catalog";
+import type { CollectionPath } from "@/api/catalog";
 import { problemOf } from "@/api/errors";
 import { useRights } from "@/api/rights";
 import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
@@ -20,7 +20,7 @@ import type { Item } from "./listing";
 import { read } from "./stored";
 
 interface Props {
-    place: Place;
+    place: CollectionPath;
     items: Item[];
     onClear: () => void;
 }
@@ -30,7 +30,7 @@ const STALE = ["query_conflict", "entity_not_found"];
 const NAMED = 10;
 
 function DeleteSelected({ place, items, onClear, onClose }: Closable & Props) {
-    // What the user has seen, whatever comes in behind the dialog.
+    // Keeps the versions that the user saw, even if newer ones load while the dialog is open.
     const [seen] = useState(items);
     async function act() {
         const documents = seen.map(({ key, revision }) => ({ _key: key, _rev: revision }));
@@ -67,7 +67,7 @@ function DeleteSelected({ place, items, onClear, onClose }: Closable & Props) {
 }
 
 /** The whole documents as a JSON array, each with its `_key`, as an import reads them. */
-async function asJson(place: Place, items: Item[]): Promise<string> {
+async function asJson(place: CollectionPath, items: Item[]): Promise<string> {
     const documents = items.map(async ({ key }) => {
         const found = await read({ ...place, key });
         if (!found) throw new Error(`${key} was deleted by another client. Select the others again.`);

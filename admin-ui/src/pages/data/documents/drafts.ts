@@ -26,7 +26,7 @@ export function settle(address: Address, saved: Draft, base: Version): void {
 }
 
 addEventListener("beforeunload", (event) => {
-  // A change of user must not be held up; the drafts wait in the storage.
+  // Switching users must not be blocked; the drafts remain in storage.
   if (useSession.getState().phase === "leaving") return;
   if (Object.values(useDrafts.getState()).some(Boolean)) event.preventDefault();
 });

@@ -3,9 +3,9 @@
 import { queryOptions } from "@tanstack/react-query";
 import { cache } from "@/api/cache";
 import { call } from "@/api/call";
-import type { Place } from "@/api/catalog";
+import type { CollectionPath } from "@/api/catalog";
 import { rowsOf } from "@/api/rows";
-import { type Condition, conditionOf, matching, sorted, type Statement, written } from "@/aql/filter";
+import { type Condition, conditionOf, matching, sorted, type Statement, serializeCondition } from "@/aql/filter";
 import type { Order } from "@/ui/DataTable";
 import { isEmbeddingSize } from "@/values/embeddings";
 import { type JsonObject, member } from "@/values/json";
@@ -21,11 +21,11 @@ export interface View {
 export interface Item {
   key: string;
   revision: string;
-  /** Its small members, and the start of its long strings. */
+  /** A preview: the small attributes, and the start of long strings. */
   doc: JsonObject;
-  /** The sizes in bytes of the members that `doc` lacks in whole or in part. */
+  /** The sizes in bytes of the attributes that the preview omits or truncates. */
   cut: JsonObject;
-  /** The lengths of those that are arrays of numbers. */
+  /** The lengths of the omitted arrays of numbers. */
   vectors?: JsonObject;
 }
 
@@ -35,7 +35,7 @@ export interface Page {
   next?: string;
 }
 
-/** Throws if the address holds a malformed filter. */
+/** Throws if the URL has a malformed filter. */
 export function viewOf(parameters: URLSearchParams): View {
   const [ascending, descending] = [parameters.get("sort"), parameters.get("sort-desc")];
   const field = ascending ?? descending;
@@ -64,7 +64,7 @@ FOR item IN @items
     FILTER IS_ARRAY(doc[name]) && doc[name][? ALL FILTER IS_NUMBER(CURRENT)] RETURN name)
   RETURN ZIP(names, (FOR name IN names RETURN LENGTH(doc[name])))`;
 
-async function stored(place: Place, cursor: string | undefined, signal: AbortSignal): Promise<Page> {
+async function stored(place: CollectionPath, cursor: string | undefined, signal: AbortSignal): Promise<Page> {
   const found = await call("get", ENTITIES, {
     path: place,
     query: { limit: PAGE, include: "preview", cursor },
@@ -80,9 +80,9 @@ async function stored(place: Place, cursor: string | undefined, signal: AbortSig
 }
 
 /** The AQL loop over the matches, which the list, its count and its export share. */
-export const loopQuery = (place: Place, conditions: Condition[]) =>
+export const loopQuery = (place: CollectionPath, conditions: Condition[]) =>
   queryOptions({
-    queryKey: ["filter", place, conditions.map(written)],
+    queryKey: ["filter", place, conditions.map(serializeCondition)],
     staleTime: "static",
     queryFn: () =>
       matching(conditions, async (filter) => {
@@ -91,7 +91,7 @@ export const loopQuery = (place: Place, conditions: Condition[]) =>
       }),
   });
 
-async function queried(place: Place, view: View, offset: number, signal: AbortSignal): Promise<Page> {
+async function queried(place: CollectionPath, view: View, offset: number, signal: AbortSignal): Promise<Page> {
   const order = view.order ?? { field: "_key", descending: false };
   const { query, params } = sorted(await cache.query(loopQuery(place, view.conditions)), order);
   const statement = { query: previews(query), params: { ...params, offset, count: PAGE + 1 } };
@@ -100,7 +100,7 @@ async function queried(place: Place, view: View, offset: number, signal: AbortSi
 }
 
 /** A preview omits large arrays, so it does not tell which of them are embeddings. */
-async function withVectors({ namespace, collection }: Place, page: Page, signal: AbortSignal): Promise<Page> {
+async function withVectors({ namespace, collection }: CollectionPath, page: Page, signal: AbortSignal): Promise<Page> {
   const items = page.items.map(({ key, doc, cut }) => ({
     key,
     names: Object.keys(cut).filter((name) => !Object.hasOwn(doc, name)),
@@ -119,9 +119,9 @@ export function dimensionsOf({ doc, vectors }: Item, name: string): number | und
   return typeof length === "number" && isEmbeddingSize(name, length) ? length : undefined;
 }
 
-export const pageQuery = (place: Place, view: View, start: string | undefined) =>
+export const pageQuery = (place: CollectionPath, view: View, start: string | undefined) =>
   queryOptions({
-    queryKey: ["documents", place, view.conditions.map(written), view.order, start],
+    queryKey: ["documents", place, view.conditions.map(serializeCondition), view.order, start],
     queryFn: async ({ signal }) => {
       const plain = view.conditions.length === 0 && !view.order;
       const page = await (plain ? stored(place, start, signal) : queried(place, view, Number(start ?? 0), signal));
@@ -129,9 +129,9 @@ export const pageQuery = (place: Place, view: View, start: string | undefined) =
     },
   });
 
-export const matchesQuery = (place: Place, conditions: Condition[]) =>
+export const matchesQuery = (place: CollectionPath, conditions: Condition[]) =>
   queryOptions({
-    queryKey: ["matches", place, conditions.map(written)],
+    queryKey: ["matches", place, conditions.map(serializeCondition)],
     queryFn: async ({ signal }) => {
       const { query, params } = await cache.query(loopQuery(place, conditions));
       const statement = { query: `${query} COLLECT WITH COUNT INTO n RETURN n`, params };

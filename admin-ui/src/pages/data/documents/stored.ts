@@ -3,11 +3,11 @@
 import { queryOptions } from "@tanstack/react-query";
 import { cache } from "@/api/cache";
 import { send } from "@/api/call";
-import type { Place } from "@/api/catalog";
+import type { CollectionPath } from "@/api/catalog";
 import { orNull } from "@/api/errors";
 import { checked } from "@/values/json";
 
-export type Address = Place & { key: string };
+export type Address = CollectionPath & { key: string };
 
 export interface Version {
   text: string;
@@ -29,7 +29,7 @@ export async function read(path: Address): Promise<Version | null> {
 export const documentQuery = (path: Address) =>
   queryOptions({ queryKey: ["document", path], queryFn: () => read(path) });
 
-/** Writes only over the version that is named, or with null only where there is none. */
+/** Writes only if the given version is current or, for null, if the document does not exist. */
 export async function write(path: Address, typed: string, over: Version | null): Promise<Version> {
   const text = checked(typed);
   const header = over ? { "If-Match": over.etag } : ({ "If-None-Match": "*" } as const);
@@ -47,7 +47,7 @@ export async function remove(path: Address, version: Version): Promise<void> {
   await send("delete", `${ENTITIES}/{key}`, { path, header, once: true, deadlineMs: REMOVE_DEADLINE_MS });
 }
 
-/** A proxy that compresses makes `W/"7"` or `"7-gzip"` of it. */
+/** A compressing proxy rewrites the ETag to `W/"7"` or `"7-gzip"`. */
 function etagOf(headers: Headers): string {
   return `"${headers.get("ETag")?.match(/\d+/)?.[0] ?? ""}"`;
 }

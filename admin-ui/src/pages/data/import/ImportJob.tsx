@@ -11,7 +11,7 @@ import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { go } from "@/ui/route";
-import { answered, forget, withOption, type Job, type Settings, useJob } from "./job";
+import { withChoice, forget, withOption, type Job, type Settings, useJob } from "./job";
 import { Preview, Progress, Ambiguities } from "./reports";
 import { ReadingOptions, StoringOptions } from "./settings";
 
@@ -32,7 +32,7 @@ export function ImportJob({ job }: { job: Job }) {
         onSuccess: (found) => cache.setQueryData(queryKey, found),
         scope: { id: import_id },
     });
-    // The last one stays while the next is made, and so does the focus in it.
+    // The previous preview stays while the next one loads, which preserves the focus.
     const [preview, setPreview] = useState<Api["ImportPreview"]>();
     if (query.data?.preview && query.data.preview !== preview) setPreview(query.data.preview);
 
@@ -53,7 +53,7 @@ export function ImportJob({ job }: { job: Job }) {
     };
 
     const state = query.data?.state;
-    const begun = state === "loading" || state === "done";
+    const hasStarted = state === "loading" || state === "done";
     const settings = {
         options,
         set: (name: keyof Settings, value: unknown) => change(withOption(options, name, value)),
@@ -64,7 +64,7 @@ export function ImportJob({ job }: { job: Job }) {
                 display: "grid",
                 gap: 2,
                 alignItems: "start",
-                gridTemplateColumns: { xs: "minmax(0, 1fr)", md: begun ? undefined : "minmax(0, 1fr) 340px" },
+                gridTemplateColumns: { xs: "minmax(0, 1fr)", md: hasStarted ? undefined : "minmax(0, 1fr) 340px" },
             }}
         >
             <Panel
@@ -98,12 +98,12 @@ export function ImportJob({ job }: { job: Job }) {
                             )}
                             <Ambiguities
                                 questions={found.questions}
-                                onAnswer={(choice) => change(answered(options, choice))}
+                                onAnswer={(choice) => change(withChoice(options, choice))}
                             />
                             {found.progress && (
                                 <Progress importId={import_id} progress={found.progress} done={state === "done"} />
                             )}
-                            {preview && !begun && (
+                            {preview && !hasStarted && (
                                 <Preview preview={preview} current={state === "previewed"} {...settings} />
                             )}
                         </>
@@ -123,7 +123,7 @@ export function ImportJob({ job }: { job: Job }) {
                     </Row>
                 )}
             </Panel>
-            {!begun && (
+            {!hasStarted && (
                 <Stack>
                     <Panel title="Where to">
                         <Input

@@ -14,7 +14,7 @@ import { upload, useJob } from "./job";
 
 interface Props {
     namespace: string;
-    /** Without it, a collection that is called like the file. */
+    /** Defaults to a collection named after the file. */
     into?: string;
 }
 

@@ -40,7 +40,7 @@ export async function upload(file: File, progress: (share: number) => void, sign
     await call("post", "/imports/{import_id}/preview", { path, body: {} });
     return import_id;
   } catch (error) {
-    // The first error is the one to show; an import that stays behind ends by itself.
+    // Reports the original error; an abandoned import expires.
     forget(import_id).catch(console.warn);
     throw error;
   }
@@ -54,7 +54,7 @@ export function withOption(options: Settings, name: string, value: unknown): Set
 }
 
 /** Sets the option that resolves an ambiguity of the file. */
-export function answered(options: Settings, { option, value }: Api["ImportChoice"]): Settings {
+export function withChoice(options: Settings, { option, value }: Api["ImportChoice"]): Settings {
   if (option === "types" && isObject(value)) return withOption(options, option, { ...options.types, ...value });
   if (option === "nulls" && Array.isArray(value))
     return withOption(options, option, [...(options.nulls ?? []), ...(value as string[])]);

@@ -1,4 +1,4 @@
-/** The options of `themis import` as a form. Each change has the file read again. */
+/** The options of `themis import` as a form. Each change parses the file again. */
 
 import { useState } from "react";
 import { Check, Choice, Input } from "@/ui/controls";
@@ -64,7 +64,7 @@ export function StoringOptions({ columns, options, set }: SettingsProps & { colu
                 label="If the key is taken"
                 value={options.on_duplicate ?? "fail"}
                 options={DUPLICATES}
-                onChange={(way) => set("on_duplicate", way)}
+                onChange={(edgeKey) => set("on_duplicate", edgeKey)}
             />
             <Choice
                 label="Model of a new collection"
@@ -72,7 +72,7 @@ export function StoringOptions({ columns, options, set }: SettingsProps & { colu
                 options={["", "document", "relational", "graph", "vector", "timeseries"]}
                 onChange={(model) => set("model", model)}
             />
-            <Tiles least={130}>
+            <Tiles minimum={130}>
                 <CommittedInput
                     label="Edges from"
                     placeholder="airports/origin"
@@ -107,7 +107,7 @@ export function ReadingOptions({ options, set }: SettingsProps) {
     return (
         <>
             <Hint>Empty options are detected automatically.</Hint>
-            <Tiles least={130}>
+            <Tiles minimum={130}>
                 <CommittedInput label="Encoding" placeholder="cp1250" {...text("encoding")} />
                 <CommittedInput label="Separator" placeholder="; or tab" {...text("separator")} />
                 <CommittedInput label="Header row" placeholder="0 for none" {...row("header")} />

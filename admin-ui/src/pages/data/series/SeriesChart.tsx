@@ -1,10 +1,10 @@
-/** A time-series collection as a chart. Its settings are parameters of the page's address. */
+/** A time-series collection as a chart. Its settings are URL parameters. */
 
 import { Button, Link } from "@mui/material";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { refresh } from "@/api/cache";
-import type { Place } from "@/api/catalog";
+import type { CollectionPath } from "@/api/catalog";
 import { SERIES_MAX } from "@/results/series";
 import { Chart, type Point } from "@/ui/Chart";
 import { Check, Choice, Input } from "@/ui/controls";
@@ -17,9 +17,9 @@ import { Panel } from "@/ui/Panel";
 import { RemoteData } from "@/ui/RemoteData";
 import { href, setParameters, useParameters } from "@/ui/route";
 import { type ChartZoom, ZoomButtons } from "@/ui/zoom";
-import { count, duration, moment } from "@/values/format";
+import { count, duration, formatTime } from "@/values/format";
 import type { Range } from "@/values/ranges";
-import { type Overview, overviewQuery, type Question, stepOf, TAG_VALUES_MAX, windowsQuery } from "./source";
+import { type Overview, overviewQuery, type SeriesRequest, stepOf, TAG_VALUES_MAX, windowsQuery } from "./source";
 
 const AGGREGATES = ["avg", "min", "max", "sum", "count"];
 const LAST_MINUTES = [
@@ -36,10 +36,14 @@ const MINUTE = 60_000;
 const precise = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 6 });
 const words = (value: number) => precise.format(value);
 
-/** A time as a `datetime-local` field holds it. */
+/** Formats a time for a `datetime-local` input. */
 const local = (at: number) => new Date(at - new Date(at).getTimezoneOffset() * MINUTE).toISOString().slice(0, 16);
 
-function questionOf(parameters: URLSearchParams, { fields, tags, extent }: Overview, now: number): Question | Error {
+function seriesRequestOf(
+    parameters: URLSearchParams,
+    { fields, tags, extent }: Overview,
+    now: number,
+): SeriesRequest | Error {
     const field = parameters.get("field") ?? fields[0] ?? "";
     const aggregate = parameters.get("aggregate") ?? "avg";
     // The tag with the most values that still fit into a chart.
@@ -71,7 +75,7 @@ function zoomOf(parameters: URLSearchParams, bounds: Range): ChartZoom | Error {
     return from < to ? { bounds, range: { from, to }, onChange } : new Error("The zoomed range is not valid.");
 }
 
-/** Takes effect when it is left or submitted: each digit of a year would be a range of its own. */
+/** Commits on blur or Enter; otherwise each digit of a year would load another range. */
 function TimeField({ label, value, onChange }: { label: string; value: number; onChange: (at: string) => void }) {
     const [typed, setTyped] = useState<string>();
     const commit = () => {
@@ -93,7 +97,7 @@ function TimeField({ label, value, onChange }: { label: string; value: number; o
     );
 }
 
-function Settings({ overview: { fields, tags }, asked }: { overview: Overview; asked: Question }) {
+function Settings({ overview: { fields, tags }, requested }: { overview: Overview; requested: SeriesRequest }) {
     const parameters = useParameters();
     const last = parameters.has("zoom") ? null : parameters.get("last");
     const isCustom = ["from", "to", "zoom"].some((name) => parameters.has(name));
@@ -101,8 +105,8 @@ function Settings({ overview: { fields, tags }, asked }: { overview: Overview; a
         setParameters({
             last: [],
             zoom: [],
-            from: [new Date(asked.from).toISOString()],
-            to: [new Date(asked.to).toISOString()],
+            from: [new Date(requested.from).toISOString()],
+            to: [new Date(requested.to).toISOString()],
             [name]: [at],
         });
     return (
@@ -114,27 +118,29 @@ function Settings({ overview: { fields, tags }, asked }: { overview: Overview; a
         >
             <Choice
                 label="Field"
-                value={asked.field}
+                value={requested.field}
                 options={fields}
                 onChange={(field) => setParameters({ field: [field] })}
             />
             <Choice
                 label="Aggregate"
-                value={asked.aggregate}
+                value={requested.aggregate}
                 options={AGGREGATES}
                 onChange={(one) => setParameters({ aggregate: [one] })}
             />
             <Choice
                 label="Split by"
-                value={asked.tag ?? ""}
+                value={requested.tag ?? ""}
                 options={[["", "(nothing)"], ...tags.keys()]}
                 onChange={(by) => setParameters({ by: [by], only: [] })}
             />
-            {asked.tag !== undefined && (
+            {requested.tag !== undefined && (
                 <MultiSelect
                     label="Series"
-                    options={[...new Set([...asked.values, ...(tags.get(asked.tag) ?? []).slice(0, TAG_VALUES_MAX)])]}
-                    value={asked.values}
+                    options={[
+                        ...new Set([...requested.values, ...(tags.get(requested.tag) ?? []).slice(0, TAG_VALUES_MAX)]),
+                    ]}
+                    value={requested.values}
                     onChange={(only) => setParameters({ only: only.slice(-SERIES_MAX) })}
                 />
             )}
@@ -145,8 +151,8 @@ function Settings({ overview: { fields, tags }, asked }: { overview: Overview; a
                     options={[["", "All"], ...LAST_MINUTES, ...(isCustom ? [["custom", "Custom"] as const] : [])]}
                     onChange={(one) => setParameters({ last: one ? [one] : [], from: [], to: [], zoom: [] })}
                 />
-                <TimeField label="From" value={asked.from} onChange={setBound("from")} />
-                <TimeField label="To" value={asked.to} onChange={setBound("to")} />
+                <TimeField label="From" value={requested.from} onChange={setBound("from")} />
+                <TimeField label="To" value={requested.to} onChange={setBound("to")} />
             </Row>
         </Row>
     );
@@ -155,35 +161,35 @@ function Settings({ overview: { fields, tags }, asked }: { overview: Overview; a
 function Windows({
     place,
     overview,
-    asked: wanted,
+    requested: wanted,
     onZoom,
 }: {
-    place: Place;
+    place: CollectionPath;
     overview: Overview;
-    asked: Question;
+    requested: SeriesRequest;
     onZoom: ChartZoom["onChange"];
 }) {
     const [asTable, setAsTable] = useState(false);
     const query = useQuery({ ...windowsQuery(place, overview.time, wanted), placeholderData: keepPreviousData });
     return (
         <RemoteData query={query}>
-            {({ asked, points }) => {
-                const { field, aggregate, tag, values } = asked;
+            {({ requested, points }) => {
+                const { field, aggregate, tag, values } = requested;
                 const { from, to } = overview.extent;
                 if (points.length === 0)
                     return (
                         <Hint>
-                            No values in this range. The data runs from {moment(from)} to {moment(to)}.
+                            No values in this range. The data runs from {formatTime(from)} to {formatTime(to)}.
                         </Hint>
                     );
-                const label = `${aggregate} of ${field} per ${duration(stepOf(asked) / 1000)}`;
+                const label = `${aggregate} of ${field} per ${duration(stepOf(requested) / 1000)}`;
                 const series = tag === undefined ? [field] : values.map((value) => `${tag}=${value}`);
                 const known = overview.tags.get(tag ?? "")?.length ?? 0;
                 const total = known > TAG_VALUES_MAX ? `over ${count(TAG_VALUES_MAX)}` : count(known);
                 // The first window may begin before the range.
-                const bounds = { from: Math.min(asked.from, Number(points[0]?.x)), to: asked.to };
+                const bounds = { from: Math.min(requested.from, Number(points[0]?.x)), to: requested.to };
                 const columns = [
-                    figures<Point>("Time", ({ x }) => Number(x), moment),
+                    figures<Point>("Time", ({ x }) => Number(x), formatTime),
                     ...series.map((name, at) => figures<Point>(name, (point) => point.values[at], words)),
                 ];
                 return (
@@ -206,7 +212,7 @@ function Windows({
                                     axis="time"
                                     zoom={{ bounds, onChange: onZoom }}
                                     height="100%"
-                                    words={words}
+                                    formatValue={words}
                                 />
                             </FitToWindow>
                         )}
@@ -225,9 +231,9 @@ function Windows({
     );
 }
 
-export default function SeriesChart({ place }: { place: Place }) {
+export default function SeriesChart({ place }: { place: CollectionPath }) {
     const parameters = useParameters();
-    // A range that ends now moves on with each answer.
+    // A range that ends now advances with each response.
     const query = useQuery({ ...overviewQuery(place), refetchInterval: parameters.has("last") && 30_000 });
     const invalid = (error: Error) => (
         <>
@@ -245,17 +251,17 @@ export default function SeriesChart({ place }: { place: Place }) {
                     <Link href={href("data", place.namespace, place.collection, "documents")}>documents</Link>.
                 </Hint>
             );
-        const chosen = questionOf(parameters, overview, query.dataUpdatedAt);
+        const chosen = seriesRequestOf(parameters, overview, query.dataUpdatedAt);
         if (chosen instanceof Error) return invalid(chosen);
         const zoom = zoomOf(parameters, chosen);
         if (zoom instanceof Error) return invalid(zoom);
-        const asked = { ...chosen, ...zoom.range };
+        const requested = { ...chosen, ...zoom.range };
         return (
             <>
-                <Settings overview={overview} asked={asked} />
+                <Settings overview={overview} requested={requested} />
                 <ZoomButtons zoom={zoom} />
-                {asked.from < asked.to ? (
-                    <Windows onZoom={zoom.onChange} place={place} overview={overview} asked={asked} />
+                {requested.from < requested.to ? (
+                    <Windows onZoom={zoom.onChange} place={place} overview={overview} requested={requested} />
                 ) : (
                     <Hint role="alert">The range has to start before it ends.</Hint>
                 )}

@@ -2,7 +2,7 @@
 
 import { queryOptions } from "@tanstack/react-query";
 import { type Api, call } from "@/api/call";
-import { fieldsQuery, type Place } from "@/api/catalog";
+import { fieldsQuery, type CollectionPath } from "@/api/catalog";
 import { rowsOf } from "@/api/rows";
 import { attributes, scaleOf } from "@/results/shapes";
 import type { Point } from "@/ui/Chart";
@@ -22,7 +22,7 @@ const STEPS = [
 export interface Overview {
   /** The attribute that holds a document's time; undefined for points. */
   time?: string;
-  /** The numeric fields, the most telling first. */
+  /** The numeric fields, the most informative first. */
   fields: string[];
   extent: Range;
   /** The first values of each tag, in order. */
@@ -30,7 +30,7 @@ export interface Overview {
 }
 
 /** Its range is in Unix milliseconds; `to` is exclusive. */
-export interface Question extends Range {
+export interface SeriesRequest extends Range {
   field: string;
   aggregate: string;
   tag?: string;
@@ -40,15 +40,15 @@ export interface Question extends Range {
 
 /** The length of the windows that a range is drawn in. */
 export function stepOf({ from, to }: Range): number {
-  const least = (to - from) / WINDOWS_MAX;
-  return STEPS.find((step) => step >= least) ?? Math.ceil(least / DAY) * DAY;
+  const minimum = (to - from) / WINDOWS_MAX;
+  return STEPS.find((step) => step >= minimum) ?? Math.ceil(minimum / DAY) * DAY;
 }
 
-async function points(place: Place, asked: Omit<Api["PointsQuery"], "collection">, signal: AbortSignal) {
-  return (await call("post", "/timeseries/query", { body: { ...place, ...asked }, signal, deadlineMs: 60_000 })).series;
+async function points(place: CollectionPath, requested: Omit<Api["PointsQuery"], "collection">, signal: AbortSignal) {
+  return (await call("post", "/timeseries/query", { body: { ...place, ...requested }, signal, deadlineMs: 60_000 })).series;
 }
 
-async function ofPoints(place: Place, signal: AbortSignal): Promise<Omit<Overview, "tags"> | undefined> {
+async function ofPoints(place: CollectionPath, signal: AbortSignal): Promise<Omit<Overview, "tags"> | undefined> {
   const [days] = await points(place, { by: [], every: "1d", aggregates: ["count", "avg"] }, signal);
   const [first, last] = [days?.time[0], days?.time.at(-1)];
   if (!days || first === undefined || last === undefined) return undefined;
@@ -61,18 +61,18 @@ async function ofPoints(place: Place, signal: AbortSignal): Promise<Omit<Overvie
   return { fields, extent: { from: early?.[0] ?? first, to: (late?.at(-1) ?? last + DAY) + MINUTE } };
 }
 
-async function ofDocuments(place: Place, signal: AbortSignal): Promise<Omit<Overview, "tags"> | undefined> {
-  const ask = <T>(rest: string, params = {}) =>
+async function ofDocuments(place: CollectionPath, signal: AbortSignal): Promise<Omit<Overview, "tags"> | undefined> {
+  const runQuery = <T>(rest: string, params = {}) =>
     rowsOf<T>(
       place.namespace,
       { query: `FOR d IN @@collection ${rest}`, params: { "@collection": place.collection, ...params } },
       signal,
     );
-  const sample = await ask("LIMIT 50 RETURN d");
+  const sample = await runQuery("LIMIT 50 RETURN d");
   const all = attributes(sample);
   const time = all.find((one) => scaleOf(one, sample) === "time")?.name;
   if (time === undefined) return undefined;
-  const [[from, to] = []] = await ask<(number | null)[]>(
+  const [[from, to] = []] = await runQuery<(number | null)[]>(
     "FILTER d.@time != null LET t = DATE_TIMESTAMP(d.@time) COLLECT AGGREGATE a = MIN(t), z = MAX(t) RETURN [a, z]",
     { time: [time] },
   );
@@ -91,7 +91,7 @@ FOR tag IN @tags
   RETURN [tag, (FOR d IN @@collection FILTER IS_STRING(d[tag]) COLLECT value = d[tag] LIMIT @count RETURN value)]`;
 
 /** Null if there is nothing to draw. */
-export const overviewQuery = (place: Place) =>
+export const overviewQuery = (place: CollectionPath) =>
   queryOptions({
     queryKey: ["series", place],
     staleTime: 10_000,
@@ -112,9 +112,13 @@ export const overviewQuery = (place: Place) =>
 
 type Window = [time: number, tagValue: unknown, value: unknown];
 
-async function windowsOfPoints(place: Place, asked: Question, signal: AbortSignal): Promise<Window[]> {
-  const { from, to, field, aggregate, tag, values } = asked;
-  const step = stepOf(asked);
+async function windowsOfPoints(
+  place: CollectionPath,
+  requested: SeriesRequest,
+  signal: AbortSignal,
+): Promise<Window[]> {
+  const { from, to, field, aggregate, tag, values } = requested;
+  const step = stepOf(requested);
   const every = step % DAY === 0 ? `${step / DAY}d` : `${step / SECOND}s`;
   const grouping = tag === undefined ? { by: [] } : { by: [tag], tags: { [tag]: values } };
   const series = await points(
@@ -128,8 +132,13 @@ async function windowsOfPoints(place: Place, asked: Question, signal: AbortSigna
   });
 }
 
-function windowsOfDocuments(place: Place, time: string, asked: Question, signal: AbortSignal): Promise<Window[]> {
-  const { from, to, field, aggregate, tag, values } = asked;
+function windowsOfDocuments(
+  place: CollectionPath,
+  time: string,
+  requested: SeriesRequest,
+  signal: AbortSignal,
+): Promise<Window[]> {
+  const { from, to, field, aggregate, tag, values } = requested;
   const query = `
 FOR d IN @@collection
   FILTER d.@time != null && IS_NUMBER(d.@field) ${tag === undefined ? "" : "&& d.@tag IN @values"}
@@ -144,7 +153,7 @@ FOR d IN @@collection
     field: [field],
     from,
     to,
-    step: stepOf(asked),
+    step: stepOf(requested),
     aggregate,
   };
   return rowsOf(
@@ -154,15 +163,15 @@ FOR d IN @@collection
   );
 }
 
-/** The chart's points, with one value for each of the question's `values`, or a single one without a tag. */
-export const windowsQuery = (place: Place, time: string | undefined, asked: Question) =>
+/** The chart's points, with one value for each of the request's `values`, or a single one without a tag. */
+export const windowsQuery = (place: CollectionPath, time: string | undefined, requested: SeriesRequest) =>
   queryOptions({
-    queryKey: ["windows", place, time, asked],
-    queryFn: async ({ signal }): Promise<{ asked: Question; points: Point[] }> => {
+    queryKey: ["windows", place, time, requested],
+    queryFn: async ({ signal }): Promise<{ requested: SeriesRequest; points: Point[] }> => {
       const windows = await (time === undefined
-        ? windowsOfPoints(place, asked, signal)
-        : windowsOfDocuments(place, time, asked, signal));
-      const lines = asked.tag === undefined ? [undefined] : asked.values;
+        ? windowsOfPoints(place, requested, signal)
+        : windowsOfDocuments(place, time, requested, signal));
+      const lines = requested.tag === undefined ? [undefined] : requested.values;
       const found = [...Map.groupBy(windows, ([at]) => at)].map(([x, here]) => ({
         x,
         values: lines.map((line) => {
@@ -170,6 +179,6 @@ export const windowsQuery = (place: Place, time: string | undefined, asked: Ques
           return isNumber(value) ? Number(value) : null;
         }),
       }));
-      return { asked, points: found.sort((a, b) => a.x - b.x) };
+      return { requested, points: found.sort((a, b) => a.x - b.x) };
     },
   });
