@@ -19,7 +19,7 @@ test("first useful paint", async ({ browser }) => {
         return Math.round(performance.now());
       }, selector);
     const [savedQueries, monaco] = await Promise.all([
-      painted('[aria-label="Ask flights"] .MuiButton-outlined'),
+      painted('[aria-label="Explore flights"] .MuiButton-outlined'),
       painted(".view-line"),
     ]);
     times["ready questions"].push(savedQueries);

@@ -162,7 +162,8 @@ class _Method:
     def _option(self, argument: Argument) -> str:
         name = f"{camel(argument.name)}{'' if argument.required else '?'}"
         # A setter takes the optional members of its getter's result, also under exactOptionalPropertyTypes.
-        absent = " | undefined" if self.method.name.startswith(("set_", "alter_")) and not argument.required else ""
+        is_setting = self.method.name.startswith(("set_", "alter_")) and argument.place != "client"
+        absent = " | undefined" if is_setting and not argument.required else ""
         return f"{doc(argument.description, '  ')}\n  readonly {name}: {self._type(argument)}{absent};"
 
     def text(self) -> str:

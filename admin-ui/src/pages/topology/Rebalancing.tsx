@@ -102,7 +102,7 @@ function JobView({ job, buttons }: { job: Job; buttons: ReactNode }) {
     );
 }
 
-export function Rebalancing({ shards, unconfirmedWrite }: { shards: string[]; unconfirmedWrite?: string[] }) {
+export function Rebalancing({ shards, unsettled }: { shards: string[]; unsettled?: string[] }) {
     const query = useQuery({
         queryKey: ["rebalance"],
         queryFn: () => call("get", "/api/admin/rebalance", {}),
@@ -142,11 +142,11 @@ export function Rebalancing({ shards, unconfirmedWrite }: { shards: string[]; un
                     )
                 }
             </RemoteData>
-            {unconfirmedWrite && (
+            {unsettled && (
                 <Hint>
                     The cluster places replicas and spreads leaders by itself.{" "}
-                    {unconfirmedWrite.length
-                        ? `Replicas are being moved: ${abbreviate(unconfirmedWrite.join(", "), 300)}`
+                    {unsettled.length
+                        ? `Replicas are being moved: ${abbreviate(unsettled.join(", "), 300)}`
                         : "No replica is being moved."}
                 </Hint>
             )}

@@ -11,7 +11,7 @@ interface JobProps extends Closable {
 }
 
 interface SteerProps extends JobProps {
-    question: string;
+    titlePrefix: string;
     verb: string;
     dismiss?: string;
     danger?: boolean;
@@ -20,13 +20,13 @@ interface SteerProps extends JobProps {
     children: ReactNode;
 }
 
-function SteerDialog({ job, question, ready = true, steer, children, ...dialog }: SteerProps) {
+function SteerDialog({ job, titlePrefix, ready = true, steer, children, ...dialog }: SteerProps) {
     // The API acts on the current rebalance, which may no longer be the one that the user confirmed.
     const [id = 0] = useState(job.rebalance_id);
     const current = id === job.rebalance_id;
     const act = async () => `Rebalance ${id} is ${(await steer()).state}.`;
     return (
-        <ActionDialog {...dialog} title={`${question} rebalance ${id}?`} ready={ready && current} act={act}>
+        <ActionDialog {...dialog} title={`${titlePrefix} rebalance ${id}?`} ready={ready && current} act={act}>
             {children}
             {!current && <Alert severity="info">It has ended, and another one has started.</Alert>}
         </ActionDialog>
@@ -37,7 +37,7 @@ const post = (action: "pause" | "resume" | "cancel") => () => call("post", `/api
 
 export function PauseDialog(props: JobProps) {
     return (
-        <SteerDialog {...props} question="Pause" verb="Pause" steer={post("pause")}>
+        <SteerDialog {...props} titlePrefix="Pause" verb="Pause" steer={post("pause")}>
             Copying stops until you resume it. What has been copied is kept.
         </SteerDialog>
     );
@@ -45,7 +45,7 @@ export function PauseDialog(props: JobProps) {
 
 export function ResumeDialog(props: JobProps) {
     return (
-        <SteerDialog {...props} question="Resume" verb="Resume" steer={post("resume")}>
+        <SteerDialog {...props} titlePrefix="Resume" verb="Resume" steer={post("resume")}>
             Paused moves continue, and failed ones start again.
         </SteerDialog>
     );
@@ -53,7 +53,7 @@ export function ResumeDialog(props: JobProps) {
 
 export function CancelDialog(props: JobProps) {
     return (
-        <SteerDialog {...props} question="Cancel" verb="Cancel it" dismiss="Keep it" danger steer={post("cancel")}>
+        <SteerDialog {...props} titlePrefix="Cancel" verb="Cancel it" dismiss="Keep it" danger steer={post("cancel")}>
             Finished moves are kept. The others are discarded, and their data stays in its source shard.
         </SteerDialog>
     );
@@ -67,7 +67,7 @@ export function PaceDialog(props: JobProps) {
     const steer = () =>
         call("patch", "/api/admin/rebalance", { body: pace.rate === before.rate ? { mode: pace.mode } : body });
     return (
-        <SteerDialog {...props} question="Change the pace of" verb="Change" ready={body !== undefined} steer={steer}>
+        <SteerDialog {...props} titlePrefix="Change the pace of" verb="Change" ready={body !== undefined} steer={steer}>
             <PaceFields pace={pace} onChange={setPace} />
         </SteerDialog>
     );

@@ -45,7 +45,8 @@ export function stepOf({ from, to }: Range): number {
 }
 
 async function points(place: CollectionPath, requested: Omit<Api["PointsQuery"], "collection">, signal: AbortSignal) {
-  return (await call("post", "/timeseries/query", { body: { ...place, ...requested }, signal, deadlineMs: 60_000 })).series;
+  return (await call("post", "/timeseries/query", { body: { ...place, ...requested }, signal, deadlineMs: 60_000 }))
+    .series;
 }
 
 async function ofPoints(place: CollectionPath, signal: AbortSignal): Promise<Omit<Overview, "tags"> | undefined> {

@@ -60,7 +60,7 @@ class SchemaDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
     def arguments(self, collection: str) -> dict[str, Any]:
         """Return the arguments of `set_schema`."""
         keys = [
-            ForeignKeyDefinition(**{**asdict(key), "references": key.references or collection})
+            ForeignKeyDefinition(**asdict(replace(key, references=key.references or collection)))
             for key in self.foreign_keys or ()
         ]
         constraints = {**asdict(self), "foreign_keys": keys}

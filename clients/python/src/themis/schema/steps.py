@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from decimal import Decimal
-from typing import Any, Final, NamedTuple, cast
+from typing import Any, Final, cast
 
 import msgspec
 from msgspec.structs import asdict, replace
@@ -36,7 +36,7 @@ __all__ = [
 _encode: Final = msgspec.json.Encoder(enc_hook=lambda exact: msgspec.Raw(repr(exact))).encode
 
 
-class Step(NamedTuple):
+class Step(msgspec.Struct, frozen=True):
     """One change to the catalog.
 
     Attributes:
