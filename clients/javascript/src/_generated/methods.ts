@@ -328,7 +328,7 @@ export interface SetPlacementOptions extends CallOptions {
    * conversion_conflict if it fails or is canceled. If the call's timeout
    * passes first, the conversion goes on.
    */
-  readonly wait?: boolean | undefined;
+  readonly wait?: boolean;
 }
 
 /** Options of `createCollection`. */
