@@ -152,10 +152,12 @@ class ChunkLoader:
             self._forget(key)
             await self._save(key, revision, replace(progress, batching=replace(batching, is_scattered=True)))
             return
+        # A sender that asks other nodes for the progress would otherwise start over forever.
+        has_started_over = number == progress.chunks < batch.end
         if number == batch.end:
             batch.chunks.append(data)
             batch.size_bytes += max(content_bytes(data), len(data))
-        if batch.is_due(batching):
+        if has_started_over or batch.is_due(batching):
             await self._flush(key, revision, batch)
 
     async def _flush(self, key: str, revision: int, batch: _Batch) -> None:

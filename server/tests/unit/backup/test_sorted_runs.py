@@ -62,10 +62,10 @@ def restorer(node):
     return Restorer(node.gateway, node.changes, node.store, node.clock)
 
 
-async def send(planned, next_restorer):
+async def send(planned, next_restorer, passes_max=5):
     """Do what the command of release 0.5 does; return how often it went through the chunks."""
     plan, chunks = planned
-    for passes in range(5):
+    for passes in range(passes_max):
         if (status := await next_restorer().advance(plan, overwrite=False, is_first=not passes)).state == "done":
             return passes
         for number in range(status.chunks[0], len(chunks)):
@@ -113,6 +113,14 @@ async def test_chunks_that_a_node_had_only_collected_are_sent_again(target, plan
 
 async def test_chunks_may_reach_the_nodes_in_turn(target, planned):
     assert await send(planned, cycle([restorer(target) for _ in range(3)]).__next__) == 2
+
+    assert await documents(target) == USERS
+
+
+async def test_each_chunk_may_reach_another_node_in_every_pass(target, planned):
+    nodes = [restorer(target) for _ in range(len(planned[1]) + 1)]
+
+    await send(planned, cycle(nodes).__next__, passes_max=2 * len(nodes))
 
     assert await documents(target) == USERS
 
