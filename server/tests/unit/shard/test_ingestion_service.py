@@ -1,5 +1,8 @@
 """Three nodes ingest a run although one of them cannot stage it."""
 
+import errno
+from unittest.mock import Mock
+
 import pytest
 
 from server.tests.unit.inprocess import refused
@@ -65,3 +68,15 @@ async def test_without_space_on_a_majority_nothing_is_ingested_and_nothing_stays
 
     await cluster.until(lambda: not has_files(cluster))
     assert leader.state.get(KEY) is None
+
+
+@pytest.mark.parametrize("error", [OSError(errno.EMFILE, "Too many open files"), MemoryError()], ids=repr)
+async def test_a_replica_catches_up_after_a_shortage_of_files_or_memory(cluster, monkeypatch, error):
+    _, short = cluster.others(leader := cluster.leader(GROUP))
+    failing = Mock(side_effect=error)
+    with monkeypatch.context() as patched:
+        patched.setattr(short.state, "bulk_loads", failing)
+        assert await ingest(leader)
+        await cluster.until(lambda: failing.call_count >= 2)  # for the leader, and then for the held entry
+
+    await cluster.until(lambda: short.state.get(KEY) is not None)

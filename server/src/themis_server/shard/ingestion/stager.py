@@ -12,7 +12,6 @@ from themis_server.replication import run_tasks
 from themis_server.shard.ingestion.context import READ, IngestionContext, Pages
 from themis_server.statemachine.ingest_commands import FILE_PREFIX, Ticket
 from themis_server.storage.engine import CorruptRun, DiskFull, EngineError
-from themis_server.worker.bulk import WorkerLost
 
 
 class RunLostError(ThemisServerError):
@@ -31,8 +30,9 @@ def file_errors() -> Iterator[None]:
         yield
     except DiskFull:
         raise no_room() from None
-    except (EngineError, WorkerLost) as error:
-        raise not_ready(f"a file of a bulk load could not be prepared ({error}); retry") from None
+    except (EngineError, OSError, MemoryError) as error:
+        cause = "out of memory" if isinstance(error, MemoryError) else error
+        raise not_ready(f"a file of a bulk load could not be prepared ({cause}); retry") from None
 
 
 class Stager:
