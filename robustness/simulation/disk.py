@@ -111,9 +111,9 @@ class SimulatedDisk(MemoryEngine):
         """Let a load take the place of `ranges`, in slices; the power may fail before each."""
         return self._powered(super().replace(ranges, name, verify=verify), "replace")
 
-    def ingest(self, name: str, *, verify: bool = False) -> Iterator[None]:
+    def ingest(self, name: str, *, verify: bool = False, is_foreign: bool = False) -> Iterator[None]:
         """Ingest a load, likewise."""
-        return self._powered(super().ingest(name, verify=verify), "ingest")
+        return self._powered(super().ingest(name, verify=verify, is_foreign=is_foreign), "ingest")
 
     def _powered(self, slices: Iterator[None], operation: str) -> Iterator[None]:
         while True:

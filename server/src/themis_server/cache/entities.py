@@ -264,9 +264,9 @@ class CoherentEngine:
         slices = self._engine.replace(ranges, name, verify=verify)
         return self._replace(ranges, slices)
 
-    def ingest(self, name: str, *, verify: bool = False) -> Iterator[None]:
+    def ingest(self, name: str, *, verify: bool = False, is_foreign: bool = False) -> Iterator[None]:
         """Ingest a bulk load, likewise."""
-        return self._replace(_RANGES, self._engine.ingest(name, verify=verify))
+        return self._replace(_RANGES, self._engine.ingest(name, verify=verify, is_foreign=is_foreign))
 
     def _replace(self, ranges: Sequence[tuple[bytes, bytes]], slices: Iterator[None]) -> Iterator[None]:
         replaced = Overlay(self._engine)

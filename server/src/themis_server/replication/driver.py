@@ -521,9 +521,9 @@ class Driver:
             self._peers.flush()  # messages that waited for the log sync need not wait for the state write
         if overlay:
             self._disk.apply(overlay)
-        if count := sum(applied.values()):
+        if applied:  # held entries were counted when they were committed
             self.applied_something = True
-            self._observer.applied(count, self._clock.monotonic_s() - started_s)
+            self._observer.applied(sum(applied.values()), self._clock.monotonic_s() - started_s)
         for group, ready in readies:
             if group.id in self.quarantined:
                 continue

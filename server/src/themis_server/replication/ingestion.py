@@ -110,9 +110,9 @@ class Ingestions:
         return None
 
     def _ingest(self, hold: _Hold, verify: bool) -> Iterator[None]:
-        name = hold.needed.ticket.file_name
+        name, is_foreign = hold.needed.ticket.file_name, not hold.needed.ticket.request.is_new
         try:
-            slices = self._state.ingest(name, verify=verify)
+            slices = self._state.ingest(name, verify=verify, is_foreign=is_foreign)
         except CorruptionError:  # of the load; the group stops at the entry again, which has it rebuilt
             self._state.discard_load(name)
             return

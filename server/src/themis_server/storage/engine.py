@@ -187,10 +187,11 @@ class Engine(BatchReader, Protocol):
         """
         ...
 
-    def ingest(self, name: str, *, verify: bool = False) -> Iterator[None]:
+    def ingest(self, name: str, *, verify: bool = False, is_foreign: bool = False) -> Iterator[None]:
         """Write the rows and tombstones of a sealed load over the present rows; otherwise like `replace`.
 
         Earlier writes become durable first. The load's keys must not be written until the iterator is exhausted.
+        `is_foreign` says that their shard does not own them, so that no derived file has them (see `ownership`).
         """
         ...
 

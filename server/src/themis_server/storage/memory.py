@@ -162,7 +162,7 @@ class MemoryEngine:
         """Delete `ranges` and ingest the sealed load `name`, yielding between steps so that tests can crash there."""
         return self._replace(ranges, self._sealed_load(name))
 
-    def ingest(self, name: str, *, verify: bool = False) -> Iterator[None]:
+    def ingest(self, name: str, *, verify: bool = False, is_foreign: bool = False) -> Iterator[None]:
         """Ingest the sealed load `name` over the present rows, likewise."""
         return self._ingest(self._sealed_load(name))
 

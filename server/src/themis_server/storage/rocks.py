@@ -362,10 +362,10 @@ class RocksEngine:
         directory = LoadDirectory(self.loads_path / name, self.binding)
         return self._finished(rocks_ingestion.replace(self, ranges, directory, directory.files(verify=verify)))
 
-    def ingest(self, name: str, *, verify: bool = False) -> Iterator[None]:
+    def ingest(self, name: str, *, verify: bool = False, is_foreign: bool = False) -> Iterator[None]:
         """Ingest the SST files of the load `name` over the present rows, one per slice."""
         directory = LoadDirectory(self.loads_path / name, self.binding)
-        return self._finished(rocks_ingestion.ingest(self, directory, directory.files(verify=verify)))
+        return self._finished(rocks_ingestion.ingest(self, directory, directory.files(verify=verify), is_foreign))
 
     def _finished(self, ingestion: Iterator[None]) -> Iterator[None]:
         yield from ingestion
@@ -374,7 +374,9 @@ class RocksEngine:
         self._write_noop()
         yield from run_in_background(self.flush)
 
-    def ingest_file(self, file: Path, ranges: Sequence[tuple[bytes, bytes]], *, may_flush: bool) -> bool:
+    def ingest_file(
+        self, file: Path, ranges: Sequence[tuple[bytes, bytes]], is_foreign: bool, *, may_flush: bool
+    ) -> bool:
         """Move an SST file in, and report `ranges` as changed; False if a memtable must be flushed first."""
         options, changed = self._api.IngestExternalFileOptions(), Overlay(self)
         options.set_move_files(True)
@@ -387,7 +389,7 @@ class RocksEngine:
                 journal.writes.append(changed)  # copying the ranges again would not apply the file's tombstones
                 journal.ingested.extend(ranges)
 
-        self.watches.begin(changed)
+        self.watches.begin(changed, is_foreign=is_foreign)
         try:
             self._modify(move_in, f"cannot ingest {file}", retries=False)
         except EngineError as error:

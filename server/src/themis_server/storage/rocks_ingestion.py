@@ -39,13 +39,13 @@ def replace(
         yield from _ingest_file(engine, link, [(file.first, file.last + b"\0")] if file.last else ranges)
 
 
-def ingest(engine: RocksEngine, directory: LoadDirectory, files: list[LoadFile]) -> Iterator[None]:
+def ingest(engine: RocksEngine, directory: LoadDirectory, files: list[LoadFile], is_foreign: bool) -> Iterator[None]:
     """Ingest the files over the present rows."""
     yield from engine.sync_in_slices()  # a crash must not keep the files and lose earlier writes
     ledger = engine.garbage
     for file, link in zip(files, _links(directory, files), strict=True):
         garbage = {} if ledger is None else ledger.estimate(file.deleted)
-        yield from _ingest_file(engine, link, [(file.first, file.last + b"\0")])
+        yield from _ingest_file(engine, link, [(file.first, file.last + b"\0")], is_foreign)
         if ledger is not None and garbage:
             ledger.record(garbage)
 
@@ -57,14 +57,17 @@ def _links(directory: LoadDirectory, files: list[LoadFile]) -> list[Path]:
         raise translate_error(error, f"{directory.path} cannot be linked") from error
 
 
-def _ingest_file(engine: RocksEngine, file: Path, ranges: Sequence[tuple[bytes, bytes]]) -> Iterator[None]:
+def _ingest_file(
+    engine: RocksEngine, file: Path, ranges: Sequence[tuple[bytes, bytes]], is_foreign: bool = False
+) -> Iterator[None]:
     yield
     yield from _await_room(engine)
     for _ in range(_FLUSHES_MAX):
-        if engine.ingest_file(file, ranges, may_flush=False):
+        if engine.ingest_file(file, ranges, is_foreign, may_flush=False):
             return
         yield from run_in_background(engine.flush)
-    engine.ingest_file(file, ranges, may_flush=True)  # the memtable has only what was written during the last flush
+    # The memtable has only what was written during the last flush.
+    engine.ingest_file(file, ranges, is_foreign, may_flush=True)
 
 
 def _await_room(engine: RocksEngine) -> Iterator[None]:

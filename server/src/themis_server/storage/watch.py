@@ -145,10 +145,10 @@ class WriteWatches:
                     del by_prefix[prefix]
             self._all.discard(watch)
 
-    def begin(self, overlay: Overlay) -> None:
-        """Report a write that is about to be applied."""
+    def begin(self, overlay: Overlay, *, is_foreign: bool = False) -> None:
+        """Report a write that is about to be applied. Ranges in which only foreign rows change end no watch."""
         with self._lock:
-            affected = self._writes[overlay] = set(self._all if overlay.ranges else ())
+            affected = self._writes[overlay] = set(self._all if overlay.ranges and not is_foreign else ())
             for size, by_prefix in self._by_prefix.items() if self._all else ():
                 for prefix in {key[:size] for key in overlay.pending}:
                     affected.update(by_prefix.get(prefix, ()))
