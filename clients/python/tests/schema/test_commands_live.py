@@ -251,14 +251,17 @@ def test_a_failed_migration_can_be_corrected(project: Project, head: str, kept: 
     assert project.log() == ["a", "b"]
 
 
+@pytest.mark.slow
 def test_a_statement_that_fails_after_a_part_is_not_repeated_unasked(project: Project) -> None:
-    project.write("1.aql", ONE_BY_ONE + "FOR i IN 1..14000 INSERT {i: i < 14000 ? i : FAIL('late')} INTO many")
+    project.db.collection("many").put("14000", {})
+    project.write("1.aql", ONE_BY_ONE + "FOR i IN 1..14000 INSERT {_key: TO_STRING(i)} INTO many")
 
     assert "--retry 1" in project.migrate(status=1)
     assert "was interrupted" in project.migrate(status=1)
-    assert 0 < project.db.count_collection("many").count < 14_000
+    assert project.db.count_collection("many").count > 1
 
 
+@pytest.mark.slow
 def test_a_file_beyond_one_transaction_runs_in_parts(project: Project) -> None:
     project.write("1.aql", insert("a") + "FOR i IN 1..10001 INSERT {} INTO many;" + insert("b"))
 
