@@ -55,7 +55,7 @@ class Configuration(msgspec.Struct, frozen=True):
         return all(2 * sum(voter in among for voter in half) > len(half) for half in halves)
 
 
-class ReplicaState(msgspec.Struct, frozen=True):
+class ReplicaState(msgspec.Struct, frozen=True, omit_defaults=True):
     """The state of one replica on a surviving node.
 
     Args:
@@ -67,6 +67,7 @@ class ReplicaState(msgspec.Struct, frozen=True):
         last_term: The term of that entry.
         last_version: The greatest version at the end of its log.
         configurations: The membership as of `applied`, and after each later membership change in the log.
+        unusable: How many entries follow `last_index`, but do not count because the first lacks its sorted run.
     """
 
     group: int
@@ -77,6 +78,7 @@ class ReplicaState(msgspec.Struct, frozen=True):
     last_term: int
     last_version: int
     configurations: tuple[Configuration, ...]
+    unusable: int = 0
 
 
 class Survey(msgspec.Struct, frozen=True, kw_only=True):
@@ -316,6 +318,9 @@ class _Planner:
         missing = f"writes that {' and '.join(gone)} acknowledged without {survey.node_id}"
         if survey.node_id not in {replica.node_id for replica in desired}:
             missing += ", whose copy may be stale because it was being removed"
+        if copy.unusable:
+            missing += f", and the last {copy.unusable:,} log entries of {survey.node_id}"
+            missing += ", which lacks the file of a bulk load"
         self.groups.append(
             replace(
                 known,

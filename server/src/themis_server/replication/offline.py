@@ -83,6 +83,7 @@ def read(log: Engine, state: Engine, group: int, me: int) -> tuple[ReplicaState,
         last_term=replica.raft.term_at(last_index),
         last_version=replica.machine.state.last_version,
         configurations=tuple(configurations),
+        unusable=replica.last_logged - last_index,
     )
     return copy, overlay
 

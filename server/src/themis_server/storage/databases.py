@@ -1,7 +1,7 @@
 """Opens the two databases of a data directory, in place or as a dry run that changes none of their files.
 
 Opening a RocksDB database flushes its logs and deletes the files that its manifest does not list, which makes damage
-permanent. So whatever may refuse a directory runs first on a throwaway copy, whose SST files are links.
+permanent. So whatever may refuse a directory runs first on a throwaway copy, whose SST files and runs are links.
 """
 
 from __future__ import annotations
@@ -21,6 +21,7 @@ from themis_server.storage.log_gaps import write_ahead_logs
 from themis_server.storage.opening import require_current
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.rocks_errors import translate_error
+from themis_server.storage.runs.files import RUNS, SEALED_SUFFIX
 from themis_server.storage.tuning import Role
 
 _DRY_RUN: Final = "dry-run"
@@ -117,6 +118,9 @@ def _copy_databases(path: Path, copy: Path) -> None:
     copy.mkdir(mode=0o700)
     for name in (Role.LOG.value, Role.STATE.value, "snapshots"):
         _copy_tree(path / name, copy / name)
+    (copy / RUNS).mkdir()
+    for run in (path / RUNS).glob(f"*{SEALED_SUFFIX}"):  # a log counts only as far as its runs are there
+        _copy_file(run, copy / RUNS / run.name)
     for role in Role:
         with suppress(FileNotFoundError):
             _copy_file(watermark.path_of(path / role.value), watermark.path_of(copy / role.value))
@@ -131,7 +135,7 @@ def _copy_tree(source: Path, target: Path) -> None:
 
 
 def _copy_file(source: Path, target: Path) -> None:
-    if source.suffix == ".sst":  # never modified
+    if source.suffix in (".sst", SEALED_SUFFIX):  # never modified
         for link in (os.link, os.symlink):
             with suppress(OSError):  # another file system, or one without such links
                 return link(source.resolve(), target)
