@@ -19,6 +19,7 @@ from themis_server.node import Node
 from themis_server.node.first_start import instructions
 from themis_server.observability import log
 from themis_server.observability.confidential import hide_user_data
+from themis_server.portability import limit_retained_memory
 
 _log = log.get_logger(__name__)
 
@@ -34,6 +35,7 @@ def run(config: Config, notes: Sequence[str] = (), *, reload_config: Callable[[]
     start.
     """
     os.umask(_OWNER_ONLY_UMASK)  # also covers an existing data directory and RocksDB's files
+    limit_retained_memory()
     if config.encryption.enabled:
         resource.setrlimit(resource.RLIMIT_CORE, (0, 0))  # a core dump would hold keys and plaintext
         hide_user_data()

@@ -157,6 +157,27 @@ _PROC_READ_BYTES: Final = 4096
 _RESET_PEAK: Final = b"5"
 _LIMIT_FILES: Final = ("memory.max", "memory.high", "memory.limit_in_bytes")
 _CGROUP_MOUNT: Final = re.compile(r"(?:\S+ ){3}(?P<root>\S+) (?P<point>\S+) .* - cgroup(?:(?P<v2>2) | .*\bmemory\b)")
+_M_TRIM_THRESHOLD: Final = -1
+_M_MMAP_THRESHOLD: Final = -3
+_M_ARENA_MAX: Final = -8
+_ARENAS_MAX: Final = 2
+"""More would hardly reduce contention: most allocations are made under the GIL."""
+_MMAP_BYTES_MIN: Final = 2 << 20
+"""Above the size of a request body, of a RocksDB memtable block and of most other buffers, which stay in the heap."""
+
+
+def limit_retained_memory() -> None:
+    """Limit the free memory that glibc keeps; call before starting threads.
+
+    By default each thread gets an arena that stays near its own peak size, so a process grows as its threads take turns
+    at large tasks. And once a large block has been freed, blocks of up to that size stay in the arenas too.
+    Calling malloc_trim instead would stall the node for 30 ms or more per GiB of fragmented heap.
+    """
+    libc = ctypes.CDLL(None)
+    if _IS_LINUX and hasattr(libc, "mallopt"):
+        libc.mallopt(_M_ARENA_MAX, _ARENAS_MAX)
+        libc.mallopt(_M_MMAP_THRESHOLD, _MMAP_BYTES_MIN)
+        libc.mallopt(_M_TRIM_THRESHOLD, 2 * _MMAP_BYTES_MIN)
 
 
 class MemoryUsage(NamedTuple):

@@ -30,6 +30,8 @@ from themis_server.statemachine.command import (
 from themis_server.storage.engine import CorruptionError, Reader
 
 _RETAINED_EVENTS = 4096
+_RETAINED_BYTES = 4 << 20
+"""An event can hold a whole topology. The newest changes are retained whatever their size."""
 _CATCH_UP_S = 5.0
 
 
@@ -76,7 +78,8 @@ class EmbeddedStore:
         self._propose = change
         self._barrier = barrier
         self._catch_up_s = catch_up_s
-        self._events: deque[WatchEvent] = deque(maxlen=_RETAINED_EVENTS)
+        self._events: deque[WatchEvent] = deque()
+        self._event_bytes = 0
         self._revision = self._compacted_revision = 0
         self._published = asyncio.Event()
         self.on_snapshot_installed()
@@ -180,9 +183,14 @@ class EmbeddedStore:
         if fresh[0].revision > self._revision + 1:
             self._compact(fresh[0].revision - 1)
         for change in fresh:
-            if len(self._events) == self._events.maxlen:
-                self._compacted_revision = self._events[0].revision
             self._events.append(WatchEvent(change.key, change.value, change.revision))
+            self._event_bytes += len(change.value or b"")
+        while len(self._events) > _RETAINED_EVENTS or (
+            self._event_bytes > _RETAINED_BYTES and len(self._events) > len(fresh)
+        ):
+            oldest = self._events.popleft()
+            self._event_bytes -= len(oldest.data or b"")
+            self._compacted_revision = oldest.revision
         self._revision = fresh[-1].revision
         self._wake()
 
@@ -194,6 +202,7 @@ class EmbeddedStore:
 
     def _compact(self, revision: int) -> None:
         self._events.clear()
+        self._event_bytes = 0
         self._revision = self._compacted_revision = max(self._revision, revision)
 
     def _wake(self) -> None:

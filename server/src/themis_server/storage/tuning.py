@@ -10,6 +10,8 @@ from themis_server.storage.binding import Binding, Options
 from themis_server.storage.keys import ENTITY_PREFIX_BYTES
 
 _COMPACTION_READAHEAD_BYTES = 2 << 20
+_LOG_CACHE_BYTES = 1 << 20
+"""Log entries are seldom read twice. RocksDB's default would add 32 MiB outside the memory budget."""
 _FILE_BYTES_MIN = 4 << 20
 _FILE_BYTES_MAX = 64 << 20
 """RocksDB's default."""
@@ -65,12 +67,15 @@ def options_for(
     options.set_stats_dump_period_sec(0)
     options.set_write_buffer_size(write_buffer_bytes)
     options.set_max_background_jobs(2)
+    table = api.BlockBasedOptions()
     if role is Role.LOG:
         # Entries live for seconds: most are deleted again before a flush, so nothing is spent on filters or
         # compression.
         options.set_wal_recovery_mode(api.DBRecoveryMode.tolerate_corrupted_tail_records())
         options.set_compression_type(api.DBCompressionType.none())
         options.set_max_total_wal_size(4 * write_buffer_bytes)
+        table.set_block_cache(api.Cache(_LOG_CACHE_BYTES))
+        options.set_block_based_table_factory(table)
         return options
 
     options.set_wal_recovery_mode(api.DBRecoveryMode.point_in_time())
@@ -83,7 +88,6 @@ def options_for(
     options.set_prefix_extractor(api.SliceTransform.create_fixed_prefix(ENTITY_PREFIX_BYTES))
     options.set_memtable_prefix_bloom_ratio(0.05)
     options.set_memtable_whole_key_filtering(True)
-    table = api.BlockBasedOptions()
     table.set_block_cache(api.Cache(block_cache_bytes))
     table.set_block_size(8 << 10)
     table.set_bloom_filter(10, False)
