@@ -338,6 +338,10 @@ async function attemptUntilDone(
     }
     lastError = undefined;
     core.checkOpen(state.outcomeUnknown);
+    const stalls = call.oneEntity === true && core.router.isCluster ? core.router.stalls : undefined;
+    if (state.attempts === 0 && stalls?.recordRequest(endpoint) === true) {
+      core.topology.requestRefresh();
+    }
     state.attempts++;
     state.status = null;
     const request = new TransportRequest(call.operation.method, endpoint, target, headers, call.body ?? "");
@@ -353,6 +357,7 @@ async function attemptUntilDone(
         throw reasonOf(call.signal);
       }
       state.status = response.status;
+      stalls?.recordResponse(endpoint, response.status);
       applyResponseHeaders(core, call, state, response);
       if (response.status < 300 || (call.expected ?? NO_STATUSES).has(response.status)) {
         router.succeeded(endpoint);

@@ -19,6 +19,7 @@
 import { EndpointVerifier } from "./endpoint_verification.js";
 import { LeaderCache } from "./leaders.js";
 import { Locality, type Tier, type Tiers } from "./locality.js";
+import { StallDetector } from "./stalls.js";
 import type { NodeLocation, TopologyView } from "./topology.js";
 import type { Endpoint } from "./transport/message.js";
 import type { Hash64 } from "./xxh64.js";
@@ -63,6 +64,8 @@ export interface RouteCriteria {
 
 /** The routing state of one client. */
 export class Router {
+  /** The endpoints that have stopped serving. */
+  readonly stalls: StallDetector;
   readonly #seeds: readonly Endpoint[];
   readonly #clock: () => number;
   readonly #uniform: () => number;
@@ -94,6 +97,7 @@ export class Router {
     this.#locality = locality;
     this.#verifier = new EndpointVerifier(seeds, discovers);
     this.#loadAt = clock();
+    this.stalls = new StallDetector(clock);
   }
 
   // Topology
@@ -253,10 +257,11 @@ export class Router {
     return this.#pick(this.#seeds, avoid) ?? this.#lastResort(avoid);
   }
 
-  /** The endpoints to load the topology from, in random order with failed ones last. */
+  /** The endpoints to load the topology from, in random order with failed and stalled ones last. */
   refreshOrder(): Endpoint[] {
+    const isSuspect = (endpoint: Endpoint): boolean => this.isSuspended(endpoint) || this.stalls.isStalled(endpoint);
     return this.known()
-      .map((endpoint) => ({ endpoint, rank: (this.isSuspended(endpoint) ? 1 : 0) + this.#uniform() }))
+      .map((endpoint) => ({ endpoint, rank: (isSuspect(endpoint) ? 1 : 0) + this.#uniform() }))
       .sort((a, b) => a.rank - b.rank)
       .map(({ endpoint }) => endpoint);
   }

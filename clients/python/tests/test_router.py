@@ -122,3 +122,17 @@ def test_refreshing_tries_all_nodes_the_failed_ones_last(router: Router) -> None
 def test_a_table_with_unknown_shards_is_invalid() -> None:
     with pytest.raises(ValueError, match="not listed"):
         TopologyView.decode(b'{"epoch":1,"nodes":[],"shards":[],"tokens":[["0000000000000000","s"]]}')
+
+
+def test_a_stalled_node_is_asked_for_the_topology_last_until_it_serves_again(router: Router, clock: Clock) -> None:
+    router.install(view(1, ("a", "b")))
+    assert not router.stalls.record_request(A)
+    clock.now = 0.7
+    assert not router.stalls.record_request(A)
+    clock.now = 0.8
+    router.stalls.record_response(A, 503)
+    assert router.stalls.record_request(A)
+    assert router.refresh_order() == [B, C, A]
+    router.stalls.record_response(A, 404)
+    assert not router.stalls.record_request(A)
+    assert router.refresh_order() == [A, B, C]

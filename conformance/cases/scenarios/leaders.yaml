@@ -182,3 +182,13 @@ cases:
   - {call: put, args: {urn: "${urn.shard_001.a}", data: {}, if_match: 5}, error: {type: PreconditionFailed, version: 1000}}
   - {repeat: 3, call: put, args: {urn: "${urn.shard_001.a}", data: {}}, value: {$$type: object}}
   wire: {nodes: {$$all: [{$$len: 4}, {$$not: {$$contains: 2}}]}}
+
+- name: a-stalled-leader-leads-to-a-refresh
+  about: A call for a node that has served nothing for 0.75 s triggers a refresh, without a timeout or a hint.
+  server:
+    faults: [{match: {operation: getEntity, node: 0}, times: always, do: {delay_ms: 800, answer: {code: internal}}}]
+  steps:
+  - server: {lead: {shard: shard_001, node: 0}}
+  - {call: get, args: {urn: "${urn.shard_001.a}"}, error: {status: 500}}
+  - server: {lead: {shard: shard_001, node: 2}}
+  - {until: {call: get, args: {urn: "${urn.shard_001.a}"}, value: {n: 1}, wire: {last: {node: 2}}}, within_ms: 8000}

@@ -310,6 +310,8 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
             # If a backoff overran the deadline on a busy machine, the error before it is more useful than a timeout.
             raise waited_after or _timeout_error(call, state, "")
         waited_after = None
+        if call.one_entity and not state.attempts and router.is_cluster and router.stalls.record_request(endpoint):
+            core.refresh_wanted()
         state.attempts += 1
         state.status = None
         request = Request(
@@ -329,6 +331,8 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
             reason, retry_after_s = failure.kind.value, None
         else:
             state.status = status = response.status
+            if call.one_entity:
+                router.stalls.record_response(endpoint, status)
             observe_headers(core, call, state, response)
             if status < 300 or status in call.expected:
                 router.record_response(endpoint)

@@ -25,6 +25,7 @@ from typing import Final, NamedTuple
 
 from themis.leaders import LeaderCache
 from themis.locality import Locality, Tiers
+from themis.stalls import StallDetector
 from themis.topology import NodeInfo, TopologyView
 from themis.transport.message import Endpoint
 
@@ -92,6 +93,7 @@ class Router:
         self._leaders = LeaderCache()
         self._epoch_seen = -1
         self._load_at = clock()
+        self.stalls = StallDetector(clock)
 
     # Topology
 
@@ -312,9 +314,10 @@ class Router:
         return chosen or self._pick_from_tiers(routes.near.up, avoid) or self._pick_from_tiers(routes.near.down, avoid)
 
     def refresh_order(self) -> list[Endpoint]:
-        """Return all endpoints in random order, with backed-off ones last."""
+        """Return all endpoints in random order, with backed-off and stalled ones last."""
         drawn = sorted(
-            (self.is_backed_off(endpoint), self._random(), endpoint.url, endpoint) for endpoint in self.known()
+            (self.is_backed_off(endpoint) or self.stalls.is_stalled(endpoint), self._random(), endpoint.url, endpoint)
+            for endpoint in self.known()
         )
         return [endpoint for _, _, _, endpoint in drawn]
 

@@ -277,6 +277,10 @@ final class RetryLoop {
       throw lastError != null ? lastError : timedOut("", null);
     }
     lastError = null;
+    boolean isTracked = call.isSingleEntity && core.router.isCluster();
+    if (isTracked && attempts == 0 && core.router.stalls.recordRequest(node)) {
+      core.requestRefresh.run();
+    }
     attempts++;
     status = null;
     String method = call.operation.method();
@@ -291,6 +295,9 @@ final class RetryLoop {
             : new Effect.Send(request, allowed),
         (response, failure) -> {
           if (response != null) {
+            if (isTracked) {
+              core.router.stalls.recordResponse(node, response.status());
+            }
             return handleResponse(node, response, token);
           }
           if (failure instanceof TransportFailure lost) {

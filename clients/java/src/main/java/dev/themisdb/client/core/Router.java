@@ -48,6 +48,7 @@ final class Router {
       Set<Endpoint> unverified,
       Map<String, Routes> shards) {}
 
+  final StallDetector stalls;
   private final List<Endpoint> seeds;
   private final LongSupplier clock;
   private final DoubleSupplier random;
@@ -79,6 +80,7 @@ final class Router {
     this.random = random;
     this.locality = locality;
     this.verifier = new EndpointVerifier(this.seeds, discovers);
+    this.stalls = new StallDetector(clock);
     this.breaker = new CircuitBreaker(clock, random);
     this.loadAt = clock.getAsLong();
   }
@@ -342,14 +344,16 @@ final class Router {
     return found;
   }
 
-  /** Returns all endpoints in random order, with open circuits last. */
+  /** Returns all endpoints in random order, with open circuits and stalled nodes last. */
   List<Endpoint> refreshOrder() {
     List<Endpoint> shuffled = known();
     for (int i = shuffled.size() - 1; i > 0; i--) {
       Collections.swap(shuffled, i, (int) (random.getAsDouble() * (i + 1)));
     }
     List<Endpoint> order = new ArrayList<>(shuffled.size());
-    shuffled.stream().filter(endpoint -> !isCircuitOpen(endpoint)).forEach(order::add);
+    shuffled.stream()
+        .filter(endpoint -> !isCircuitOpen(endpoint) && !stalls.isStalled(endpoint))
+        .forEach(order::add);
     shuffled.stream().filter(endpoint -> !order.contains(endpoint)).forEach(order::add);
     return order;
   }
