@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Final
 
-from benchmarks import capacity_tables, records, report, tables
+from benchmarks import availability_tables, capacity_tables, records, report, tables
 from benchmarks.records import ScenarioRecord
 
 WITH_TABLES: Final = ("README.md", "benchmarks/README.md", "docs/operate/sizing.md", "docs/operate/resharding.md")
@@ -20,6 +20,9 @@ TABLES: Final[Mapping[str, Callable[[Mapping[str, ScenarioRecord]], str]]] = {
     "cluster": tables.cluster,
     "scale-out": lambda results: tables.grids(results, "scale-out"),
     "rebalance": lambda results: tables.grids(results, "cluster-rebalance"),
+    "availability": lambda results: tables.grids(results, "availability"),
+    "yearly-availability": availability_tables.yearly,
+    "durability": availability_tables.durability,
     "capacity": capacity_tables.measured,
     "terabyte": capacity_tables.extrapolated,
 }

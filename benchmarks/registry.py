@@ -8,6 +8,7 @@ from benchmarks.bench import Scenario
 from benchmarks.scenarios import (
     access,
     application,
+    availability,
     capacity,
     cluster_mixed,
     cluster_overload,
@@ -65,6 +66,7 @@ _TARGETS: Final[dict[str, Scenario]] = {
 SCENARIOS: Final[dict[str, Scenario]] = {
     **_PUBLISHED,
     **_TARGETS,
+    "availability": availability.run,
     "capacity": capacity.run,
     "cluster-overload": cluster_overload.run,
     "cluster-rebalance": cluster_rebalance.run,

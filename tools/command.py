@@ -25,7 +25,7 @@ _PROGRAMS: dict[str, tuple[str, str, bootstrap.Extent]] = {
     "package": ("build the release packages into dist/, with checksums", "tools.package", "run"),
     "release": ("build and check the packages for their registries; uploads nothing", "tools.release", "tests"),
     "chaos": ("run a real cluster under load and faults, and check the results", "robustness.chaos", "tests"),
-    "soak": ("run a real cluster for an hour, and check it for resource leaks", "robustness.soak", "tests"),
+    "soak": ("measure a real cluster's availability, and check it for leaks", "robustness.soak", "tests"),
 }
 
 # Subcommands implemented by themis-python, which parses their flags.

@@ -13,6 +13,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from robustness.soak import availability, leaks
+from robustness.soak.availability_report import REPORT_FILE
 from robustness.soak.events import Event, all_events
 from tools import tree
 
@@ -30,7 +31,7 @@ def main(arguments: Sequence[str]) -> int:
             report = availability.run(events, rate_per_s, options.out, may_skip=runs_both)
         except KeyboardInterrupt:
             return 130
-        print(f"\n{report}\n{availability.REPORT_FILE} and the logs are in {options.out}", flush=True)
+        print(f"\n{report}\n{REPORT_FILE} and the logs are in {options.out}", flush=True)
         passed = all(one.passed for one in report.verdicts)
     if options.minutes or runs_both:
         passed &= leaks.run(options.minutes or leaks.MINUTES, options.rate or leaks.RATE_PER_S, options.out)

@@ -20,7 +20,7 @@ from robustness.cluster import Cluster, StartFailed
 from robustness.faults import FaultContext
 from robustness.faults.registry import missing
 from robustness.network import NetworkUnavailable
-from robustness.soak.availability_report import AvailabilityReport, EventLoss, EventResult
+from robustness.soak.availability_report import REPORT_FILE, AvailabilityReport, EventLoss, EventResult
 from robustness.soak.events import UPGRADE, Event, wait_recovered
 from robustness.soak.open_loop import OpenLoop
 from robustness.undo import Undo
@@ -30,7 +30,6 @@ from tools.cluster import forming
 from tools.cluster.state import ClusterError
 
 RATE_PER_S: Final = 100.0
-REPORT_FILE: Final = "availability.json"
 _COLLECTION: Final = "soak"
 _BEFORE_S: Final = 2.0
 _AFTER_S: Final = 5.0

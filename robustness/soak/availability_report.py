@@ -5,13 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 from statistics import median
+from typing import Final
 
 import msgspec
 
 from robustness.checkers import Verdict, verdict
 from robustness.soak.open_loop import RequestOutcome
 
-COLUMNS = ("event", "requests", "late", "failed", "seconds lost", "median, ms", "slowest, s", "recovery, s")
+REPORT_FILE: Final = "availability.json"
+COLUMNS: Final = ("event", "requests", "late", "failed", "seconds lost", "median, ms", "slowest, s", "recovery, s")
 
 
 class EventLoss(msgspec.Struct, frozen=True):

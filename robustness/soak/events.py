@@ -23,9 +23,8 @@ from tools import tree
 from tools.cluster.state import ClusterError
 
 UPGRADE: Final = "upgrade"
-LOST_VOLUME: Final = "lost-volume"
 _HOLD_S: Final = 15.0
-"""Longer than every timeout of the nodes and of an SDK's attempt."""
+"""Longer than a node's lease and an SDK's attempt."""
 _DOWN_S: Final = 3.0
 _RECOVERY_S_MAX: Final = 120
 
@@ -57,7 +56,7 @@ def all_events() -> dict[str, Event]:
         Event(UPGRADE, "rolling upgrade from the previous release", _restart_in_turn, is_planned=True),
         Event("restart", "rolling restart", _restart_in_turn, is_planned=True),
         Event("kill", "kill -9 of the node with most leaders", partial(_inject, kill, hold_s=_DOWN_S), repeats=3),
-        Event(LOST_VOLUME, "a node loses its volume and is replaced", _lose_volume, prepare=_adopt_seeds),
+        Event("lost-volume", "a node loses its volume and is replaced", _lose_volume, prepare=_adopt_seeds),
         Event("freeze", f"a node is silent for {_HOLD_S:g} s, as in a power failure", partial(_inject, freeze)),
         Event("slow-disk", f"a node's syncs take 400 ms for {_HOLD_S:g} s", partial(_inject, slow), slow.needs),
         Event(
