@@ -42,81 +42,93 @@ class QuotedRow(NamedTuple):
 
     def result(self, record: ScenarioRecord | None) -> str:
         """Fill in the template; raises `UnknownFigureError`."""
-        if record is None:
-            return NOT_MEASURED
-        values = {figure.name: figure.value for figure in record.figures if figure.value is not None}
-        groups = [[names] if isinstance(names, str) else names for names in self.figures]
-        if absent := [name for names in groups for name in names if name not in values]:
-            if record.is_complete:
-                raise UnknownFigureError(
-                    f"the record of {self.scenario} lacks {absent}; correct the name, or run it again"
-                )
-            return NOT_MEASURED
-        return self.template.format(*(_range([values[name] for name in names]) for names in groups))
+        groups = [_values(record, names) for names in self.figures]
+        return self.template.format(*map(_range, groups)) if all(groups) else NOT_MEASURED
 
 
+class Comparison(NamedTuple):
+    """A row that states a ratio as our cost over the other's, so that lower is better in every row."""
+
+    workload: str
+    other: str
+    scenario: str
+    figures: str | list[str]
+    """The name of the ratio. A list stands for the range of its figures."""
+    is_throughput: bool = False
+    """Whether the scenario records work per CPU-second, which is the inverse of a cost."""
+
+    def cells(self, record: ScenarioRecord | None) -> tuple[str, ...]:
+        """Return the row; raises `UnknownFigureError`."""
+        costs = [1 / value if self.is_throughput else value for value in _values(record, self.figures)]
+        if not costs:
+            return self.workload, self.other, NOT_MEASURED, ""
+        best, worst = _verdict(min(costs)), _verdict(max(costs))
+        verdict = best if best == worst else f"{best} or {worst}"
+        return self.workload, self.other, f"{_range(costs, digits=2)} ×", verdict
+
+
+_TIE: Final = 1.05
+"""Costs within this factor of each other count as equal."""
 _FAILOVER: Final = QuotedRow(
     f"first write after `kill -9` of a leader, over {secured.KILLS} kills",
     "secured",
     "{} s median, {} s p99",
     [f"{failover.FIRST_WRITE}, p50", f"{failover.FIRST_WRITE}, p99"],
 )
-HEADLINE: Final = (
-    QuotedRow(
-        "read a 200-byte document",
-        "peers",
-        "{} times etcd's throughput per CPU-second (JSON gateway), {} times PostgreSQL's",
-        [peers.READS.format(peer=name) for name in (Etcd.name, Postgres.name)],
+_READ: Final = "read a 200-byte document"
+_WRITE: Final = "durable write, three nodes"
+_TPCH: Final = "22 queries derived from TPC-H, {} caches (elapsed time)"
+COMPARISONS: Final = (
+    Comparison(_READ, "etcd's JSON gateway", "peers", peers.READS.format(peer=Etcd.name), is_throughput=True),
+    Comparison(_READ, "PostgreSQL", "peers", peers.READS.format(peer=Postgres.name), is_throughput=True),
+    Comparison(_WRITE, "etcd's JSON gateway", "cluster-put", cluster_put.OVER_JSON, is_throughput=True),
+    Comparison(_WRITE, "etcd over gRPC", "cluster-put", cluster_put.OVER_GRPC, is_throughput=True),
+    Comparison(
+        "large sorts, groups and joins", "PostgreSQL", "large", [large.COST.format(query=query.name) for query in READS]
     ),
-    QuotedRow(
-        "durable write, three nodes",
-        "cluster-put",
-        "{} times etcd's throughput per CPU-second over its JSON gateway, {} times over gRPC",
-        [cluster_put.OVER_JSON, cluster_put.OVER_GRPC],
+    Comparison(_TPCH.format("warm"), "PostgreSQL on jsonb", "query-tpch", query_tpch.WARM),
+    Comparison(_TPCH.format("cold"), "PostgreSQL on jsonb", "query-tpch", query_tpch.COLD),
+    Comparison(
+        "vector top 10 of 300,000 synthetic, clustered vectors, under writes", "pgvector", "vectors", vectors.SEARCH
     ),
-    QuotedRow(
-        "22 queries derived from TPC-H",
-        "query-tpch",
-        "{} times PostgreSQL's time on jsonb with warm caches, {} times with cold ones",
-        [query_tpch.WARM, query_tpch.COLD],
-    ),
-    QuotedRow(
+    Comparison(
         f"an application's short queries and writes, {application.CONCURRENT}",
+        "PostgreSQL",
         "application",
-        "{} times PostgreSQL's CPU time per request",
-        [application.MEAN.format(load=application.CONCURRENT)],
+        application.MEAN.format(load=application.CONCURRENT),
     ),
-    QuotedRow(
-        "vector top 10 of 300,000 synthetic, clustered vectors, under writes",
-        "vectors",
-        "{} times pgvector's CPU time",
-        [vectors.SEARCH],
-    ),
-    QuotedRow(
+    Comparison(
         "transfers between accounts, serializable",
+        "PostgreSQL",
         "transfers",
-        "{} times PostgreSQL's throughput per CPU-second",
-        [transfers.THROUGHPUT.format(accounts=max(transfers.ACCOUNTS))],
+        transfers.THROUGHPUT.format(accounts=max(transfers.ACCOUNTS)),
+        is_throughput=True,
     ),
-    QuotedRow(
+    Comparison(
         "transactions derived from TPC-C, colocated",
+        "PostgreSQL",
         "tpcc",
-        "{} times PostgreSQL's throughput per CPU-second",
-        [tpcc.THROUGHPUT.format(placement="colocated")],
+        tpcc.THROUGHPUT.format(placement="colocated"),
+        is_throughput=True,
     ),
+    *(
+        Comparison(
+            f"{workload}, encrypted at rest",
+            "itself, unencrypted",
+            "encryption",
+            encryption.RATIO.format(workload=name),
+            is_throughput=True,
+        )
+        for workload, name in (
+            ("cached read", encryption.READS),
+            ("uncached read", encryption.UNCACHED_READS),
+            ("durable write", encryption.WRITES),
+        )
+    ),
+)
+HEADLINE: Final = (
+    QuotedRow("input of the large sorts, groups and joins above", "large", "{} documents", [large.SIZE]),
     QuotedRow("time-series ingestion", "points", "{} points per CPU-second", [points.INGESTION]),
-    QuotedRow(
-        "large sorts, groups and joins",
-        "large",
-        "{} times PostgreSQL's CPU time, over {} documents",
-        [[large.COST.format(query=query.name) for query in READS], large.SIZE],
-    ),
-    QuotedRow(
-        "encryption at rest",
-        "encryption",
-        "{} times the plaintext throughput for reads, {} times for durable writes",
-        [encryption.RATIO.format(workload=name) for name in (encryption.READS, encryption.WRITES)],
-    ),
     _FAILOVER,
 )
 CLUSTER: Final = (
@@ -135,13 +147,15 @@ CLUSTER: Final = (
 
 
 def headline(results: Mapping[str, ScenarioRecord]) -> str:
-    """Return the table of the README."""
-    return _quote(HEADLINE, results)
+    """Return the tables of the README."""
+    head = ("workload", "compared with", "relative CPU time (lower is better)", "ThemisDB is")
+    compared = report.table(head, [row.cells(results.get(row.scenario)) for row in COMPARISONS])
+    return report.paragraphs(compared, _quote(HEADLINE, results), _provenance((*COMPARISONS, *HEADLINE), results))
 
 
 def cluster(results: Mapping[str, ScenarioRecord]) -> str:
     """Return the throughput, replication lag and failover time of three secured nodes."""
-    return _quote(CLUSTER, results)
+    return report.paragraphs(_quote(CLUSTER, results), _provenance(CLUSTER, results))
 
 
 def grids(results: Mapping[str, ScenarioRecord], scenario: str) -> str:
@@ -193,11 +207,35 @@ def _run_row(record: ScenarioRecord) -> tuple[str, ...]:
 
 def _quote(rows: Sequence[QuotedRow], results: Mapping[str, ScenarioRecord]) -> str:
     cells = [(row.workload, row.result(results.get(row.scenario))) for row in rows]
-    sources = [record for name, record in results.items() if any(row.scenario == name for row in rows)]
-    return report.paragraphs(report.table(("workload", "result"), cells), report.provenance(sources))
+    return report.table(("workload", "result"), cells)
 
 
-def _range(values: Sequence[float]) -> str:
-    texts = (number(float(f"{value:.3g}")) for value in (min(values), max(values)))
+def _provenance(rows: Sequence[QuotedRow | Comparison], results: Mapping[str, ScenarioRecord]) -> str:
+    return report.provenance([record for name, record in results.items() if any(row.scenario == name for row in rows)])
+
+
+def _values(record: ScenarioRecord | None, figures: str | list[str]) -> list[float]:
+    """Return the values of all the figures, or nothing if one was not measured."""
+    if record is None:
+        return []
+    names = [figures] if isinstance(figures, str) else figures
+    values = {figure.name: figure.value for figure in record.figures if figure.value is not None}
+    if absent := [name for name in names if name not in values]:
+        if record.is_complete:
+            raise UnknownFigureError(
+                f"the record of {record.scenario} lacks {absent}; correct the name, or run it again"
+            )
+        return []
+    return [values[name] for name in names]
+
+
+def _verdict(cost: float) -> str:
+    if cost > _TIE:
+        return "slower"
+    return "faster" if cost < 1 / _TIE else "as fast"
+
+
+def _range(values: Sequence[float], digits: int = 3) -> str:
+    texts = (number(float(f"{value:.{digits}g}")) for value in (min(values), max(values)))
     low, high = (f"{text}.0" if len(text) == 1 else text for text in texts)  # not "1 times"
     return low if low == high else f"{low} to {high}"

@@ -32,7 +32,7 @@ _READERS, _WRITERS = 16, 64
 RATIO = "{workload}, encrypted, relative to plaintext"
 READS = f"GET 200 B, {_READERS} connections"
 WRITES = f"durable PUT 200 B, {_WRITERS} connections"
-_UNCACHED_READS = f"GET 200 B that misses the caches, {_READERS} connections"
+UNCACHED_READS = f"GET 200 B that misses the caches, {_READERS} connections"
 _NO_CACHES = {"storage.entity_cache_bytes": "0", "storage.block_cache_bytes": str(1 << 20)}
 
 
@@ -67,7 +67,7 @@ def run(bench: Bench) -> list[Figure]:
     figures = [compare("disk use", disk, DISK_TARGET), _first_scans(bench, nodes)]
     reads = Load(_requests(bench, mixed.READ, keys), _READERS)
     with _running(nodes, _NO_CACHES) as running:
-        figures.append(_throughput(bench, _UNCACHED_READS, running, reads))
+        figures.append(_throughput(bench, UNCACHED_READS, running, reads))
     with _running(nodes, {}) as running:
         figures.append(_throughput(bench, READS, running, reads))
         writes = Load(_requests(bench, mixed.WRITE, keys), _WRITERS)

@@ -141,6 +141,7 @@ def test_the_tables_and_the_stored_records_name_existing_scenarios_and_figures()
 
     assert {name for name in results if not CapacitySize.parse(name)} <= set(registry.SCENARIOS)
     assert all(render(results) for render in pages.TABLES.values())
+    assert {row.scenario for row in tables.COMPARISONS} <= set(registry.GROUPS["published"])
     for row in (*tables.HEADLINE, *tables.CLUSTER):
         assert row.scenario in registry.GROUPS["published"]
         assert row.template.count("{}") == len(row.figures)
@@ -158,7 +159,23 @@ def test_the_vector_row_quotes_what_its_scenario_produces(tmp_path, monkeypatch)
     monkeypatch.setattr(vectors, "measure_pgvector", lambda *_: vectors.Costs(1, 1, 4, 1, 1, 1))
     figures = vectors.run(Bench(rounds.QUICK, tmp_path, tmp_path, 0, 0))
 
-    assert "| 0.75 times pgvector's CPU time |" in tables.headline({"vectors": record("vectors", *figures)})
+    assert "| pgvector | 0.75 × | faster |" in tables.headline({"vectors": record("vectors", *figures)})
+
+
+@pytest.mark.parametrize(
+    ("ratios", "is_throughput", "expected"),
+    [
+        ([4], False, ("4.0 ×", "slower")),
+        ([4], True, ("0.25 ×", "faster")),
+        ([0.99], True, ("1.0 ×", "as fast")),
+        ([0.5, 2], True, ("0.5 to 2.0 ×", "faster or slower")),
+    ],
+)
+def test_every_comparison_is_stated_as_a_cost(ratios, is_throughput, expected):
+    figures = [Figure(f"ratio {ratio}", ratio, "×") for ratio in ratios]
+    row = tables.Comparison("reads", "another", "peers", [figure.name for figure in figures], is_throughput)
+
+    assert row.cells(record("peers", *figures))[2:] == expected
 
 
 def test_the_capacity_tables_quote_what_the_scenario_produces(tmp_path, monkeypatch):
