@@ -15,6 +15,21 @@ from themis_server.config.settings import SECTIONS, Section, Setting, Value
 __all__ = ["render_reference", "render_section", "render_toml"]
 
 _WIDTH: Final = 100
+_ESSENTIAL: Final = {
+    "node.id": "Give each node its own name.",
+    "node.cluster": "Use the cluster name that is in the certificates.",
+    "node.data_dir": "Put it on a persistent disk.",
+    "node.rack": "Name the rack or zone, so that replicas are spread over them.",
+    "http.host": "Set the address on which clients connect.",
+    "peer.host": "Set the address on which other nodes connect.",
+    "peer.tls_cert": "Set it together with `peer.tls_key` and `peer.tls_ca`.",
+    "cluster.seeds": "List the peer addresses of three nodes.",
+    "cluster.secret_file": "Give all nodes the same secret.",
+    "memory.budget_bytes": "Set it if the node shares its machine.",
+    "backup.destination": "Without it, the cluster takes no backups by itself.",
+    "encryption.key_file": "Set it to encrypt the data at rest. Backups then need `backup.key_file`.",
+}
+"""The settings that an operator of a production cluster has to decide, each with advice."""
 
 
 def render_toml(config: Config, origins: Mapping[str, str] | None = None) -> str:
@@ -31,7 +46,7 @@ def render_section(section: Section, values: Struct, origins: Mapping[str, str])
     """Return one section, its settings commented; `values` is the section's Struct."""
     lines = [f"# {section.description}", f"[{section.name}]"]
     for setting in section.settings:
-        lines += ["", *textwrap.wrap(setting.description, _WIDTH, initial_indent="# ", subsequent_indent="# ")]
+        lines += ["", *textwrap.wrap(_description(setting), _WIDTH, initial_indent="# ", subsequent_indent="# ")]
         value = getattr(values, setting.key)
         if setting.secret:
             lines.append(f"# {setting.key} = (hidden)")
@@ -47,6 +62,10 @@ def render_section(section: Section, values: Struct, origins: Mapping[str, str])
         else:
             lines.append(line)
     return "\n".join(lines) + "\n"
+
+
+def _description(setting: Setting) -> str:
+    return f"(Essential) {setting.description}" if setting.name in _ESSENTIAL else setting.description
 
 
 def _toml(value: Value) -> str:
@@ -73,11 +92,20 @@ def render_reference() -> str:
         "separated by commas). `themis-server config check FILE` validates a file, and",
         "`themis-server config print` shows the effective values and their sources. Sizes may have a unit (`64KiB`,",
         "`8MiB`, `1GiB`), and so may durations (`500ms`, `30s`, `5min`, `2h`).",
+        "",
+        "## Essential settings",
+        "",
+        "A node for development needs no settings. For a production cluster, decide these, and leave the others at",
+        "their defaults until a guide or an error message names them.",
+        "",
+        "| setting | advice |",
+        "|---|---|",
+        *(f"| [`{name}`](#{name.replace('.', '')}) | {advice} |" for name, advice in _ESSENTIAL.items()),
     ]
     for section in SECTIONS:
         lines += ["", f"## [{section.name}]", "", section.description]
         for setting in section.settings:
-            lines += ["", f"### {setting.name}", "", setting.description, "", *_facts(setting)]
+            lines += ["", f"### {setting.name}", "", _description(setting), "", *_facts(setting)]
     return "\n".join(lines) + "\n"
 
 
