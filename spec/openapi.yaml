@@ -3138,6 +3138,7 @@ paths:
         otherwise writes in parts; after a failure, the error's `writes_executed` then counts the documents written. A write is conditional on the document version that the query read,
         and a conflict re-evaluates the query. With an `Idempotency-Key`, a writing query is executed once, whichever node
         receives a retry; the key is bound to the namespace, text and parameters, but not the options.
+        The path `/api/query/aql` is an alias.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: query

@@ -6,7 +6,7 @@ The server refuses to start if a handler is missing or has no operation.
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from themis_server._generated.errors import ErrorCode
 from themis_server._generated.operations import OPERATIONS, Operation
@@ -16,6 +16,9 @@ from themis_server.errors import ThemisServerError
 from themis_server.observability.instruments import Instruments, OperationMetrics
 
 Handler = Callable[[Call], Awaitable[Response]]
+
+_ALIASES: Final = {"queryAql": "/api/query/aql"}
+"""Second paths, by operation. Access checks, quotas and metrics follow the operation, so they cover both."""
 
 
 class BindingError(Exception):
@@ -53,22 +56,26 @@ class Routes:
         self._root = _Node()
         self._without_parameters: dict[tuple[str, str], Route] = {}
         for operation in OPERATIONS:
-            node = self._root
-            for segment in operation.path.strip("/").split("/"):
-                if segment.startswith("{"):
-                    node.parameter = node.parameter or _Node()
-                    node = node.parameter
-                else:
-                    node = node.literal.setdefault(segment, _Node())
             metrics = instruments.operation(operation.operation_id)
             defaults = {param.name: param.default for param in operation.query_params if param.default is not None}
-            route = node.routes[operation.method] = Route(
-                operation, handlers[operation.operation_id], metrics, defaults
-            )
-            if not operation.path_params:
-                self._without_parameters[operation.method, operation.path] = route
-            if operation.method == "GET":  # HEAD defaults to GET without the body
-                node.routes.setdefault("HEAD", route)
+            route = Route(operation, handlers[operation.operation_id], metrics, defaults)
+            self._add(operation.path, route)
+            if alias := _ALIASES.get(operation.operation_id):
+                self._add(alias, route)
+
+    def _add(self, path: str, route: Route) -> None:
+        node, method = self._root, route.operation.method
+        for segment in path.strip("/").split("/"):
+            if segment.startswith("{"):
+                node.parameter = node.parameter or _Node()
+                node = node.parameter
+            else:
+                node = node.literal.setdefault(segment, _Node())
+        node.routes[method] = route
+        if not route.operation.path_params:
+            self._without_parameters[method, path] = route
+        if method == "GET":  # HEAD defaults to GET without the body
+            node.routes.setdefault("HEAD", route)
 
     def find(self, method: str, path: str) -> tuple[Route, list[str]]:
         """Return the route of a request and its undecoded path parameters; raises `ThemisServerError`."""

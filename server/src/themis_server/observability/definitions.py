@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Final
 
 from themis_server.observability.cluster_definitions import CLUSTER_METRICS
-from themis_server.observability.metrics import Kind, MetricSpec
+from themis_server.observability.metrics import HistogramAlias, Kind, MetricSpec
 from themis_server.observability.read_path import READ_PATH_METRICS
 
 __all__ = ["ALL_METRICS", "render_reference"]
@@ -114,6 +114,9 @@ ROCKSDB_CACHE_PINNED: Final = MetricSpec(
 ROCKSDB_PENDING_COMPACTION: Final = MetricSpec(
     "themis_rocksdb_pending_compaction_bytes", Kind.GAUGE, "Bytes pending compaction, estimated.", _DB
 )
+ROCKSDB_NEEDS_COMPACTION: Final = MetricSpec(
+    "themis_rocksdb_compaction_pending", Kind.GAUGE, "1 while at least one compaction is pending, otherwise 0.", _DB
+)
 ROCKSDB_COMPACTIONS: Final = MetricSpec("themis_rocksdb_compactions_running", Kind.GAUGE, "Compactions running.", _DB)
 ROCKSDB_FLUSHES: Final = MetricSpec("themis_rocksdb_flushes_running", Kind.GAUGE, "Memtable flushes running.", _DB)
 ROCKSDB_STOPPED: Final = MetricSpec(
@@ -165,6 +168,7 @@ QUERY_SECONDS: Final = MetricSpec(
     "Query execution time, excluding the time an open cursor was idle.",
     (),
     _REQUEST_SECONDS,
+    HistogramAlias("themis_query_duration_seconds"),
 )
 QUERIES_NOW: Final = MetricSpec(
     "themis_queries",
@@ -361,7 +365,8 @@ def render_reference() -> str:
     ]
     for spec in ALL_METRICS:
         labels = ", ".join(f"`{label}`" for label in spec.labels)
-        lines.append(f"| `{spec.name}` | {spec.kind} | {labels} | {spec.help} |")
+        alias = f" It is also exported as `{spec.alias.name}`." if spec.alias else ""
+        lines.append(f"| `{spec.name}` | {spec.kind} | {labels} | {spec.help}{alias} |")
     lines += ["", "Histograms have these bucket bounds:", "", "| metric | bounds |", "|---|---|"]
     for spec in ALL_METRICS:
         if spec.bounds:

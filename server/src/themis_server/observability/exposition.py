@@ -9,7 +9,7 @@ import math
 from collections.abc import Callable, Iterator, Sequence
 from typing import Final
 
-from themis_server.observability.metrics import AnyFamily, Counter, Gauge, Histogram, Registry
+from themis_server.observability.metrics import AnyFamily, Counter, Gauge, Histogram, HistogramAlias, Registry
 
 __all__ = ["CONTENT_TYPE", "render"]
 
@@ -39,6 +39,8 @@ def render(registry: Registry, on_failure: Callable[[str, Exception], None]) -> 
             spec = family.spec
             lines.append(f"# HELP {spec.name} {spec.help.translate(_HELP_ESCAPES)}\n# TYPE {spec.name} {spec.kind}")
             lines += samples
+            if spec.alias:
+                lines += _alias_lines(family, spec.alias)
     return ("\n".join(lines) + "\n").encode()
 
 
@@ -57,20 +59,27 @@ def _samples(family: AnyFamily, on_failure: Callable[[str, Exception], None]) ->
             yield f"{name}{{{pairs}}} {_number(value)}" if pairs else f"{name} {_number(value)}"
 
 
+def _alias_lines(family: AnyFamily, alias: HistogramAlias) -> Iterator[str]:
+    yield f"# HELP {alias.name} Alias of {family.spec.name}.\n# TYPE {alias.name} {family.spec.kind}"
+    for values, child in family.children():
+        assert isinstance(child, Histogram)
+        yield from _histogram_samples(alias.name, _pairs(family.spec.labels, values), child, alias.scale)
+
+
 def _current(child: Counter | Gauge) -> float:
     return child.value if isinstance(child, Counter) else child.current()
 
 
-def _histogram_samples(name: str, pairs: str, child: Histogram) -> Iterator[str]:
+def _histogram_samples(name: str, pairs: str, child: Histogram, scale: int = 1) -> Iterator[str]:
     prefix = f"{name}_bucket{{{pairs}," if pairs else f"{name}_bucket{{"
     cumulative = 0
     for bound, count in zip(child.bounds, child.counts, strict=False):
         cumulative += count
-        yield f'{prefix}le="{_number(bound)}"}} {cumulative}'
+        yield f'{prefix}le="{_number(bound * scale)}"}} {cumulative}'
     cumulative += child.counts[-1]
     yield f'{prefix}le="+Inf"}} {cumulative}'
     suffix = f"{{{pairs}}}" if pairs else ""
-    yield f"{name}_sum{suffix} {_number(child.sum)}"
+    yield f"{name}_sum{suffix} {_number(child.sum * scale)}"
     yield f"{name}_count{suffix} {cumulative}"
 
 

@@ -14,7 +14,17 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final, Generic, TypeVar
 
-__all__ = ["Counter", "Distribution", "Family", "Gauge", "Histogram", "Kind", "MetricSpec", "Registry"]
+__all__ = [
+    "Counter",
+    "Distribution",
+    "Family",
+    "Gauge",
+    "Histogram",
+    "HistogramAlias",
+    "Kind",
+    "MetricSpec",
+    "Registry",
+]
 
 _CHILDREN_MAX: Final = 5_000
 
@@ -28,6 +38,14 @@ class Kind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
+class HistogramAlias:
+    """A second name under which a histogram is exported, with its bounds and sum multiplied by `scale`."""
+
+    name: str
+    scale: int = 1
+
+
+@dataclass(frozen=True, slots=True)
 class MetricSpec:
     """The definition of a metric: its name with its unit last, its help, its labels, a histogram's bucket bounds."""
 
@@ -36,6 +54,7 @@ class MetricSpec:
     help: str
     labels: tuple[str, ...] = ()
     bounds: tuple[float, ...] = ()
+    alias: HistogramAlias | None = None
 
 
 class Counter:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from themis_server.observability.metrics import Kind, MetricSpec, Registry
+from themis_server.observability.metrics import HistogramAlias, Kind, MetricSpec, Registry
 
 __all__ = ["READ_PATH_METRICS", "ReadPathInstruments"]
 
@@ -60,6 +60,7 @@ REPLICA_LAG: Final = MetricSpec(
     "Themis-Lag-Ms. It is an upper bound, which is loose for the first read after an idle period.",
     (),
     (0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30),
+    HistogramAlias("themis_replication_lag_ms", scale=1000),
 )
 
 READ_PATH_METRICS: Final = tuple(value for value in list(globals().values()) if isinstance(value, MetricSpec))

@@ -20,6 +20,7 @@ PROPERTIES: Final[dict[str, MetricSpec]] = {
     "rocksdb.block-cache-usage": definitions.ROCKSDB_CACHE,
     "rocksdb.block-cache-pinned-usage": definitions.ROCKSDB_CACHE_PINNED,
     "rocksdb.estimate-pending-compaction-bytes": definitions.ROCKSDB_PENDING_COMPACTION,
+    "rocksdb.compaction-pending": definitions.ROCKSDB_NEEDS_COMPACTION,
     "rocksdb.num-running-compactions": definitions.ROCKSDB_COMPACTIONS,
     "rocksdb.num-running-flushes": definitions.ROCKSDB_FLUSHES,
     "rocksdb.is-write-stopped": definitions.ROCKSDB_STOPPED,

@@ -8,6 +8,8 @@ from prometheus_client.parser import text_string_to_metric_families
 from themis_server.observability.definitions import ALL_METRICS
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import configure
+from themis_server.observability.metrics import Histogram
+from themis_server.observability.read_path import REPLICA_LAG
 
 
 def scraped(instruments: Instruments) -> dict[tuple[str, frozenset[tuple[str, str]]], float]:
@@ -68,6 +70,20 @@ def test_all_operations_together_have_one_distribution() -> None:
 
     assert instruments.all_durations().count == 2
     assert Instruments("0.1.0").all_durations().count == 0
+
+
+def test_an_alias_in_milliseconds_scales_bounds_and_sum_but_not_counts() -> None:
+    instruments = Instruments("0.1.0")
+    (lag,) = [one.labels() for one in instruments.registry.families() if one.spec is REPLICA_LAG]
+    assert isinstance(lag, Histogram)
+    lag.observe(0.25)
+
+    samples = scraped(instruments)
+
+    assert samples["themis_replica_read_lag_seconds_sum", frozenset()] == 0.25
+    assert samples["themis_replication_lag_ms_sum", frozenset()] == 250
+    assert samples["themis_replication_lag_ms_bucket", frozenset({("le", "200.0")})] == 0
+    assert samples["themis_replication_lag_ms_bucket", frozenset({("le", "500.0")})] == 1
 
 
 def test_every_defined_metric_has_an_instrument() -> None:
