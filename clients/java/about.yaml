@@ -67,7 +67,7 @@ options: |
   `new ThemisClient(url)` uses the defaults; the URL defaults to the environment variable `THEMIS_URL`, or `http://127.0.0.1:8080`.
   `ThemisClient.builder()` has `endpoints`, `discover`, `namespace`, `timeout`, `maxRetries`, `token`, `tls`, `hooks`, `transport`,
   `poolSize`, `connectTimeout`, `retry`, `retryBudget`, `idempotencyKeys`, `refreshInterval`, `userAgent`, `parallel`,
-  `consistency`, `maxLag`, `datacenter`, `rack`, `sessions`, `model`, `datetimes` and `objectMapper`; see its Javadoc. Times are
+  `consistency`, `maxLag`, `datacenter`, `rack`, `sessions`, `model`, `recommended`, `datetimes` and `objectMapper`; see its Javadoc. Times are
   `Duration`s. Calls take their options last: `ReadOptions`, `WriteOptions`, `CallOptions`, `FindOptions` or `QueryOptions`.
   `token` is a string or a supplier that is called again once on 401; the default is `THEMIS_TOKEN`. `user` and `password` log in instead.
   One client serves all threads of a process.

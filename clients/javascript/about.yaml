@@ -53,7 +53,7 @@ no_sessions: "`sessions: false`"
 json: |
   Documents are plain objects. Undefined fields are omitted; NaN, functions and undefined in a filter throw `EncodingError`.
   BigInts are written exactly, and `integers: "bigint"` reads integers beyond 2^53-1 exactly. To share data with the other SDKs, set
-  `datetimes: "milliseconds"` and `bytes: "base64"`. `collection<User>(name)` type-checks filters and updates, and
+  `recommended: true`. `collection<User>(name)` type-checks filters and updates, and
   `collection(name, { type })` parses documents with a zod or other Standard Schema.
 options: |
   `new ThemisClient(url, options)` or `new ThemisClient({ endpoints, namespace, timeout, maxRetries, token, tls, ... })`; the type

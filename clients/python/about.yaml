@@ -54,8 +54,8 @@ session_token: '`session_token`'
 merge_session: '`merge_session(token)`'
 no_sessions: '`sessions=False`'
 json: |
-  Documents are mappings, dataclasses, `msgspec.Struct`s or pydantic models. Use `datetimes="milliseconds"` and `decimals="exact"`, so that
-  queries compare such values correctly. `db.collection("orders", type=Order)` and `read_as(row, Order)` read them back with their types. What
+  Documents are mappings, dataclasses, `msgspec.Struct`s or pydantic models. Pass `recommended=True`, so that
+  queries compare datetimes and decimals correctly. `db.collection("orders", type=Order)` and `read_as(row, Order)` read them back with their types. What
   has no JSON form (NaN, infinities, unknown types) raises `EncodingError`; integers beyond 64 bits are refused by the server.
 options: |
   The docstring of `ThemisClient` describes every option. The URL defaults to `THEMIS_URL`, then `http://127.0.0.1:8080`. Durations are

@@ -132,6 +132,11 @@ export interface ClientOptions {
    * a document because of such a key. Handles with a `type` always fill it.
    */
   readonly fillKeys?: boolean;
+  /**
+   * Selects the options for new applications: `datetimes: "milliseconds"`, `decimals: "number"`, `bytes: "base64"`,
+   * `arrayMatching: "elements"` and `fillKeys: true`. An option that you pass yourself takes precedence.
+   */
+  readonly recommended?: boolean;
 }
 
 /** Alias of {@link ClientOptions}. */
@@ -236,7 +241,16 @@ const CLIENT_OPTIONS = Object.keys({
   rack: true,
   sessions: true,
   fillKeys: true,
+  recommended: true,
 } satisfies Record<keyof ClientOptions, true>);
+// Stored data depends on this set, so it must never change.
+const RECOMMENDED: Partial<ClientOptions> = {
+  arrayMatching: "elements",
+  bytes: "base64",
+  datetimes: "milliseconds",
+  decimals: "number",
+  fillKeys: true,
+};
 const DEFAULT_ENDPOINT = "http://127.0.0.1:8080";
 // Sources of the default endpoints, in order of precedence.
 const URL_VARIABLES = ["THEMIS_URL", "THEMIS_ENDPOINT"];
@@ -257,6 +271,11 @@ export function mergeClientArguments(
 
 /** Validates client options and applies defaults. Throws ConfigurationError. */
 export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
+  const { recommended = false } = options;
+  if (typeof recommended !== "boolean") {
+    throw invalidArgument("recommended", "a boolean", recommended);
+  }
+  const defaults = recommended ? RECOMMENDED : {};
   const {
     endpoints,
     discover = true,
@@ -274,6 +293,11 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
     datacenter,
     rack,
     sessions = true,
+    arrayMatching = defaults.arrayMatching,
+    bytes = defaults.bytes,
+    datetimes = defaults.datetimes,
+    decimals = defaults.decimals,
+    fillKeys = defaults.fillKeys,
   } = options;
   checkCount(parallel, "parallel");
   checkObject(retry, "retry", "{ retriesMax: 3 }");
@@ -305,8 +329,8 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
   if (typeof sessions !== "boolean") {
     throw invalidArgument("sessions", "a boolean", sessions);
   }
-  if (options.fillKeys !== undefined && typeof options.fillKeys !== "boolean") {
-    throw invalidArgument("fillKeys", "a boolean", options.fillKeys);
+  if (fillKeys !== undefined && typeof fillKeys !== "boolean") {
+    throw invalidArgument("fillKeys", "a boolean", fillKeys);
   }
   if (rack !== undefined && datacenter === undefined) {
     throw new ConfigurationError("rack requires datacenter");
@@ -322,20 +346,20 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
     hooks: [...(hooks as readonly Hooks[])],
     idempotencyKeys,
     arrayMatching:
-      options.arrayMatching === undefined
+      arrayMatching === undefined
         ? undefined
-        : checkChoice<ArrayMatching>(options.arrayMatching, "arrayMatching", ["elements", "whole", "checked"]),
+        : checkChoice<ArrayMatching>(arrayMatching, "arrayMatching", ["elements", "whole", "checked"]),
     refreshIntervalMs: refreshInterval,
     userAgent: `themis-js/${VERSION}${userAgent === undefined ? "" : ` ${userAgent}`}`,
     parallel,
     integers,
-    formats: new ValueFormats(options.datetimes, options.decimals, options.bytes),
+    formats: new ValueFormats(datetimes, decimals, bytes),
     parseDecimal: options.parseDecimal,
     read: new ReadConsistency(options),
     datacenter: datacenter === undefined ? undefined : checkName(datacenter, "datacenter"),
     rack: rack === undefined ? undefined : checkName(rack, "rack"),
     sessions,
-    fillKeys: options.fillKeys,
+    fillKeys,
   };
 }
 

@@ -178,6 +178,33 @@ live(
   { datetimes: "milliseconds", bytes: "base64", decimals: "number", parseDecimal: (text) => new Money(text) },
 );
 
+const sale = {
+  at: { toJSON: () => "2026-05-04T02:00:00+02:00" },
+  price: new Money("5.5"),
+  scan: Uint8Array.of(255),
+  tags: ["red"],
+};
+
+live(
+  "recommended selects the formats and the array matching",
+  async (users) => {
+    await users.put("a", sale);
+    assert.deepEqual(await users.get("a"), { at: "2026-05-04T00:00:00.000Z", price: 5.5, scan: "/w==", tags: ["red"] });
+    assert.equal(await users.count({ tags: "red" }), 1);
+  },
+  { recommended: true, decimals: undefined },
+);
+
+live(
+  "an explicit option takes precedence over recommended",
+  async (users) => {
+    await users.put("a", sale);
+    const { price, scan } = await users.get("a");
+    assert.deepEqual([price, scan, await users.count({ tags: "red" })], ["5.5", "/w==", 0]);
+  },
+  { recommended: true, decimals: "text", arrayMatching: "whole" },
+);
+
 live("every read of a typed handle is parsed and has its _key", async (users, db) => {
   const type = z.strictObject({ _key: z.string(), joined: z.coerce.date() });
   const typed = db.collection("users", { type });

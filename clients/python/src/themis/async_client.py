@@ -20,7 +20,7 @@ from themis.client_state import ClientState
 from themis.collection import AsyncCollectionHandle
 from themis.filters import ArrayMatching
 from themis.flow import Flow
-from themis.formats import DatetimeFormat, DecimalFormat
+from themis.formats import DECIMALS_DEFAULT, DatetimeFormat, DecimalFormat
 from themis.hooks import Hooks
 from themis.listing import AsyncEntityIterator, check_listing, list_page
 from themis.options import TIMEOUT_S_DEFAULT, Consistency, Token
@@ -93,6 +93,8 @@ class AsyncThemisClient(
         datetimes: How datetimes are written: `milliseconds`, `sortable` or `original`. See `ThemisClient`.
         decimals: How a `Decimal` is written: `text`, `number` or `exact`. See `ThemisClient`.
         fill_keys: Whether `get(type=...)` fills an optional `_key` field. See `ThemisClient`.
+        recommended: Selects the options for new applications: `datetimes="milliseconds"`, `decimals="exact"`,
+            `array_matching="elements"` and `fill_keys=True`. An option that you pass yourself takes precedence.
     """
 
     def __init__(
@@ -125,8 +127,9 @@ class AsyncThemisClient(
         discover: bool = True,
         array_matching: ArrayMatching | None = None,
         datetimes: DatetimeFormat | None = None,
-        decimals: DecimalFormat = "text",
+        decimals: DecimalFormat = DECIMALS_DEFAULT,
         fill_keys: bool | None = None,
+        recommended: bool = False,
     ) -> None:
         self._core = build_core(
             endpoints,
@@ -154,6 +157,7 @@ class AsyncThemisClient(
             datetimes=datetimes,
             decimals=decimals,
             fill_keys=fill_keys,
+            recommended=recommended,
         )
         if transport is None:
             transport = CoalescingStreamTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)

@@ -16,7 +16,7 @@ from themis.collection import CollectionHandle
 from themis.entity_methods import EntityMethods
 from themis.filters import ArrayMatching
 from themis.flow import Flow
-from themis.formats import DatetimeFormat, DecimalFormat
+from themis.formats import DECIMALS_DEFAULT, DatetimeFormat, DecimalFormat
 from themis.frame_methods import FrameMethods
 from themis.hooks import Hooks
 from themis.listing import EntityIterator, check_listing, list_page
@@ -97,6 +97,8 @@ class ThemisClient(
             `exact` is like `number`, and also keeps the digits of long numbers in untyped results.
         fill_keys: Whether `get(type=...)` fills an optional `_key` field. If unset it does, but `insert` and `put_many`
             never replace a document because of such a key. Typed handles always fill it.
+        recommended: Selects the options for new applications: `datetimes="milliseconds"`, `decimals="exact"`,
+            `array_matching="elements"` and `fill_keys=True`. An option that you pass yourself takes precedence.
     """
 
     def __init__(
@@ -129,8 +131,9 @@ class ThemisClient(
         discover: bool = True,
         array_matching: ArrayMatching | None = None,
         datetimes: DatetimeFormat | None = None,
-        decimals: DecimalFormat = "text",
+        decimals: DecimalFormat = DECIMALS_DEFAULT,
         fill_keys: bool | None = None,
+        recommended: bool = False,
     ) -> None:
         self._core = build_core(
             endpoints,
@@ -158,6 +161,7 @@ class ThemisClient(
             datetimes=datetimes,
             decimals=decimals,
             fill_keys=fill_keys,
+            recommended=recommended,
         )
         if transport is None:
             transport = CoalescingSocketTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)

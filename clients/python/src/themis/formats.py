@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 import warnings
 from datetime import UTC, datetime
-from typing import Final, Literal, TypeAlias
+from typing import Final, Literal, TypeAlias, cast
 
 import msgspec
 
@@ -30,6 +30,15 @@ _FRACTION_DIGITS: Final[dict[str | None, int]] = {"milliseconds": 3, "sortable":
 _FRACTION_START: Final = len("2000-01-01T00:00:00.")
 _MICROSECOND_DIGITS: Final = 6
 _INTERNAL: Final = ("themis", "asyncio", "concurrent")
+
+
+class _DefaultFormat(str):
+    """A format that the caller did not choose. It equals the plain string, but is another object."""
+
+    __slots__ = ()
+
+
+DECIMALS_DEFAULT: Final = cast("DecimalFormat", _DefaultFormat("text"))
 
 
 class DatetimeOrderWarning(UserWarning):

@@ -459,6 +459,22 @@ public final class ClientBuilder<C> {
   }
 
   /**
+   * Selects the options for new applications: {@link DatetimeFormat#MILLISECONDS}, {@link
+   * ArrayMatching#ELEMENTS}, {@code fillKeys(true)} and {@code strictReads(true)}. An option that
+   * you set yourself, before or after this call, takes precedence.
+   *
+   * @return this builder
+   */
+  public ClientBuilder<C> recommended() {
+    // Stored data depends on this set, so it must never change.
+    datetimes = datetimes == null ? DatetimeFormat.MILLISECONDS : datetimes;
+    arrayMatching = arrayMatching == null ? ArrayMatching.ELEMENTS : arrayMatching;
+    fillKeys = fillKeys == null || fillKeys;
+    strictReads = strictReads == null || strictReads;
+    return this;
+  }
+
+  /**
    * Builds the client without sending a request.
    *
    * @return the client

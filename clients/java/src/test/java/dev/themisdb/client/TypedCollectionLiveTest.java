@@ -27,6 +27,7 @@ import dev.themisdb.client.errors.SchemaViolationException;
 import dev.themisdb.client.generated.ArrayMatching;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -389,6 +390,22 @@ class TypedCollectionLiveTest {
       assertThrows(EncodingException.class, () -> strict.query(missing, Seat.class));
       assertEquals(0, lax.query(missing, Seat.class).get(0).row());
       assertEquals(1, lax.collection("seats", Seat.class).get("a").orElseThrow().row());
+    }
+  }
+
+  @Test
+  void recommendedSelectsTheOptionsThatAreNotSet() {
+    String missing = "RETURN {row: null}";
+    try (ThemisClient client = configure(ThemisClient.builder()).recommended().build();
+        ThemisClient lax =
+            configure(ThemisClient.builder()).strictReads(false).recommended().build()) {
+      CollectionHandle seats = client.collection("seats");
+      seats.put("a", Map.of("row", 0, "at", Instant.EPOCH, "tags", List.of("red")));
+      assertEquals(1, seats.count(Map.of("at", "1970-01-01T00:00:00.000Z", "tags", "red")));
+      seats.putMany(List.of(seats.get("a", Seat.class).orElseThrow().inRow(1)));
+      assertEquals(List.of(1), rows());
+      assertThrows(EncodingException.class, () -> client.query(missing, Seat.class));
+      assertEquals(0, lax.query(missing, Seat.class).get(0).row());
     }
   }
 
