@@ -80,6 +80,8 @@ validation:
 nav:
   - index.md
   - install.md
+  - tutorial.md
+  - coming-from.md
   - Console:
       - console/index.md
       - console/reference.md
@@ -163,6 +165,12 @@ nav:
       - operate/upgrade.md
   - Reference:
       - AQL, operations and functions: reference/aql.md
+      - reference/aql-writes.md
+      - reference/transactions.md
+      - reference/documents.md
+      - reference/schemas.md
+      - reference/indexes.md
+      - reference/quotas.md
       - Optimizer rules: reference/optimizer-rules.md
       - HTTP API: reference/http-api.md
       - Errors: reference/errors.md

@@ -200,7 +200,7 @@ are comments.
 
 `@name` is a bind parameter for a value, `@@name` for a collection name.
 
-[AQL writes](../develop/aql-writes.md) describes the isolation and options of write operations.
+[AQL writes](../develop/aql-writes.md) describes write operations, and [their reference](aql-writes.md) the options.
 """
 
 _OPERATORS: Final = """\
