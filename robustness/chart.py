@@ -22,13 +22,13 @@ _COLOURS: Final = {"ok": "#4c78a8", "conflict": "#9ecae9", "refused": "#f58518",
 _RARE: Final = frozenset({"refused", "unknown"})
 _LOWEST: Final = 3.0
 _LEADERS: Final = ("#1b9e77", "#7570b3", "#e7298a", "#66a61e", "#e6ab02", "#a6761d", "#1f78b4", "#b15928", "#6a3d9a")
-_NOBODY: Final = "#dddddd"
+_NO_LEADER: Final = "#dddddd"
 _BAND: Final = "#f3d9d9"
 _HEALING: Final = "#f3efd9"
 
 
 class _Canvas:
-    """Collects elements, and knows where a time is."""
+    """Collects SVG elements, and maps times to x coordinates."""
 
     def __init__(self, begun: int, ended: int) -> None:
         self.begun = begun
@@ -88,7 +88,7 @@ def _columns(canvas: _Canvas, history: Sequence[Entry], bottom: float) -> None:
     counts = {name: [0] * parts for name in _COLOURS}
     for each in history:
         at = each.invoked if each.completed == NEVER else each.completed
-        counts[each.standing][min(max((at - canvas.begun) // part, 0), parts - 1)] += 1
+        counts[each.display_outcome][min(max((at - canvas.begun) // part, 0), parts - 1)] += 1
     highest = max(max(sum(counts[name][place] for name in _COLOURS) for place in range(parts)), 1)
     for place in range(parts):
         top = bottom
@@ -128,12 +128,16 @@ def _lanes(
         canvas.text(_LEFT - 6, y + 10, shard, 'text-anchor="end" fill="#555" font-size="9"')
         for place, (at, leader) in enumerate(lane):
             until = lane[place + 1][0] if place + 1 < len(lane) else end
-            canvas.box(at, until, y, _LANE_HEIGHT - 2, colours.get(leader or "", _NOBODY), f"{shard}: {leader}")
+            canvas.box(at, until, y, _LANE_HEIGHT - 2, colours.get(leader or "", _NO_LEADER), f"{shard}: {leader}")
 
 
 def _legend(canvas: _Canvas, colours: dict[str, str], y: float) -> None:
     x = float(_LEFT)
-    entries = [*_COLOURS.items(), *((f"{node} leads", colour) for node, colour in colours.items()), ("nobody", _NOBODY)]
+    entries = [
+        *_COLOURS.items(),
+        *((f"{node} leads", colour) for node, colour in colours.items()),
+        ("nobody", _NO_LEADER),
+    ]
     entries += [("fault", _BAND), ("reverted, settling", _HEALING)]
     for name, colour in entries:
         canvas.elements.append(f'<rect x="{x:.0f}" y="{y - 10:.0f}" width="12" height="12" fill="{colour}"/>')

@@ -27,19 +27,19 @@ _LOG_TAIL: Final = 1500
 
 
 class StartFailed(Exception):
-    """A node ended before it was ready; the text has the end of its log."""
+    """A node exited before it was ready; the message has the tail of its log."""
 
 
 @dataclass(frozen=True)
 class StartOverrides:
-    """What a start of a node has beyond its usual command."""
+    """Additions to a node's usual start command."""
 
     wrapper: tuple[str, ...] = ()
     environment: Mapping[str, str] = field(default_factory=dict)
     settings: Mapping[str, str] = field(default_factory=dict)
 
     def and_also(self, other: StartOverrides) -> StartOverrides:
-        """Return both together, this one's wrapper outside."""
+        """Combine two sets of overrides, with this one's wrapper outermost."""
         return StartOverrides(
             (*self.wrapper, *other.wrapper),
             {**self.environment, **other.environment},
@@ -56,11 +56,11 @@ class Node:
     def __init__(self, state: NodeState, undo: Undo) -> None:
         self.state = state
         self.always = PLAIN
-        """What every start has, e.g. the namespace."""
+        """The overrides for every start, such as the network namespace."""
         self.starts = 0
         self._undo = undo
         self._log_from = 0
-        self._life_ticket = 0
+        self._kill_ticket = 0
         self._pause_ticket = 0
 
     @property
@@ -85,7 +85,7 @@ class Node:
 
     @property
     def pid(self) -> int:
-        """Its process; 0 while it does not run."""
+        """Its process ID; 0 while it is not running."""
         return self.state.pid
 
     @property
@@ -95,29 +95,29 @@ class Node:
 
     @property
     def log(self) -> Path:
-        """The file that takes what it says."""
+        """Its log file."""
         return Path(self.state.log)
 
     @property
     def running(self) -> bool:
-        """Whether its process lives, stopped or not."""
+        """Whether its process exists, even if paused."""
         return process.alive(self.state)
 
     def kill(self) -> None:
-        """End it as a crash would, and wait until it is gone."""
-        self.signal_end(signal.SIGKILL)
+        """Kill the node and wait until it has exited."""
+        self.send_stop_signal(signal.SIGKILL)
         if not process.wait_gone(self.state):
             raise TimeoutError(f"{self.id} did not exit after SIGKILL")
         self._forget()
 
-    def signal_end(self, number: signal.Signals) -> None:
-        """Send a signal that ends it, and do not wait."""
+    def send_stop_signal(self, number: signal.Signals) -> None:
+        """Send a terminating signal without waiting."""
         if self.running:
             process.send(self.state, number)
 
     def stop(self, timeout_s: float = process.STOP_TIMEOUT_S) -> bool:
         """Ask it to stop and wait until it has; kill it and return False if it does not in time."""
-        self.signal_end(signal.SIGTERM)  # A second one changes nothing.
+        self.send_stop_signal(signal.SIGTERM)  # A second one changes nothing.
         if process.wait_gone(self.state, timeout_s):
             self._forget()
             return True
@@ -125,12 +125,12 @@ class Node:
         return False
 
     def pause(self) -> None:
-        """Stop its threads, and wait until they stand; it goes on by `resume`, or when this program ends."""
+        """Pause the node and wait until all threads have stopped. `resume` or this program's exit continues it."""
         self._pause_ticket = self._undo.push(Action.resume(self.pid))
         processes.pause(self.pid)
 
     def resume(self) -> None:
-        """Let it go on."""
+        """Resume a paused node."""
         processes.resume(self.pid)
         self._undo.drop(self._pause_ticket)
 
@@ -147,7 +147,7 @@ class Node:
         finally:
             self.state.wrapper, self.state.environment, self.state.settings = usual
         self.starts += 1
-        self._life_ticket = self._undo.push(Action.kill(self.pid))
+        self._kill_ticket = self._undo.push(Action.kill(self.pid))
 
     def start(self, extra: StartOverrides = PLAIN, timeout_s: float = process.READY_TIMEOUT_S) -> None:
         """Start it and wait until it takes requests; raises `StartFailed`."""
@@ -155,7 +155,7 @@ class Node:
         self.wait_ready(timeout_s)
 
     def wait_ready(self, timeout_s: float = process.READY_TIMEOUT_S) -> None:
-        """Wait until it says that it is ready; raises `StartFailed` when it ends or the time is over."""
+        """Wait until the node is ready; raises `StartFailed` if it exits or the wait times out."""
         deadline_s = time.monotonic() + timeout_s
         while not self.ready():
             if not self.running:
@@ -166,7 +166,7 @@ class Node:
             time.sleep(_POLL_S)
 
     def ready(self) -> bool:
-        """Whether it answers that it is ready."""
+        """Whether its readiness check passes."""
         return ask(self.endpoint, "/health/ready")[0] == 200
 
     @property
@@ -175,7 +175,7 @@ class Node:
         return self.log.stat().st_size if self.log.exists() else 0
 
     def said(self, since: int | None = None) -> str:
-        """Return what it has logged, from a place in its log on, or since its last start."""
+        """Return its log from an offset, or since its last start."""
         if not self.log.exists():
             return ""
         with self.log.open("rb") as stream:
@@ -183,11 +183,11 @@ class Node:
             return stream.read().decode(errors="replace")
 
     def let_go(self) -> None:
-        """Let it outlive this program."""
-        self._undo.drop(self._life_ticket)
+        """Detach the node, so that it outlives this program."""
+        self._undo.drop(self._kill_ticket)
 
     def _forget(self) -> None:
-        self._undo.drop(self._life_ticket)
+        self._undo.drop(self._kill_ticket)
 
 
 class Cluster:
@@ -195,8 +195,8 @@ class Cluster:
 
     Attributes:
         nodes: By node id, in the order of the file.
-        disposable: Whether the data may be lost when this program crashes: only what it has set up for itself.
-        network: The namespaces that the nodes stand in, if they do.
+        disposable: Whether the data may be lost when this program crashes: true for temporary clusters.
+        network: The nodes' network namespaces, if any.
         tenants: The placement key of each colocated namespace under load. Faults aim at the shard of the first.
     """
 
@@ -226,10 +226,10 @@ class Cluster:
         """Write the process ids into the state file, so that other programs find the nodes."""
         self._state.save()
 
-    # What it says of itself
+    # Status
 
     def topology(self) -> dict[str, Any] | None:
-        """Return the topology as the first node tells it that answers; None if none does."""
+        """Return the topology from the first node that responds; None if none does."""
         for node in self.nodes.values():
             if node.running:
                 found: dict[str, Any] | None = ask_json(node.endpoint, "/topology")
@@ -241,13 +241,13 @@ class Cluster:
         """Return a table that maps the uuids of a namespace to shards; raises `TimeoutError` if no node answers."""
         found: list[dict[str, Any]] = []
 
-        def told() -> bool:
+        def has_topology() -> bool:
             topology = self.topology()
             if topology is not None:
                 found.append(topology)
             return topology is not None
 
-        processes.wait_for(told, "a node to return the topology", 20)
+        processes.wait_for(has_topology, "a node to return the topology", 20)
         table = TokenTable.from_wire(found[0]["tokens"])
         return TokenTable([(0, table.shard_for_uuid(self.tenants[namespace]))]) if namespace in self.tenants else table
 
@@ -291,7 +291,7 @@ class Cluster:
         return self.nodes[max(led, key=lambda node_id: len(led[node_id]))]
 
     def wait_settled(self, timeout_s: float = 60.0) -> None:
-        """Wait until every node is ready and every shard has a leader that lives; raises `TimeoutError`."""
+        """Wait until every node is ready and every shard has a live leader; raises `TimeoutError`."""
 
         def settled() -> bool:
             if not all(node.running and node.ready() for node in self.nodes.values()):
@@ -301,10 +301,10 @@ class Cluster:
 
         processes.wait_for(settled, "all nodes to be ready and all shards to have a leader", timeout_s)
 
-    # All at once
+    # Operations on all nodes
 
     def start_all(self, timeout_s: float = 60.0) -> None:
-        """Start whatever does not run, all at once, and wait until all are ready."""
+        """Start all stopped nodes concurrently, and wait until all are ready."""
         for node in self.nodes.values():
             if not node.running:
                 node.spawn()
@@ -313,10 +313,10 @@ class Cluster:
         self.save()
 
     def stop_all(self) -> None:
-        """Stop all nodes cleanly: all are asked at once, as none can hand over to another."""
+        """Stop all nodes gracefully and concurrently, since none would remain to take over leadership."""
         running = [node for node in self.nodes.values() if node.running]
         for node in running:
-            node.signal_end(signal.SIGTERM)
+            node.send_stop_signal(signal.SIGTERM)
         for node in running:
             node.stop()
 
@@ -344,7 +344,7 @@ class Cluster:
         self.start_all()
 
     def let_go(self) -> None:
-        """Let the nodes outlive this program, on the network that all are on."""
+        """Detach the nodes, so that they outlive this program on the host's network."""
         self.move_out()
         for node in self.nodes.values():
             node.let_go()

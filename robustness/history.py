@@ -24,36 +24,36 @@ found (None: the key was absent).
 """
 
 Outcome: TypeAlias = Literal["ok", "refused", "unknown"]
-Standing: TypeAlias = Literal["ok", "conflict", "refused", "unknown"]
-"""An outcome as people read it: a condition that did not hold is an answer, and no sign of trouble."""
+DisplayOutcome: TypeAlias = Literal["ok", "conflict", "refused", "unknown"]
+"""An outcome as shown in reports, where a failed condition counts as a conflict and not as an error."""
 Consistency: TypeAlias = Literal["strong", "bounded", "eventual"]
 
 FAILED_CONDITION: Final = "precondition_failed"
 CONFLICT: Final = "transaction_conflict"
 NEVER: Final = (1 << 63) - 1
-"""The end of an operation that has none: it may happen at any time after it began."""
+"""The completion time of an operation of unknown outcome, which may take effect at any later time."""
 
 
 class Operation(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):
     """One request of one client, all its attempts included.
 
     Attributes:
-        client: Who asked; a client has one operation under way at a time.
+        client: The client's number; a client has one operation in flight at a time.
         kind: See `Kind`.
         key: The URN's uuid, or whatever names the register.
         invoked: When it began, in ns.
-        completed: When the answer was there, in ns; `NEVER` if the outcome is unknown.
+        completed: When the response arrived, in ns; `NEVER` if the outcome is unknown.
         outcome: See the module.
         argument: What a write, cas or insert stores; unique in the history.
         value: What a read found; None if there was no such key.
         expected: The version a cas asks for.
-        version: Of an ok write: the one it made. Of a read: the one it found, None if absent.
+        version: The version that a successful write created or a read returned; None if absent.
         consistency: What a read asked for.
         max_lag_ms: How old a bounded read may be.
-        lag_ms: How old the answer said it may be; None if it did not say.
+        lag_ms: The lag that the response reported, if any.
         session: Whether this operation carried the client's session.
         node: Which node answered.
-        role: As what it answered.
+        role: That node's role in the shard.
         shard: Which shard owns the key.
         attempts: How many requests were sent.
         code: Why it was refused, or what made it unknown.
@@ -83,7 +83,7 @@ class Operation(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_
 
     @property
     def ok(self) -> bool:
-        """Whether it surely happened."""
+        """Whether it is known to have succeeded."""
         return self.outcome == "ok"
 
     @property
@@ -97,8 +97,8 @@ class Operation(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_
         return self.outcome == "refused" and self.code == FAILED_CONDITION
 
     @property
-    def standing(self) -> Standing:
-        """Its outcome, with conflicts told from refusals."""
+    def display_outcome(self) -> DisplayOutcome:
+        """Its outcome, distinguishing conflicts from refusals."""
         return "conflict" if self.failed_condition else self.outcome
 
 
@@ -142,7 +142,7 @@ class WriteRow(msgspec.Struct, frozen=True, array_like=True, tag="write"):
 
 
 class ReadRange(msgspec.Struct, frozen=True, array_like=True, tag="range"):
-    """Reads the values of all rows from `low` up to, but without, `high`. `form` names the kind of query."""
+    """Reads the values of all rows from `low` up to but excluding `high`. `form` names the kind of query."""
 
     form: str
     low: int
@@ -176,17 +176,17 @@ class Transaction(msgspec.Struct, frozen=True, omit_defaults=True):
 
     @property
     def ok(self) -> bool:
-        """Whether it surely committed."""
+        """Whether it is known to have committed."""
         return self.outcome == "ok"
 
     @property
-    def standing(self) -> Standing:
-        """Its outcome, with conflicts told from refusals."""
+    def display_outcome(self) -> DisplayOutcome:
+        """Its outcome, distinguishing conflicts from refusals."""
         return "conflict" if self.outcome == "refused" and self.code == CONFLICT else self.outcome
 
     def describe(self, number: int) -> str:
         """Name it in a checker's message."""
-        return f"T{number} ({self.method}, client {self.client}, invoked {self.invoked}, {self.standing})"
+        return f"T{number} ({self.method}, client {self.client}, invoked {self.invoked}, {self.display_outcome})"
 
 
 Entry: TypeAlias = Operation | Transaction
@@ -199,7 +199,7 @@ def now() -> int:
 
 
 class Recorder:
-    """Takes operations as they end, keeps them, and appends them to a file at once: a crash of ours loses none."""
+    """Collects completed operations, and appends them to a file at once so that a crash loses none."""
 
     def __init__(self, file: Path | None = None) -> None:
         self.entries: list[Entry] = []
@@ -239,7 +239,7 @@ def write(file: Path, operations: Iterable[Operation]) -> None:
 
 
 def read(file: Path) -> Iterator[Operation]:
-    """Read a history of operations; raises `msgspec.DecodeError` on a line that is none, except for a torn last one."""
+    """Read a history; raises `msgspec.DecodeError` on an invalid line, except for a torn last one."""
     decoder = msgspec.json.Decoder(Operation)
     with file.open("rb") as stream:
         for line in stream:
@@ -249,7 +249,7 @@ def read(file: Path) -> Iterator[Operation]:
 
 
 def by_key(operations: Iterable[Operation]) -> dict[str, list[Operation]]:
-    """Sort operations into keys, each in the order in which they began."""
+    """Group operations by key, in the order of their invocation."""
     keys: dict[str, list[Operation]] = {}
     for operation in sorted(operations, key=lambda operation: operation.invoked):
         keys.setdefault(operation.key, []).append(operation)

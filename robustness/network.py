@@ -1,14 +1,14 @@
 """Gives each node its own network namespace, joined by a bridge and partitioned by packet filters.
 
 Every node has a loopback address of its own (127.77.0.1, 127.77.0.2, ...), which on Linux is there without any set-up.
-Here the same addresses are put on pairs of virtual cards instead, so a cluster that was started without namespaces can
-be started again within them, and neither its topology nor its settings change. Clients stand in a namespace of their
+Here the same addresses are put on veth pairs instead, so a cluster that was started without namespaces can
+be started again within them, and neither its topology nor its settings change. Clients run in a namespace of their
 own, at 127.77.0.254. It needs root, iproute2 and nftables.
 
     clients (127.77.0.254) --- bridge --- node 1 (127.77.0.1)
                                   |------ node 2 (127.77.0.2)
 
-What is cut is dropped without a word where it arrives: so the sender hears nothing, and one direction can be cut alone.
+Packets are silently dropped at the receiver, so the sender gets no error and partitions can be one-way.
 """
 
 from __future__ import annotations
@@ -37,11 +37,11 @@ table inet themis {
 
 
 class NetworkUnavailable(Exception):
-    """The network cannot be made here; the text says why."""
+    """The network cannot be created on this machine; the message says why."""
 
 
 def missing() -> list[str]:
-    """Return what is missing for namespaces: nothing, or reasons."""
+    """Return the reasons why network namespaces are unavailable, if any."""
     reasons = [] if os.geteuid() == 0 else ["root"]
     for name, package in (("ip", "iproute2"), ("nft", "nftables")):
         if shutil.which(name) is None:
@@ -57,7 +57,7 @@ class Network:
 
         Args:
             hosts: The address of each node, by node id; all in one /24 below 127.0.0.0/8, no two alike.
-            undo: Takes what removes the namespaces.
+            undo: Registers the removal of the namespaces.
         """
         networks = {ipaddress.ip_network(f"{host}/24", strict=False) for host in hosts.values()}
         if len(networks) != 1 or len(set(hosts.values())) != len(hosts):
@@ -74,7 +74,7 @@ class Network:
         return f"{self._prefix}-{name}"
 
     def create(self) -> None:
-        """Make namespaces, cards and the bridge; raises `NetworkUnavailable`."""
+        """Create the namespaces, interfaces and bridge; raises `NetworkUnavailable`."""
         for name in self.hosts:
             self._tickets.append(self._undo.push(Action.run("ip", "netns", "del", self.namespace(name))))
             self._run("ip", "netns", "add", self.namespace(name))
@@ -84,13 +84,13 @@ class Network:
         self._in(CLIENTS, "ip", "link", "set", "bridge", "up")
         self._address(CLIENTS, "bridge")
         for number, name in enumerate(name for name in self.hosts if name != CLIENTS):
-            card = f"node{number}"
+            interface = f"node{number}"
             self._in(
                 CLIENTS,
                 "ip",
                 "link",
                 "add",
-                card,
+                interface,
                 "type",
                 "veth",
                 "peer",
@@ -99,21 +99,21 @@ class Network:
                 "netns",
                 self.namespace(name),
             )
-            self._in(CLIENTS, "ip", "link", "set", card, "master", "bridge", "up")
+            self._in(CLIENTS, "ip", "link", "set", interface, "master", "bridge", "up")
             self._in(name, "ip", "link", "set", "card", "up")
             self._address(name, "card")
 
     def _own_loopback(self, name: str) -> None:
-        """Leave 127.0.0.1 alone on the loopback card, so that the rest of 127.0.0.0/8 can be elsewhere."""
+        """Restrict the loopback interface to 127.0.0.1, so that the rest of 127.0.0.0/8 can be routed."""
         self._in(name, "sysctl", "-qw", "net.ipv4.conf.all.route_localnet=1")
         self._in(name, "ip", "link", "set", "lo", "up")
         self._in(name, "ip", "address", "del", "127.0.0.1/8", "dev", "lo")
         self._in(name, "ip", "address", "add", "127.0.0.1/32", "dev", "lo")
 
-    def _address(self, name: str, card: str) -> None:
-        self._in(name, "ip", "address", "add", f"{self.hosts[name]}/24", "dev", card)
+    def _address(self, name: str, interface: str) -> None:
+        self._in(name, "ip", "address", "add", f"{self.hosts[name]}/24", "dev", interface)
 
-    # Who is in it
+    # Entering and leaving
 
     def command(self, name: str, words: Iterable[str]) -> list[str]:
         """Return a command that runs in the namespace of a node."""
@@ -136,24 +136,24 @@ class Network:
             os.close(self._original)
             self._original = None
 
-    # Cuts
+    # Partitions
 
     def cut(self, source: str, target: str) -> None:
-        """Drop what goes from one to the other; the other way stays open. Either may be `CLIENTS`."""
+        """Drop packets in one direction only. Either end may be `CLIENTS`."""
         self._in(target, "nft", "add", "element", "inet", "themis", "unheard", f"{{ {self.hosts[source]} }}")
 
     def cut_both(self, left: str, right: str) -> None:
-        """Drop what goes between two, both ways."""
+        """Drop packets in both directions."""
         self.cut(left, right)
         self.cut(right, left)
 
     def heal(self) -> None:
-        """Let everything through again."""
+        """Remove all partitions."""
         for name in self.hosts:
             self._in(name, "nft", "flush", "set", "inet", "themis", "unheard")
 
     def close(self) -> None:
-        """Leave and remove the namespaces. What still runs in them keeps them."""
+        """Leave and delete the namespaces. Each persists until its last process exits."""
         self.leave()
         for ticket in reversed(self._tickets):
             self._undo.perform(ticket)

@@ -30,12 +30,12 @@ def _fields(pid: int) -> list[str]:
 
 
 def alive(pid: int) -> bool:
-    """Whether the process lives."""
+    """Whether the process is alive."""
     return pid > 0 and start_time(pid) > 0
 
 
 def kill(pid: int, timeout_s: float = 10.0) -> None:
-    """End a process as a crash would, and wait until it is gone; raises `TimeoutError`."""
+    """Kill a process and wait until it has exited; raises `TimeoutError`."""
     started = start_time(pid)
     if not started:
         return
@@ -45,12 +45,12 @@ def kill(pid: int, timeout_s: float = 10.0) -> None:
 
 
 def pause(pid: int, timeout_s: float = 10.0) -> None:
-    """Stop a process; returns when the last of its threads stands, which is later than the signal."""
+    """Pause a process, and wait until all its threads have stopped, which happens after the signal."""
     os.kill(pid, signal.SIGSTOP)
-    wait_for(lambda: _stands(pid), f"every thread of process {pid} to stop", timeout_s)
+    wait_for(lambda: _is_stopped(pid), f"every thread of process {pid} to stop", timeout_s)
 
 
-def _stands(pid: int) -> bool:
+def _is_stopped(pid: int) -> bool:
     try:
         tasks = list(Path(f"/proc/{pid}/task").iterdir())
         return all(task.joinpath("stat").read_text().rpartition(")")[2].split()[0] in "Tt" for task in tasks)
@@ -59,7 +59,7 @@ def _stands(pid: int) -> bool:
 
 
 def resume(pid: int) -> None:
-    """Let a stopped process go on."""
+    """Resume a paused process."""
     with contextlib.suppress(ProcessLookupError):
         os.kill(pid, signal.SIGCONT)
 

@@ -24,11 +24,11 @@ class Report(msgspec.Struct):
 
     Attributes:
         nodes: How many nodes the cluster had.
-        seed: What chance was drawn from.
+        seed: The random seed.
         took_s: How long it took.
-        rounds: What came of each fault.
+        rounds: The result of each fault.
         skipped: Faults that could not be tried, and why.
-        overall: Verdicts on the history of the whole run, e.g. the second opinion.
+        overall: Verdicts on the history of the whole run, e.g. Porcupine's.
         machine: What it ran on.
     """
 
@@ -42,7 +42,7 @@ class Report(msgspec.Struct):
 
     @property
     def passed(self) -> bool:
-        """Whether every round was proved right. One that was not tried does not count; none at all is no proof."""
+        """Whether at least one round ran and all passed. Skipped rounds do not count."""
         return bool(self.rounds) and worst([*_all(self.rounds), *self.overall]) == "pass"
 
 
@@ -56,7 +56,7 @@ def machine() -> str:
 
 
 def table(report: Report) -> str:
-    """Draw the verdicts: a line a fault, and what is wrong below."""
+    """Format the verdicts as one line per fault, followed by the problems."""
     head = (
         f"{'fault':<20} {'ops':>6} {'ok':>6} {'conflict':>8} {'refused':>7} {'unknown':>7}  {'longest gap':<22} verdict"
     )

@@ -38,7 +38,7 @@ class RoundTiming:
     """How long the parts of a round take, in seconds, and the least load it must have.
 
     Attributes:
-        operations: The load goes on for up to 30 s more, until so many of them are ok.
+        operations: The load goes on for up to 30 s more, until this many have succeeded.
     """
 
     warm_s: float = 2.0
@@ -55,7 +55,7 @@ class RoundTiming:
 
 
 class Round(msgspec.Struct):
-    """What came of a round.
+    """The result of a round.
 
     Attributes:
         fault: Its name.
@@ -64,7 +64,7 @@ class Round(msgspec.Struct):
         outcomes: How many operations were ok, conflict, refused, unknown.
         codes: Why operations were refused or unknown, and how often.
         gaps_s: By shard, the longest time without an acknowledged write.
-        verdicts: What the checkers said.
+        verdicts: The checkers' results.
         notes: What the fault did.
         counts: What succeeded, by kind.
     """
@@ -92,61 +92,61 @@ class Round(msgspec.Struct):
 
 async def run(
     fault: Fault,
-    stage: FaultContext,
+    context: FaultContext,
     recorder: Recorder,
     timeline: Timeline,
     pace: RoundTiming,
     name: str,
-    say: Callable[[str], None] = lambda text: None,
+    log_progress: Callable[[str], None] = lambda text: None,
     suite: Callable[[RoundSetup], Suite] = KeySuite,
 ) -> Round:
-    """Let one fault happen under load, and judge.
+    """Inject one fault under load, and check the history.
 
     Args:
-        fault: What goes wrong.
-        stage: What it happens to.
-        recorder: Takes the operations, under `name`.
-        timeline: Takes the fault's beginning and end.
+        fault: The fault to inject.
+        context: The cluster and its environment.
+        recorder: Records the operations, under `name`.
+        timeline: Records the fault's beginning and end.
         pace: How long the parts last.
-        name: The round's, unique in the run.
-        say: Is told what happens, in a few words.
-        suite: Makes the clients and judges what they saw.
+        name: The round's name, unique in the run.
+        log_progress: Receives progress messages.
+        suite: Creates the clients and checks their history.
 
     Returns:
-        The verdicts. A cluster that does not come back is one: `recovery` fails.
+        The verdicts. If the cluster does not recover, `recovery` fails.
     """
     recorder.round = name
-    cluster = stage.cluster
+    cluster = context.cluster
     table = await blocking(cluster.table, NAMESPACE)
-    seed = f"{stage.chance.random()}"
+    seed = f"{context.rng.random()}"
     work = suite(RoundSetup(cluster, table, recorder, name, seed, pace.pause_s, pace.minimum, pace.operations))
-    stage.probe = work.probe
-    stage.notes.clear()
-    stage.victims.clear()
+    context.probe = work.probe
+    context.notes.clear()
+    context.victims.clear()
     logged = {node.id: node.log_size for node in cluster.nodes.values()}
     begun = now()
     problems: list[str] = []
     try:
-        say("warming up")
+        log_progress("warming up")
         await work.start()
         await asyncio.sleep(pace.warm_s)
         band = FaultInterval(fault.name, now(), 0, 0)
         timeline.bands.append(band)
-        say(fault.about)
-        problems += await _attempt("the fault could not be injected", fault.start(stage))
+        log_progress(fault.about)
+        problems += await _attempt("the fault could not be injected", fault.start(context))
         if not problems:
             await asyncio.sleep(pace.hold_s if fault.hold_s is None else fault.hold_s)
         band.healed = now()
-        say("reverted")
-        problems += await _attempt("the fault could not be reverted", fault.stop(stage))
+        log_progress("reverted")
+        problems += await _attempt("the fault could not be reverted", fault.stop(context))
         problems += await _attempt("the cluster did not recover", blocking(cluster.wait_settled, _SETTLE_TIMEOUT_S))
         band.ended = now()
-        band.notes = list(stage.notes)
+        band.notes = list(context.notes)
         await asyncio.sleep(pace.recover_s)
         await _enough(work)
         problems += await work.finish()
         ended = now()
-        say("checking")
+        log_progress("checking")
         findings = await work.judge(begun, ended)
     finally:
         await work.close()
@@ -158,17 +158,19 @@ async def run(
         fault.name,
         begun,
         ended,
-        dict(Counter(each.standing for each in operations)),
-        dict(Counter(each.code for each in operations if each.standing in ("refused", "unknown")).most_common(12)),
+        dict(Counter(each.display_outcome for each in operations)),
+        dict(
+            Counter(each.code for each in operations if each.display_outcome in ("refused", "unknown")).most_common(12)
+        ),
         dict(findings.gaps_s),
         [recovery, *findings.verdicts, logs.check(said, fault.expected_errors)],
-        [note for note in stage.notes if note],
+        [note for note in context.notes if note],
         dict(findings.counts),
     )
 
 
 async def _enough(work: Suite) -> None:
-    """Wait until a round has enough load, or for as long as that may take."""
+    """Wait until a round has enough load, up to a timeout."""
     with contextlib.suppress(TimeoutError):
         async with asyncio.timeout(_LONGER_S):
             while not work.has_enough():
@@ -176,7 +178,7 @@ async def _enough(work: Suite) -> None:
 
 
 async def _attempt(what: str, work: Awaitable[object]) -> list[str]:
-    """Carry out a step; what it raises is a finding about the cluster, not an end of the run."""
+    """Run a step. An exception is recorded as a finding and does not end the run."""
     try:
         await work
     except Exception as error:

@@ -24,7 +24,7 @@ _POLL_S: Final = 0.2
 
 
 class SurveyFailed(Exception):
-    """A node did not list what it has; the text says what it answered."""
+    """A node failed to list its contents; the message has its response."""
 
 
 async def listing(endpoint: str, collection: str, consistency: Consistency) -> list[ReplicaEntity]:
@@ -66,7 +66,7 @@ async def listing(endpoint: str, collection: str, consistency: Consistency) -> l
 async def when_quiet(
     endpoints: Mapping[str, str], collections: Sequence[str], timeout_s: float
 ) -> Mapping[str, list[ReplicaEntity]]:
-    """Return what each node has by itself, as soon as all have the same, at the latest after `timeout_s`.
+    """Return each node's local contents once they are equal, or after `timeout_s`.
 
     Args:
         endpoints: URLs by node id.
@@ -74,7 +74,7 @@ async def when_quiet(
         timeout_s: How long replicas may take to catch up; after it, what differs is returned as it is.
 
     Raises:
-        SurveyFailed: A node does not list what it has, to the end of that time.
+        SurveyFailed: A node still fails to list its contents at the timeout.
     """
     deadline_s = time.monotonic() + timeout_s
     while True:
@@ -94,7 +94,7 @@ async def when_quiet(
 
 
 def listed(copies: Sequence[ReplicaEntity]) -> list[ListedKey]:
-    """Return a listing as the checker of inserts takes it."""
+    """Convert a listing to the input of the set checker."""
     return [
         ListedKey(copy.urn.rpartition(":")[2], copy.version, str(msgspec.json.decode(copy.document)[VALUE]))
         for copy in copies

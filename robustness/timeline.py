@@ -16,7 +16,7 @@ _SAMPLE_S: Final = 0.5
 
 
 class FaultInterval(msgspec.Struct):
-    """A fault, from its start to the end of its taking back; `healed` is when that began. All in ns."""
+    """A fault from its injection until it is fully reverted; reverting began at `healed`. All in ns."""
 
     name: str
     begun: int
@@ -26,21 +26,21 @@ class FaultInterval(msgspec.Struct):
 
 
 class Sample(msgspec.Struct, frozen=True):
-    """Who led what at a time, as one node saw it."""
+    """The shard leaders at one time, as one node saw them."""
 
     at: int
     leaders: Mapping[str, str | None]
 
 
 class Timeline(msgspec.Struct):
-    """The run, beside its operations."""
+    """The events of a run other than its operations."""
 
     begun: int
     bands: list[FaultInterval] = []
     samples: list[Sample] = []
 
     def changes(self) -> dict[str, list[tuple[int, str | None]]]:
-        """Return, by shard, when somebody else was first seen to lead it."""
+        """Return, by shard, when each new leader was first seen."""
         found: dict[str, list[tuple[int, str | None]]] = {}
         for sample in self.samples:
             for shard, leader in sample.leaders.items():
@@ -51,7 +51,7 @@ class Timeline(msgspec.Struct):
 
 
 async def watch(cluster: Cluster, timeline: Timeline) -> None:
-    """Sample the leaders until cancelled. A node that stands still is asked in vain, and another one next time."""
+    """Sample the leaders until cancelled. If a node does not respond, the next sample uses another."""
     turn = 0
     names = list(cluster.nodes)
     with contextlib.suppress(asyncio.CancelledError):

@@ -37,7 +37,7 @@ class Action(msgspec.Struct, frozen=True):
 
     @classmethod
     def run(cls, *words: str) -> Action:
-        """Run a command; that it fails is no matter."""
+        """Run a command, ignoring failure."""
         return cls("run", words)
 
     @classmethod
@@ -56,7 +56,7 @@ class Action(msgspec.Struct, frozen=True):
         return cls("remove", (str(path),))
 
     def perform(self) -> None:
-        """Do it; what is gone already is no error."""
+        """Perform the action; a target that no longer exists is not an error."""
         if self.verb == "run":
             with contextlib.suppress(OSError, subprocess.TimeoutExpired):
                 subprocess.run(self.words, capture_output=True, timeout=_RUN_TIMEOUT_S, check=False)
@@ -94,16 +94,16 @@ class Undo:
         self._last = 0
 
     def push(self, action: Action) -> int:
-        """Announce what will undo the change that comes now. Returns its number."""
+        """Register the action that reverts the next change. Returns its number."""
         self._last += 1
         self._actions[self._last] = action
-        self._tell({"push": self._last, "action": msgspec.to_builtins(action)})
+        self._send({"push": self._last, "action": msgspec.to_builtins(action)})
         return self._last
 
     def drop(self, number: int) -> None:
-        """Say that there is nothing to undo any more."""
+        """Unregister an action."""
         if self._actions.pop(number, None) is not None:
-            self._tell({"drop": number})
+            self._send({"drop": number})
 
     def perform(self, number: int) -> None:
         """Undo one change now."""
@@ -112,7 +112,7 @@ class Undo:
             action.perform()
             self.drop(number)
 
-    def _tell(self, message: object) -> None:
+    def _send(self, message: object) -> None:
         assert self._helper.stdin is not None
         self._helper.stdin.write(json.dumps(message).encode() + b"\n")
         self._helper.stdin.flush()
@@ -136,7 +136,7 @@ def wait_and_undo(messages: IO[bytes]) -> None:
     left: dict[int, Action] = {}
     for line in messages:
         if not line.endswith(b"\n"):
-            break  # The program died in the middle of a word: the change that it announces was not made.
+            break  # The program died while registering a change, so that change was not made.
         message = json.loads(line)
         if "push" in message:
             left[message["push"]] = msgspec.convert(message["action"], Action)

@@ -19,13 +19,13 @@ _SHOWN_MAX = 20
 
 @dataclass(frozen=True)
 class Verdict:
-    """What a checker found.
+    """The result of a checker.
 
     Attributes:
         checker: Its name.
-        result: pass, fail, unknown (could not be decided within its limits) or void (too little to judge).
+        result: pass, fail, unknown (could not be decided within its limits) or void (too little data).
         problems: What is wrong, each in one line that names keys, clients and times.
-        checked: How many things it looked at: operations, keys, reads, as the checker says.
+        checked: The number of items checked; each checker defines the unit.
     """
 
     checker: str
@@ -35,7 +35,7 @@ class Verdict:
 
     @property
     def passed(self) -> bool:
-        """Whether it proved what it is there to prove."""
+        """Whether the property was verified."""
         return self.result == "pass"
 
     def __str__(self) -> str:

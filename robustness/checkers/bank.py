@@ -18,7 +18,7 @@ NAME = "bank"
 
 
 class Transfer(msgspec.Struct, frozen=True):
-    """So much from one account to another; `name` is unique in the run."""
+    """A transfer between two accounts; `name` is unique in the run."""
 
     name: str
     source: int
@@ -44,15 +44,15 @@ class Bank(msgspec.Struct, frozen=True):
 def check(
     operations: Iterable[Operation], banks: Mapping[str, Mapping[int, Bank]], last: Mapping[str, Bank]
 ) -> Verdict:
-    """Judge the transfers.
+    """Check the transfers.
 
     Args:
         operations: The history of the cas operations; `argument` is the name of the transfer.
         banks: By key and version, the documents that were read.
         last: By key, the document at the end.
 
-    Rules: in every document the sum is the opening sum and the balances are what its transfers make of the opening, no
-    transfer is listed twice; the list of an older version is the beginning of a newer one's; at the end every
+    Rules: in every document the sum is the opening sum and the balances follow from its transfers; no
+    transfer is listed twice; the list of an older version is a prefix of a newer one's; at the end every
     acknowledged transfer is in it and no refused one. `checked` counts acknowledged transfers.
     """
     problems: list[str] = []

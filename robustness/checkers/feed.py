@@ -27,7 +27,7 @@ class Delivery(NamedTuple):
 
 
 def check(deliveries: Iterable[Delivery], final: Mapping[str, Mapping[str, Revision]]) -> Verdict:
-    """Judge the followers, given the entities at the end by collection and key. `checked` counts the changes.
+    """Check the followers, given the entities at the end by collection and key. `checked` counts the changes.
 
     Rules: the versions of an entity never decrease; a version that is delivered again, to any follower, has the same
     document; applying a follower's changes gives the final documents and versions.

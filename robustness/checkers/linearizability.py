@@ -1,8 +1,8 @@
 """Linearizability checker: searches for a sequential order consistent with every response.
 
-Wing and Gong's search ("Testing and Verifying Concurrent Objects", 1993) with Lowe's memory of configurations ("Testing
-for linearizability", 2017): walk the calls and returns in the order of time; take any pending call that the state
-allows; on a return of a call not yet taken, go back. A configuration (what was taken, and the state) is tried once.
+Wing and Gong's search ("Testing and Verifying Concurrent Objects", 1993) with Lowe's memoization ("Testing
+for linearizability", 2017): walk the calls and returns in time order; take any pending call that the state
+allows; on a return of a call not yet taken, backtrack. A configuration (what was taken, and the state) is tried once.
 Keys are independent, so each is searched alone (Herlihy and Wing's locality).
 """
 
@@ -23,14 +23,14 @@ CONFIGURATIONS_MAX = 2_000_000
 
 @dataclass(slots=True)
 class _Event:
-    """A call or a return in the doubly linked list of what is not placed yet."""
+    """A call or a return in the doubly linked list of events that are not linearized yet."""
 
     number: int
     is_call: bool
     before: _Event | None = None
     after: _Event | None = None
     other: _Event | None = None
-    """Of a call, its return."""
+    """For a call, the matching return."""
 
 
 @dataclass(frozen=True)
@@ -59,7 +59,7 @@ def _linked(steps: Sequence[Step]) -> _Event:
     return head
 
 
-def _take_out(event: _Event) -> None:
+def _unlink(event: _Event) -> None:
     for each in (event, event.other):
         assert each is not None
         assert each.before is not None
@@ -68,7 +68,7 @@ def _take_out(event: _Event) -> None:
             each.after.before = each.before
 
 
-def _put_back(event: _Event) -> None:
+def _relink(event: _Event) -> None:
     for each in (event.other, event):
         assert each is not None
         assert each.before is not None
@@ -110,26 +110,26 @@ def search(
                     tried.add(configuration)
                     stack.append((event, state))
                     taken, state = configuration
-                    _take_out(event)
+                    _unlink(event)
                     event = head.after
                     continue
             event = event.after
             continue
         if not steps[event.number].must:
-            break  # Only open ends are left: nothing that must happen is missing.
+            break  # Only operations of unknown outcome remain, and those may be omitted.
         if len(stack) > farthest:
             farthest, stuck = len(stack), steps[event.number]
         if not stack:
             return Search("fail", len(tried), stuck)
         back, state = stack.pop()
         taken &= ~(1 << back.number)
-        _put_back(back)
+        _relink(back)
         event = back.after
     return Search("pass", len(tried))
 
 
 def check(operations: Iterable[Operation], configurations_max: int = CONFIGURATIONS_MAX) -> Verdict:
-    """Judge all keys: strong reads, writes, cas and inserts, with the versions that they were told."""
+    """Check the strong reads, writes, cas and inserts of all keys, including the versions returned."""
     problems: list[str] = []
     undecided: list[str] = []
     checked = 0
@@ -150,7 +150,7 @@ def check(operations: Iterable[Operation], configurations_max: int = CONFIGURATI
 
 
 def describe(move: Step) -> str:
-    """Write an operation in a line."""
+    """Format an operation as one line."""
     operation = move.operation
     what = {
         "read": f"read {operation.value}",

@@ -30,7 +30,7 @@ class _Observation(NamedTuple):
 
 
 def check(transactions: Iterable[Transaction], final: Mapping[str, Sequence[int]]) -> Verdict:
-    """Judge a history, given the lists at its end. `checked` counts the committed transactions.
+    """Check a history, given the lists at its end. `checked` counts the committed transactions.
 
     Each problem begins with the name of its anomaly:
 

@@ -18,7 +18,7 @@ NAME = "load"
 
 @dataclass(frozen=True)
 class MinimumLoad:
-    """The least that a round must contain to be judged: acknowledged writes and answered reads, per second of it."""
+    """The minimum rates of acknowledged writes and successful reads for a round to be valid."""
 
     writes_per_s: float = 5.0
     reads_per_s: float = 5.0

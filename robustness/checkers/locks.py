@@ -11,7 +11,7 @@ GAUGE = "themis_write_intents"
 
 
 def check(intents: Mapping[str, int | None]) -> Verdict:
-    """Judge how many write intents each node has; None if it did not say. `checked` counts nodes."""
+    """Check each node's number of write intents, which is None if unreported. `checked` counts nodes."""
     problems = [
         f"{node_id} does not report its write intents" if count is None else f"{node_id} keeps {count} write intents"
         for node_id, count in intents.items()

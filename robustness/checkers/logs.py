@@ -12,18 +12,18 @@ NAME = "logs"
 _LINE_MAX = 400
 
 
-def check(said: Mapping[str, str], expected: Collection[str]) -> Verdict:
-    """Judge what each node logged during a round.
+def check(logs: Mapping[str, str], expected: Collection[str]) -> Verdict:
+    """Check what each node logged during a round.
 
     Args:
-        said: By node id, the lines: JSON objects, and what was written past the logger.
-        expected: Events of level error that the fault brings about.
+        logs: By node id, the lines: JSON objects, and output that bypassed the logger.
+        expected: Events of level error that the fault causes.
 
     Returns:
         fail if there is an error that is not expected, or a traceback that no logger wrote. `checked` counts nodes.
     """
     problems = []
-    for node_id, text in said.items():
+    for node_id, text in logs.items():
         lines = text.splitlines()
         for at, line in enumerate(lines):
             event = _event(line)
@@ -34,7 +34,7 @@ def check(said: Mapping[str, str], expected: Collection[str]) -> Verdict:
                     )
             elif event.get("level") in ("error", "critical") and event.get("event") not in expected:
                 problems.append(f"{node_id}: {_shorten(line)}")
-    return verdict(NAME, problems, len(said))
+    return verdict(NAME, problems, len(logs))
 
 
 def _shorten(line: str) -> str:

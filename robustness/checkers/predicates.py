@@ -29,7 +29,7 @@ class _Version(NamedTuple):
 
 
 def check(transactions: Iterable[Transaction], final: Mapping[str, int]) -> Verdict:
-    """Judge a history, given the value of each row at its end. `checked` counts the committed transactions.
+    """Check a history, given the value of each row at its end. `checked` counts the committed transactions.
 
     Each problem begins with the name of its anomaly:
 

@@ -17,7 +17,7 @@ _ABSENT = 0
 
 
 class State(NamedTuple):
-    """A register: its value (None: absent) and its version, or, if not `exact`, one that its version lies above."""
+    """A register's value (None if absent) and version. Unless `exact`, the version is an exclusive lower bound."""
 
     value: str | None
     version: int
@@ -29,7 +29,7 @@ EMPTY = State(None, _ABSENT, True)
 
 @dataclass(frozen=True)
 class Step:
-    """An operation as the search sees it: `must` happen, or may; between `invoked` and `completed`."""
+    """An operation between `invoked` and `completed`; it is optional unless `must` is set."""
 
     operation: Operation
     must: bool
@@ -39,7 +39,7 @@ class Step:
 
 
 def step(state: State, move: Step) -> State | None:
-    """Return the state after an operation, or None if it cannot happen in this state with what it was told."""
+    """Return the state after an operation, or None if its response is impossible in this state."""
     operation = move.operation
     if operation.kind == "read":
         return _found(state, operation.value, move.version or _ABSENT)
@@ -55,7 +55,7 @@ def _found(state: State, value: str | None, version: int) -> State | None:
 
 
 def _pinned(state: State, version: int) -> State | None:
-    """Return the state with its version known to be this one; None if it is not."""
+    """Return the state with exactly this version, or None if it cannot have that version."""
     if state.exact:
         return state if state.version == version else None
     return State(state.value, version, True) if version > state.version else None
@@ -87,14 +87,14 @@ def _written(state: State, operation: Operation, version: int | None) -> State |
 
 @dataclass(frozen=True)
 class KeyHistory:
-    """The steps of one key, and what is wrong with them in any order."""
+    """The steps of one key, and the violations that do not depend on their order."""
 
     steps: tuple[Step, ...]
     problems: tuple[str, ...]
 
 
 def plain(operations: Sequence[Operation]) -> list[Step]:
-    """Return what of a key's history takes part: what happened or may have, and strong reads that were answered."""
+    """Return the relevant operations of a key: those that may have taken effect, and successful strong reads."""
     steps = []
     for operation in operations:
         if operation.kind == "read":
@@ -108,7 +108,7 @@ def plain(operations: Sequence[Operation]) -> list[Step]:
 
 
 def prepare(operations: Sequence[Operation]) -> KeyHistory:
-    """Return a key's steps with as few open ends as can be.
+    """Return a key's steps, with as many unknown outcomes resolved as possible.
 
     A write of unknown outcome whose value was read did happen, at the version that was read, and before the first
     answer that showed it. One that left no trace can be left out: whatever order explains the rest with it explains the
@@ -139,7 +139,7 @@ def _settled(each: Step, seen: dict[str, tuple[int, int]]) -> Step:
 
 
 def _traces(steps: Sequence[Step]) -> bool:
-    """Whether somebody met a version that no write and no read accounts for: it may be an unknown write's."""
+    """Whether a client saw a version that no write or read explains; a write of unknown outcome may have made it."""
     known = {_ABSENT}
     met: set[int] = set()
     for each in steps:

@@ -31,7 +31,7 @@ def checksum(copies: Iterable[ReplicaEntity]) -> str:
 
 
 def check(by_node: Mapping[str, Iterable[ReplicaEntity]], nodes_min: int = 2) -> Verdict:
-    """Judge what each node has by itself (eventual reads, asked of that node alone). `checked` counts the copies.
+    """Compare the local contents of the nodes, as listed by eventual reads. `checked` counts the copies.
 
     Args:
         by_node: What each node listed.
@@ -59,8 +59,8 @@ def _differences(contents: Mapping[str, list[ReplicaEntity]]) -> list[str]:
     problems = []
     for urn, by_node in sorted(versions.items()):
         if len(by_node) < len(contents) or len(set(by_node.values())) > 1:
-            told = ", ".join(f"{node}: {by_node.get(node, 'none')}" for node in sorted(contents))
-            problems.append(f"{urn} is at {told}")
+            reported = ", ".join(f"{node}: {by_node.get(node, 'none')}" for node in sorted(contents))
+            problems.append(f"{urn} is at {reported}")
     problems += [
         f"{urn} has {len(found)} different documents at version {at}"
         for (urn, at), found in sorted(documents.items(), key=lambda entry: entry[0])

@@ -17,7 +17,7 @@ class Commit(NamedTuple):
 
     tag: int
     entities: frozenset[str]
-    """Those that it puts."""
+    """The entities that the request puts."""
     began: int
     acknowledged: int | None
     """On the clock of `began`; None if the outcome is unknown."""
@@ -37,7 +37,7 @@ class Image(NamedTuple):
 def check(
     commits: Sequence[Commit], images: Sequence[Image], initial: Mapping[str, Document], final: Mapping[str, Document]
 ) -> Verdict:
-    """Judge a feed, given every request that may have committed. `checked` counts the changes."""
+    """Check a feed, given every request that may have committed. `checked` counts the changes."""
     transactions = [list(group) for _, group in groupby(images, lambda image: image.transaction)]
     problems = [*_broken_chains(images, initial, final), *_torn(transactions), *_misplaced(commits, transactions)]
     return verdict(NAME, problems, len(images))

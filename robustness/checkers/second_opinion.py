@@ -43,7 +43,7 @@ def program() -> Path:
 
 
 def check(history: Path, timeout_s: float = 60.0) -> Verdict:
-    """Ask about a history; `checked` counts operations.
+    """Check a history with Porcupine; `checked` counts operations.
 
     Args:
         history: A file of `robustness.history`.
@@ -57,9 +57,9 @@ def check(history: Path, timeout_s: float = 60.0) -> Verdict:
     done = subprocess.run(command, capture_output=True, check=False)
     if done.returncode not in _RESULTS:
         raise subprocess.CalledProcessError(done.returncode, command, done.stdout, done.stderr)
-    told = json.loads(done.stdout)
-    if not told["operations"]:
+    reported = json.loads(done.stdout)
+    if not reported["operations"]:
         return Verdict(NAME, "void", (), 0)
-    problems = [f"{key} is not linearizable" for key in told["illegal"]]
-    problems += [f"{key} could not be decided in {timeout_s:g} s" for key in told["undecided"]]
-    return Verdict(NAME, _RESULTS[done.returncode], tuple(problems), told["operations"])
+    problems = [f"{key} is not linearizable" for key in reported["illegal"]]
+    problems += [f"{key} could not be decided in {timeout_s:g} s" for key in reported["undecided"]]
+    return Verdict(NAME, _RESULTS[done.returncode], tuple(problems), reported["operations"])

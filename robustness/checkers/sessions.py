@@ -1,7 +1,7 @@
 """Checks session guarantees: read-your-writes and monotonic reads.
 
 Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994: read your writes, and monotonic reads.
-Both are said with versions, which rise: a read in a session finds no version below one that the session has seen of
+Both are expressed with increasing versions: a read in a session finds no version below one that the session has seen of
 that key.
 """
 
@@ -16,7 +16,7 @@ NAME = "sessions"
 
 
 def check(operations: Iterable[Operation]) -> Verdict:
-    """Judge the operations that carried a session; a client is a session. `checked` counts its reads."""
+    """Check the operations that carried a session; a client is a session. `checked` counts its reads."""
     problems: list[str] = []
     written: dict[tuple[int, str], int] = {}
     read: dict[tuple[int, str], int] = {}

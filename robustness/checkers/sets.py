@@ -16,7 +16,7 @@ NAME = "inserts"
 
 
 class ListedKey(NamedTuple):
-    """A key as the final listing has it."""
+    """An entry of the final listing."""
 
     key: str
     version: int
@@ -24,10 +24,10 @@ class ListedKey(NamedTuple):
 
 
 def check(operations: Iterable[Operation], listed: Sequence[ListedKey]) -> Verdict:
-    """Judge the inserts against what is listed at the end. `checked` counts acknowledged inserts.
+    """Check the inserts against what is listed at the end. `checked` counts acknowledged inserts.
 
-    Rules: an acknowledged insert is there, with its value, at its version; a key is inserted by one client only, and
-    listed once; what is listed was inserted by somebody who was not refused.
+    Rules: an acknowledged insert is present, with its value, at its version; a key is inserted by one client only, and
+    listed once; every listed key has an insert that was not refused.
     """
     problems: list[str] = []
     times = Counter(entry.key for entry in listed)

@@ -18,11 +18,11 @@ _ROUNDING_MS = 1.0
 
 
 def check(operations: Iterable[Operation], tolerance_ms: float = _ROUNDING_MS) -> Verdict:
-    """Judge the bounded reads, and what eventual reads say of their lag.
+    """Check the bounded reads, and the lag that eventual reads report. `checked` counts those reads.
 
-    Rules: a bounded answer claims a lag, and none above what was asked for; the version found is not below the greatest
-    that was acknowledged before the claimed lag. A bounded answer that there is nothing (an error, where a proxy or an
-    older node made it) may leave the claim out, and is held to what was asked for. `checked` counts what was judged.
+    Rules: a bounded read reports a lag within the requested bound, and returns at least the greatest version that was
+    acknowledged before that lag. A "not found" from a proxy or an older node may omit the lag, and is then checked
+    against the requested bound.
     """
     problems: list[str] = []
     checked = 0

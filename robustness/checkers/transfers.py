@@ -30,10 +30,10 @@ def check_audits(transactions: Iterable[Transaction], opening: Mapping[str, int]
 def check_transfers(
     transactions: Iterable[Transaction], opening: Mapping[str, int], final: Mapping[str, int], receipts: Collection[str]
 ) -> Verdict:
-    """Judge the balances and the names of the receipts at the end. `checked` counts acknowledged transfers.
+    """Check the balances and the names of the receipts at the end. `checked` counts acknowledged transfers.
 
-    Rules: every acknowledged transfer has a receipt, and no refused one; each balance is exactly what the acknowledged
-    transfers, and the unknown ones with a receipt, make of the opening balance.
+    Rules: every acknowledged transfer has a receipt, and no refused one; each balance follows exactly from the
+    acknowledged transfers and the unknown ones with a receipt.
     """
     transfers = [(each, step) for each in transactions for step in each.steps if isinstance(step, Transfer)]
     unclaimed = set(receipts)

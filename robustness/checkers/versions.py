@@ -11,26 +11,26 @@ NAME = "versions"
 
 
 def check(operations: Iterable[Operation]) -> Verdict:
-    """Judge all keys.
+    """Check all keys.
 
-    Rules: a version stands for one value, at any consistency; a version of no known write and no open one is of nobody;
-    a write's version lies above every version that was told before the write began; a strong read's is not below one.
+    Rules: a version has one value at any consistency level, and comes from an acknowledged write or one of unknown
+    outcome. A write's version exceeds every version returned before it began, and a strong read's is at least as great.
     """
     problems: list[str] = []
     checked = 0
     for key, history in by_key(operations).items():
-        told = [each for each in history if each.ok and each.version is not None]
-        checked += len(told)
-        problems += _one_value_each(key, told)
+        observed = [each for each in history if each.ok and each.version is not None]
+        checked += len(observed)
+        problems += _one_value_each(key, observed)
         problems += _values_of_writes(key, history)
-        problems += _rising(key, told)
+        problems += _check_monotonic(key, observed)
     return verdict(NAME, problems, checked)
 
 
-def _one_value_each(key: str, told: Sequence[Operation]) -> list[str]:
+def _one_value_each(key: str, observed: Sequence[Operation]) -> list[str]:
     problems = []
     values: dict[int, str | None] = {}
-    for each in told:
+    for each in observed:
         value = each.value if each.kind == "read" else each.argument
         assert each.version is not None
         if values.setdefault(each.version, value) != value:
@@ -39,7 +39,7 @@ def _one_value_each(key: str, told: Sequence[Operation]) -> list[str]:
 
 
 def _values_of_writes(key: str, history: Sequence[Operation]) -> list[str]:
-    """A value that was read was written: by a write that was acknowledged, with that version, or by an open one."""
+    """Check that every value read comes from an acknowledged write of that version, or one of unknown outcome."""
     acknowledged = {each.argument: each.version for each in history if each.ok and each.kind != "read"}
     open_ones = {each.argument for each in history if each.outcome == "unknown" and each.kind != "read"}
     problems = []
@@ -57,12 +57,12 @@ def _values_of_writes(key: str, history: Sequence[Operation]) -> list[str]:
     return problems
 
 
-def _rising(key: str, told: Sequence[Operation]) -> list[str]:
-    """Versions in real time: what ended before something else began has not the greater version."""
+def _check_monotonic(key: str, observed: Sequence[Operation]) -> list[str]:
+    """Check that versions do not decrease between operations that do not overlap in time."""
     problems = []
     events = sorted(
-        [(each.invoked, 1, each) for each in told if each.kind != "read" or each.strong_read]
-        + [(each.completed, 0, each) for each in told],
+        [(each.invoked, 1, each) for each in observed if each.kind != "read" or each.strong_read]
+        + [(each.completed, 0, each) for each in observed],
         key=lambda event: event[:2],
     )
     greatest = 0
@@ -73,7 +73,7 @@ def _rising(key: str, told: Sequence[Operation]) -> list[str]:
             greatest = max(greatest, each.version)
             continue
         floor[id(each)] = greatest
-    for each in told:
+    for each in observed:
         lowest = floor.get(id(each))
         if lowest is None or each.version is None:
             continue

@@ -76,7 +76,7 @@ def stage(release: str, home: Path) -> Path:
 def _run_python(home: Path, selection: Selection) -> Iterator[Outcome]:
     folder, report = SUITES["python"].folder, home / "python.xml"
     options = ["-q", "--tb=short", "--import-mode=importlib", "--continue-on-collection-errors", "--timeout=300"]
-    # Warnings are no errors, since a new one breaks no program.
+    # Warnings are not errors, since a new one breaks no program.
     options += [f"--rootdir={home}", f"--junitxml={report}", "--disable-warnings"]
     options += ["-o", "asyncio_mode=auto", "-o", "asyncio_default_fixture_loop_scope=function"]
     options += [f"--deselect={folder}/{test}" for test in selection.skipped]

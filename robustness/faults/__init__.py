@@ -23,7 +23,7 @@ _T = TypeVar("_T")
 
 
 class Requirement(StrEnum):
-    """What a fault cannot do without."""
+    """A prerequisite of a fault."""
 
     REPLICAS = "at least 3 nodes"
     NETWORK = "namespaces"
@@ -36,22 +36,22 @@ class Requirement(StrEnum):
 
 @dataclass
 class FaultContext:
-    """What a fault works on.
+    """The environment in which a fault is injected.
 
     Attributes:
         cluster: The nodes.
-        undo: Takes what brings changes back if this program crashes.
-        chance: For whatever is drawn.
+        undo: Reverts changes if this program crashes.
+        rng: The random generator.
         network: The namespaces, if there are any.
         proxies: By node id, the proxy in front of its peer port, if there are any.
-        probe: Begins strong reads of the keys in use that go to one node and no other; they are judged like all.
+        probe: Starts strong reads of active keys, pinned to one node; they become part of the history.
         notes: What the fault did, in words.
-        victims: The nodes it was done to.
+        victims: The affected nodes.
     """
 
     cluster: Cluster
     undo: Undo
-    chance: random.Random
+    rng: random.Random
     network: Network | None = None
     proxies: dict[str, LinkProxy] = field(default_factory=dict)
     probe: Callable[[Node], None] = lambda node: None
@@ -59,7 +59,7 @@ class FaultContext:
     victims: list[str] = field(default_factory=list)
 
     def note(self, text: str, *victims: Node) -> None:
-        """Say what is done, and to whom."""
+        """Record an action and the nodes that it affects."""
         self.notes.append(text)
         self.victims += [node.id for node in victims if node.id not in self.victims]
 
@@ -68,36 +68,36 @@ class FaultContext:
         return await asyncio.to_thread(self.cluster.busiest)
 
     async def follower(self) -> Node:
-        """Return a node other than that; with a tenant, one that has its shard."""
+        """Return a node other than `leader`; with a tenant, one that has its shard."""
         if self.cluster.tenants:
             replicas = await asyncio.to_thread(self.cluster.tenant_replicas)
-            return self.chance.choice(replicas[1:] or replicas)
+            return self.rng.choice(replicas[1:] or replicas)
         leader = await self.leader()
         others = [node for node in self.cluster.nodes.values() if node.id != leader.id]
-        return self.chance.choice(others) if others else leader
+        return self.rng.choice(others) if others else leader
 
 
 class Fault(Protocol):
-    """One thing that goes wrong for a while."""
+    """A temporary fault."""
 
     @property
     def name(self) -> str:
-        """How it is called on the command line and in tables."""
+        """Its name on the command line and in reports."""
         ...
 
     @property
     def about(self) -> str:
-        """What it does, in a line."""
+        """A one-line description."""
         ...
 
     @property
     def needs(self) -> Sequence[Requirement]:
-        """What it cannot do without."""
+        """Its prerequisites."""
         ...
 
     @property
     def hold_s(self) -> float | None:
-        """How long it lasts, where the usual time makes no sense."""
+        """Its duration, if the default does not suit it."""
         ...
 
     @property
@@ -105,12 +105,12 @@ class Fault(Protocol):
         """Events of level error that nodes log because of it."""
         ...
 
-    async def start(self, stage: FaultContext) -> None:
-        """Let it go wrong."""
+    async def start(self, context: FaultContext) -> None:
+        """Inject the fault."""
         ...
 
-    async def stop(self, stage: FaultContext) -> None:
-        """Take it back, and bring up what it ended."""
+    async def stop(self, context: FaultContext) -> None:
+        """Revert the fault, and restart the nodes that it stopped."""
         ...
 
 
@@ -118,5 +118,5 @@ SHORT_HOLD_S: Final = 1.0
 
 
 async def blocking(work: Callable[..., _T], *arguments: object) -> _T:
-    """Carry out what blocks, without stopping the load meanwhile."""
+    """Run a blocking function in a thread, so that the load continues."""
     return await asyncio.to_thread(work, *arguments)

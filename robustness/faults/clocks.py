@@ -1,7 +1,7 @@
 """Clock faults: one node runs under libfaketime, which reads its offset from a file at run time.
 
 A wall clock may jump by an hour either way, while the monotonic clock goes on (FAKETIME_DONT_FAKE_MONOTONIC), as when
-an operator or a time server sets it. A drift is of both: a machine whose oscillator is off, in the extreme.
+an operator or a time server sets it. Drift affects both clocks, like a very inaccurate oscillator.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ def library() -> Path | None:
 
 @dataclass
 class WrongClock:
-    """The leader is started again with a clock that is right at first, and then becomes wrong while it works."""
+    """Restarts the leader with a correct clock, and then skews that clock while it runs."""
 
     name: str
     about: str
@@ -44,13 +44,13 @@ class WrongClock:
     _node: Node | None = None
     _file: Path | None = None
 
-    async def start(self, stage: FaultContext) -> None:
-        """Start it anew under libfaketime, wait until it is well, and set its clock."""
-        node = self._node = await stage.leader()
+    async def start(self, context: FaultContext) -> None:
+        """Restart the node under libfaketime, wait until it is healthy, and set its clock."""
+        node = self._node = await context.leader()
         path = library()
         assert path is not None
-        self._file = file = stage.cluster.directory / f"clock-of-{node.id}"
-        stage.undo.push(Action.remove(file))
+        self._file = file = context.cluster.directory / f"clock-of-{node.id}"
+        context.undo.push(Action.remove(file))
         file.write_text(_RIGHT if not self.monotonic else self.setting)
         environment = {
             "LD_PRELOAD": str(path),
@@ -61,11 +61,11 @@ class WrongClock:
         }
         await blocking(node.stop)
         await blocking(node.start, StartOverrides(environment=environment))
-        await blocking(stage.cluster.wait_settled)
-        stage.note(f"{node.id}: {self.about}", node)
+        await blocking(context.cluster.wait_settled)
+        context.note(f"{node.id}: {self.about}", node)
         file.write_text(self.setting)
 
-    async def stop(self, stage: FaultContext) -> None:
+    async def stop(self, context: FaultContext) -> None:
         """Start it with the right clock."""
         if self._node is not None:
             await blocking(self._node.stop)
@@ -75,7 +75,7 @@ class WrongClock:
 
 
 def wrong_clocks() -> list[WrongClock]:
-    """Return all of them."""
+    """Return all clock faults."""
     return [
         WrongClock("clock-forward", "a node's wall clock jumps an hour ahead", "+3600"),
         WrongClock("clock-backward", "a node's wall clock jumps an hour back", "-3600"),

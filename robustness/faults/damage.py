@@ -23,7 +23,7 @@ def _newest_log(node: Node) -> Path:
 
 @dataclass
 class TornTail:
-    """A node is killed, and its log ends in half a record: it cuts that, and comes back."""
+    """Kills a node and appends a partial record to its log. The node must truncate it and recover."""
 
     name: ClassVar[str] = "log-torn"
     about: ClassVar[str] = "kill -9 of a follower, leaving a torn record in its log"
@@ -32,17 +32,17 @@ class TornTail:
     expected_errors: ClassVar[tuple[str, ...]] = ()
     _node: Node | None = None
 
-    async def start(self, stage: FaultContext) -> None:
+    async def start(self, context: FaultContext) -> None:
         """Kill it and tear the log."""
-        node = self._node = await stage.follower()
+        node = self._node = await context.follower()
         await blocking(node.kill)
         log = _newest_log(node)
         header = log.read_bytes()[:_RECORD_HEADER]
         with log.open("ab") as stream:
             stream.write(header + bytes(5))  # less than the header promises
-        stage.note(f"{node.id} killed, its log torn", node)
+        context.note(f"{node.id} killed, its log torn", node)
 
-    async def stop(self, stage: FaultContext) -> None:
+    async def stop(self, context: FaultContext) -> None:
         """Start it."""
         if self._node is not None and not self._node.running:
             await blocking(self._node.start)
@@ -50,7 +50,7 @@ class TornTail:
 
 @dataclass
 class FlippedBit:
-    """A node is killed and a bit in its log flips: it must refuse to start. The bit is put right again at the end."""
+    """Kills a node and flips a bit in its log. The node must refuse to start until the bit is restored."""
 
     name: ClassVar[str] = "log-flipped"
     about: ClassVar[str] = "kill -9 of a follower and a flipped bit in its log: it refuses to start"
@@ -60,9 +60,9 @@ class FlippedBit:
     _node: Node | None = None
     _place: tuple[Path, int] | None = None
 
-    async def start(self, stage: FaultContext) -> None:
+    async def start(self, context: FaultContext) -> None:
         """Kill it, flip a bit, and try to start it."""
-        node = self._node = await stage.follower()
+        node = self._node = await context.follower()
         await blocking(node.kill)
         log = _newest_log(node)
         self._place = (log, log.stat().st_size // 2)
@@ -70,15 +70,15 @@ class FlippedBit:
         try:
             await blocking(node.start)
         except StartFailed as refused:
-            stage.note(f"{node.id} refuses its damaged log: {str(refused).strip().splitlines()[-1][:120]}", node)
+            context.note(f"{node.id} refuses its damaged log: {str(refused).strip().splitlines()[-1][:120]}", node)
         else:
-            stage.note(f"{node.id} started on a damaged log", node)
+            context.note(f"{node.id} started on a damaged log", node)
             raise UndetectedCorruption(
                 f"{node.id} started although bit {_BIT:#x} at {self._place[1]} of {log.name} is flipped"
             )
 
-    async def stop(self, stage: FaultContext) -> None:
-        """Put the bit right, and start the node."""
+    async def stop(self, context: FaultContext) -> None:
+        """Restore the bit, and start the node."""
         node = self._node
         if node is None or self._place is None:
             return
@@ -91,7 +91,7 @@ class FlippedBit:
 
 
 class UndetectedCorruption(Exception):
-    """A node took a damaged log for a good one."""
+    """A node started without detecting its corrupt log."""
 
 
 def _flip(file: Path, position: int) -> None:

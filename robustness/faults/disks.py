@@ -25,10 +25,10 @@ _MNT_DETACH: Final = 2
 
 @dataclass
 class DiskFull:
-    """The leader's data stands on a small file system, which fills up, and is given room again.
+    """Moves the leader's data to a small file system, fills that, and frees the space again.
 
-    The file system is memory; the data is copied there and back while the node does not run. If this program crashed in
-    between, the node would be left with an old copy of its log: so it is done to a cluster of its own only.
+    The data is copied to a tmpfs and back while the node is stopped. A crash of this program in between would leave the
+    node with a stale log, so the fault requires a disposable cluster.
     """
 
     name: ClassVar[str] = "disk-full"
@@ -39,42 +39,42 @@ class DiskFull:
     _node: Node | None = None
     _mounted: int = 0
 
-    async def start(self, stage: FaultContext) -> None:
+    async def start(self, context: FaultContext) -> None:
         """Move the data to a small file system and fill it."""
-        node = self._node = await stage.leader()
+        node = self._node = await context.leader()
         await blocking(node.stop)
-        await blocking(self._move_in, stage, node)
+        await blocking(self._move_in, context, node)
         await blocking(node.start)
-        await blocking(stage.cluster.wait_settled)
+        await blocking(context.cluster.wait_settled)
         await blocking(_fill, node.data)
-        stage.note(f"the disk of {node.id} is full", node)
+        context.note(f"the disk of {node.id} is full", node)
 
-    def _move_in(self, stage: FaultContext, node: Node) -> None:
+    def _move_in(self, context: FaultContext, node: Node) -> None:
         aside = _aside(node.data)
         node.data.rename(aside)
         node.data.mkdir()
         size = sum(file.stat().st_size for file in aside.rglob("*") if file.is_file()) * 2 + _ROOM_BYTES
-        self._mounted = stage.undo.push(Action.run("umount", "--lazy", str(node.data)))
+        self._mounted = context.undo.push(Action.run("umount", "--lazy", str(node.data)))
         _mount(node.data, size)
         shutil.copytree(aside, node.data, dirs_exist_ok=True, copy_function=shutil.copy2)
         shutil.rmtree(aside)
 
-    async def stop(self, stage: FaultContext) -> None:
+    async def stop(self, context: FaultContext) -> None:
         """Make room, and move the data back."""
         node = self._node
         if node is None or not self._mounted:
             return
         _ballast(node.data).unlink(missing_ok=True)
         if not node.running:
-            stage.note(f"{node.id} had exited: {node.said()[-200:]}")
+            context.note(f"{node.id} had exited: {node.said()[-200:]}")
         await blocking(node.stop)
-        await blocking(self._move_out, stage, node)
+        await blocking(self._move_out, context, node)
         await blocking(node.start)
 
-    def _move_out(self, stage: FaultContext, node: Node) -> None:
+    def _move_out(self, context: FaultContext, node: Node) -> None:
         aside = _aside(node.data)
         shutil.copytree(node.data, aside, copy_function=shutil.copy2)
-        stage.undo.perform(self._mounted)
+        context.undo.perform(self._mounted)
         self._mounted = 0
         node.data.rmdir()
         aside.rename(node.data)
@@ -106,11 +106,11 @@ def mounting() -> bool:
     return os.geteuid() == 0
 
 
-# What strace does to the calls of a running process
+# System call faults, injected with strace
 
 
 def strace_works() -> bool:
-    """Whether strace is here and may trace."""
+    """Whether strace is installed and permitted to trace."""
     strace = shutil.which("strace")
     if strace is None:
         return False
@@ -118,16 +118,16 @@ def strace_works() -> bool:
 
 
 class Injection:
-    """strace attached to a running process; the process goes on untraced when strace is ended, however that happens."""
+    """An strace attached to a running process, which continues untraced however strace exits."""
 
-    def __init__(self, pid: int, what: str, stage: FaultContext) -> None:
+    def __init__(self, pid: int, what: str, context: FaultContext) -> None:
         command = ["strace", "-f", "-qq", "-o", os.devnull, "-p", str(pid)]
         command += ["-e", "trace=fsync,fdatasync", "-e", f"inject=fsync,fdatasync:{what}"]
-        self._undo = stage.undo
+        self._undo = context.undo
         self._process = subprocess.Popen(
             command, stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL, start_new_session=True
         )
-        self._ticket = stage.undo.push(Action.kill(self._process.pid))
+        self._ticket = context.undo.push(Action.kill(self._process.pid))
         processes.wait_for(
             lambda: _traced(pid) or self._process.poll() is not None, "strace to attach", _FAIL_TIMEOUT_S
         )
@@ -154,7 +154,7 @@ def _traced(pid: int) -> bool:
 
 @dataclass
 class FsyncError:
-    """fsync of the leader fails with EIO: it must stop at once, and never try again on the same pages."""
+    """Fails the leader's fsync with EIO. The node must exit at once, and never retry on the same pages."""
 
     name: ClassVar[str] = "fsync-error"
     about: ClassVar[str] = "the leader's fsync fails (EIO): it exits, and recovers on restart"
@@ -164,14 +164,14 @@ class FsyncError:
     _node: Node | None = None
     _injection: Injection | None = None
 
-    async def start(self, stage: FaultContext) -> None:
-        """Let it fail, and wait until the node has ended."""
-        node = self._node = await stage.leader()
-        self._injection = await blocking(Injection, node.pid, "error=EIO", stage)
-        stage.note(f"fsync of {node.id} fails", node)
+    async def start(self, context: FaultContext) -> None:
+        """Inject the error, and wait until the node has exited."""
+        node = self._node = await context.leader()
+        self._injection = await blocking(Injection, node.pid, "error=EIO", context)
+        context.note(f"fsync of {node.id} fails", node)
         await blocking(processes.wait_for, lambda: not node.running, f"{node.id} to exit", _FAIL_TIMEOUT_S)
 
-    async def stop(self, stage: FaultContext) -> None:
+    async def stop(self, context: FaultContext) -> None:
         """Start it on a disk that works."""
         if self._injection is not None:
             await blocking(self._injection.end)
@@ -182,7 +182,7 @@ class FsyncError:
 
 @dataclass
 class FsyncSlow:
-    """Each fsync of the leader takes long: others should lead instead."""
+    """Delays each fsync of the leader, which should then lose its leadership."""
 
     name: ClassVar[str] = "fsync-slow"
     about: ClassVar[str] = "each fsync of the leader takes 400 ms more"
@@ -192,13 +192,13 @@ class FsyncSlow:
     delay_us: ClassVar[int] = 400_000
     _injection: Injection | None = None
 
-    async def start(self, stage: FaultContext) -> None:
+    async def start(self, context: FaultContext) -> None:
         """Slow it down."""
-        node = await stage.leader()
-        stage.note(f"fsync of {node.id} is slow", node)
-        self._injection = await blocking(Injection, node.pid, f"delay_enter={self.delay_us}", stage)
+        node = await context.leader()
+        context.note(f"fsync of {node.id} is slow", node)
+        self._injection = await blocking(Injection, node.pid, f"delay_enter={self.delay_us}", context)
 
-    async def stop(self, stage: FaultContext) -> None:
-        """Let it go at its own speed."""
+    async def stop(self, context: FaultContext) -> None:
+        """Remove the delay."""
         if self._injection is not None:
             await blocking(self._injection.end)

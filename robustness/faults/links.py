@@ -8,12 +8,12 @@ from dataclasses import dataclass, field
 from typing import ClassVar
 
 from robustness.faults import FaultContext, Requirement, blocking
-from robustness.proxy.rules import EVERYBODY, Rule
+from robustness.proxy.rules import ANY_SOURCE, Rule
 
 
 @dataclass
 class BadLinks:
-    """A rule for all links at once."""
+    """Applies one rule to all links."""
 
     name: str
     about: str
@@ -22,21 +22,21 @@ class BadLinks:
     expected_errors: ClassVar[tuple[str, ...]] = ()
     needs: ClassVar[tuple[Requirement, ...]] = (Requirement.REPLICAS, Requirement.PROXIES)
 
-    async def start(self, stage: FaultContext) -> None:
-        """Put the rule in force."""
-        stage.note(self.about)
-        for proxy in stage.proxies.values():
+    async def start(self, context: FaultContext) -> None:
+        """Apply the rule."""
+        context.note(self.about)
+        for proxy in context.proxies.values():
             await blocking(proxy.set, self.rule)
 
-    async def stop(self, stage: FaultContext) -> None:
-        """Let everything through."""
-        for proxy in stage.proxies.values():
+    async def stop(self, context: FaultContext) -> None:
+        """Clear the rules."""
+        for proxy in context.proxies.values():
             await blocking(proxy.clear)
 
 
 @dataclass
 class StalledLeader:
-    """Nothing passes to and from the leader, and no connection breaks: as a dead switch, or a paused machine."""
+    """Stalls all traffic of the leader without closing connections, like a dead switch or a paused machine."""
 
     name: ClassVar[str] = "links-stalled"
     about: ClassVar[str] = "links to and from the leader stall without disconnecting"
@@ -44,16 +44,16 @@ class StalledLeader:
     hold_s: float | None = None
     expected_errors: ClassVar[tuple[str, ...]] = ()
 
-    async def start(self, stage: FaultContext) -> None:
-        """Stall: what others open to it, and what it opens to others."""
-        leader = await stage.leader()
-        stage.note(f"links of {leader.id} are stalled", leader)
-        for node_id, proxy in stage.proxies.items():
-            await blocking(proxy.set, Rule(stalled=True), EVERYBODY if node_id == leader.id else leader.host)
+    async def start(self, context: FaultContext) -> None:
+        """Stall its incoming and outgoing connections."""
+        leader = await context.leader()
+        context.note(f"links of {leader.id} are stalled", leader)
+        for node_id, proxy in context.proxies.items():
+            await blocking(proxy.set, Rule(stalled=True), ANY_SOURCE if node_id == leader.id else leader.host)
 
-    async def stop(self, stage: FaultContext) -> None:
-        """Let everything through."""
-        for proxy in stage.proxies.values():
+    async def stop(self, context: FaultContext) -> None:
+        """Clear the rules."""
+        for proxy in context.proxies.values():
             await blocking(proxy.clear)
 
 
@@ -69,23 +69,23 @@ class ResetLinks:
     _task: asyncio.Task[None] | None = field(default=None, repr=False)
     _resets: dict[str, int] = field(default_factory=dict)
 
-    async def start(self, stage: FaultContext) -> None:
-        """Begin to reset."""
+    async def start(self, context: FaultContext) -> None:
+        """Start resetting connections."""
         self._resets = {}
-        self._task = asyncio.create_task(self._reset(stage))
+        self._task = asyncio.create_task(self._reset(context))
 
-    async def _reset(self, stage: FaultContext) -> None:
+    async def _reset(self, context: FaultContext) -> None:
         while True:
-            for node_id, proxy in stage.proxies.items():
-                self._resets[node_id] = self._resets.get(node_id, 0) + await blocking(proxy.reset, EVERYBODY)
-            await asyncio.sleep(stage.chance.uniform(0.1, 0.5))
+            for node_id, proxy in context.proxies.items():
+                self._resets[node_id] = self._resets.get(node_id, 0) + await blocking(proxy.reset, ANY_SOURCE)
+            await asyncio.sleep(context.rng.uniform(0.1, 0.5))
 
-    async def stop(self, stage: FaultContext) -> None:
+    async def stop(self, context: FaultContext) -> None:
         """Stop it."""
         if self._task is not None:
             self._task.cancel()
             await asyncio.wait([self._task])
-        stage.note(f"{sum(self._resets.values())} connections were reset")
+        context.note(f"{sum(self._resets.values())} connections were reset")
 
 
 RULES: Mapping[str, tuple[str, Rule]] = {

@@ -43,7 +43,7 @@ class MoveFailed(Exception):
 
 
 class Moves:
-    """At least `count` moves; with `crashes`, that many which have a kill of their own."""
+    """Runs at least `count` moves; with `crashes`, that many are each interrupted by a kill."""
 
     name = "moves"
     about = "splits, merges, rebalances and rollbacks"
@@ -57,42 +57,42 @@ class Moves:
         self._count = count
         self._crashes = crashes
 
-    async def start(self, stage: FaultContext) -> None:
+    async def start(self, context: FaultContext) -> None:
         """Make all moves."""
-        await blocking(self._run, stage)
+        await blocking(self._run, context)
 
-    async def stop(self, stage: FaultContext) -> None:
+    async def stop(self, context: FaultContext) -> None:
         """Do nothing: the ranges may stay where they are."""
 
-    def _run(self, stage: FaultContext) -> None:
-        tenants = itertools.cycle(stage.cluster.tenants)
-        for kind in itertools.cycle(_TENANT_CYCLE if stage.cluster.tenants else _CYCLE):
+    def _run(self, context: FaultContext) -> None:
+        tenants = itertools.cycle(context.cluster.tenants)
+        for kind in itertools.cycle(_TENANT_CYCLE if context.cluster.tenants else _CYCLE):
             if self.counts["kills" if self._crashes else "moves"] >= self._count or self._nodes.is_abandoned:
                 return
             began_s = time.monotonic()
-            job = self._follow(self._begin(kind, stage, next(tenants, None)), stage)
+            job = self._follow(self._begin(kind, context, next(tenants, None)), context)
             self.counts.update({"moves": len(job["moves"]), f"moves by {kind}": len(job["moves"])})
-            stage.note(f"{kind} ({job['mode']}), moves: {len(job['moves'])}, {time.monotonic() - began_s:.1f} s")
+            context.note(f"{kind} ({job['mode']}), moves: {len(job['moves'])}, {time.monotonic() - began_s:.1f} s")
 
-    def _begin(self, kind: str, stage: FaultContext, tenant: str | None) -> Any:
-        chance = stage.chance
-        mode = "gradual" if chance.random() < _GRADUAL_SHARE else "fast"
-        pace = {"mode": mode, "max_bytes_per_s": chance.choice((0, _SLOW_BYTES_PER_S))}
+    def _begin(self, kind: str, context: FaultContext, tenant: str | None) -> Any:
+        rng = context.rng
+        mode = "gradual" if rng.random() < _GRADUAL_SHARE else "fast"
+        pace = {"mode": mode, "max_bytes_per_s": rng.choice((0, _SLOW_BYTES_PER_S))}
         if kind == "rollback" and self._ask("GET", _REBALANCE)["moves"]:
             return self._ask("POST", f"{_REBALANCE}/rollback", pace)
         if kind in ("rebalance", "rollback"):
             return self._ask("POST", _REBALANCE, pace)
         shards = [shard for shard in self._ask("GET", "/api/admin/topology")["shards"] if shard["token_ranges"]]
-        source, target = chance.sample(sorted(shard["shard_id"] for shard in shards), 2)
+        source, target = rng.sample(sorted(shard["shard_id"] for shard in shards), 2)
         if tenant is not None:
-            (home,) = stage.cluster.table(tenant).shard_ids()
+            (home,) = context.cluster.table(tenant).shard_ids()
             source, target = home, source if target == home else target
         if kind == _TENANT_MOVE:
             return self._ask("POST", f"/api/admin/namespaces/{tenant}/move", pace | {"shard": target})
         body = pace | {"target": target} if kind == "merge" else pace
         return self._ask("POST", f"/api/admin/shards/{source}/{kind}", body)
 
-    def _follow(self, job: Any, stage: FaultContext) -> Any:
+    def _follow(self, job: Any, context: FaultContext) -> Any:
         """Wait for the end of a rebalance, and kill a node in each move that is seen to run."""
         hit: set[int] = set()
         deadline_s = time.monotonic() + _TIMEOUT_S
@@ -101,7 +101,7 @@ class Moves:
             running = [at for at in open_moves if job["moves"][at]["state"] == "running"]
             if self._crashes and running:
                 hit.add(running[0])
-                self._crash(running[0], job["moves"][running[0]], stage)
+                self._crash(running[0], job["moves"][running[0]], context)
                 deadline_s = time.monotonic() + _TIMEOUT_S
             else:
                 time.sleep(4 * _AIMING_POLL_S if self._crashes and open_moves else _POLL_S)
@@ -110,11 +110,11 @@ class Moves:
             raise MoveFailed(f"the rebalance is {job['state']}: {job.get('error') or job['moves']}")
         return job
 
-    def _crash(self, at: int, move: Any, stage: FaultContext) -> None:
+    def _crash(self, at: int, move: Any, context: FaultContext) -> None:
         """Kill a node once a move has reached a random phase, unless it ends first."""
-        aim, role = _PHASES[stage.chance.choice(_AIMS)], stage.chance.choice(_ROLES)
+        aim, role = _PHASES[context.rng.choice(_AIMS)], context.rng.choice(_ROLES)
         controller = self._ask("GET", "/api/admin/status").get("coordinator")
-        victim = controller if role == "controller" else stage.cluster.leaders().get(move[role])
+        victim = controller if role == "controller" else context.cluster.leaders().get(move[role])
         deadline_s, logged = time.monotonic() + _TIMEOUT_S, {node: node.log_size for node in self._nodes.all}
         while move["state"] == "running" and _PHASES.get(move.get("phase"), -1) < min(aim, _PHASES["cutover"]):
             if time.monotonic() > deadline_s:
@@ -127,10 +127,10 @@ class Moves:
         if phase == "cutover" and aim == _PHASES[_LAST]:  # too brief for the status to show it
             phase = _LAST if _logs_a_commit(logged) else phase
         elif phase != _LAST:
-            time.sleep(stage.chance.uniform(0, _DELAY_MAX_S))
-        self._nodes.crash(stage.cluster.nodes[victim])
+            time.sleep(context.rng.uniform(0, _DELAY_MAX_S))
+        self._nodes.crash(context.cluster.nodes[victim])
         self.counts.update(["kills", f"kills in phase {phase}", f"kills of the {role}"])
-        stage.note(f"{move['source']} to {move['target']}, {phase}: killed {victim}, the {role}")
+        context.note(f"{move['source']} to {move['target']}, {phase}: killed {victim}, the {role}")
 
     def _ask(self, method: str, path: str, body: Any = None) -> Any:
         deadline_s = time.monotonic() + _TIMEOUT_S

@@ -11,12 +11,12 @@ from robustness.faults import FaultContext, Requirement, blocking
 from robustness.network import CLIENTS, Network
 
 Cut = Callable[[FaultContext, Network, Node, list[Node]], Awaitable[str]]
-"""Cuts the network around a leader and the other nodes; says what it did."""
+"""Partitions the network, given the leader and the other nodes; returns a description."""
 
 
 @dataclass
 class Partition:
-    """One way of cutting the network. Clients reach both sides, unless it says otherwise."""
+    """One kind of partition. Clients reach both sides unless its description says otherwise."""
 
     name: str
     about: str
@@ -31,20 +31,20 @@ class Partition:
         """Namespaces, and mostly three nodes."""
         return (*self.base_needs, *self.more_needs)
 
-    async def start(self, stage: FaultContext) -> None:
-        """Cut."""
-        assert stage.network is not None
-        leader = await stage.leader()
-        others = [node for node in stage.cluster.nodes.values() if node.id != leader.id]
-        stage.chance.shuffle(others)
-        if stage.cluster.tenants:
-            others = _dividing(others, await blocking(stage.cluster.tenant_replicas))
-        stage.note(await self.cut(stage, stage.network, leader, others), leader)
+    async def start(self, context: FaultContext) -> None:
+        """Partition the network."""
+        assert context.network is not None
+        leader = await context.leader()
+        others = [node for node in context.cluster.nodes.values() if node.id != leader.id]
+        context.rng.shuffle(others)
+        if context.cluster.tenants:
+            others = _dividing(others, await blocking(context.cluster.tenant_replicas))
+        context.note(await self.cut(context, context.network, leader, others), leader)
 
-    async def stop(self, stage: FaultContext) -> None:
+    async def stop(self, context: FaultContext) -> None:
         """Heal."""
-        assert stage.network is not None
-        await blocking(stage.network.heal)
+        assert context.network is not None
+        await blocking(context.network.heal)
 
 
 def _dividing(others: list[Node], replicas: Sequence[Node]) -> list[Node]:
@@ -55,56 +55,56 @@ def _dividing(others: list[Node], replicas: Sequence[Node]) -> list[Node]:
     return [*ordered[:middle], *followers[1:], *ordered[middle:]]
 
 
-async def _minority(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
+async def _minority(context: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
     for other in others:
         await blocking(network.cut_both, leader.id, other.id)
     return f"{leader.id} is isolated"
 
 
-async def _majority(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
-    lonely = others[: len(stage.cluster.nodes) // 2]
-    for one in lonely:
-        for other in stage.cluster.nodes.values():
-            if other not in lonely:
+async def _majority(context: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
+    isolated = others[: len(context.cluster.nodes) // 2]
+    for one in isolated:
+        for other in context.cluster.nodes.values():
+            if other not in isolated:
                 await blocking(network.cut_both, one.id, other.id)
-    stage.note("", *lonely)
-    return f"{', '.join(node.id for node in lonely)} cut off from the others"
+    context.note("", *isolated)
+    return f"{', '.join(node.id for node in isolated)} cut off from the others"
 
 
-async def _deaf(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
+async def _drop_inbound(context: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
     for other in others:
         await blocking(network.cut, other.id, leader.id)
     return f"{leader.id} can send but not receive"
 
 
-async def _mute(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
+async def _drop_outbound(context: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
     for other in others:
         await blocking(network.cut, leader.id, other.id)
     return f"{leader.id} can receive but not send"
 
 
-async def _bridge(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
+async def _bridge(context: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
     middle, *right = others
     half = len(right) // 2 + 1
     for one in [leader, *right[half:]]:
         for other in right[:half]:
             await blocking(network.cut_both, one.id, other.id)
-    stage.note("", middle)
+    context.note("", middle)
     return f"only {middle.id} is reachable from all nodes"
 
 
-async def _clients(stage: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
+async def _clients(context: FaultContext, network: Network, leader: Node, others: list[Node]) -> str:
     await blocking(network.cut, CLIENTS, leader.id)
     return f"clients do not reach {leader.id}, nodes do"
 
 
 def partitions() -> list[Partition]:
-    """Return all ways of cutting."""
+    """Return all partition faults."""
     return [
         Partition("partition-minority", "the leader is cut off from all nodes; clients reach both sides", _minority),
         Partition("partition-majority", "the leader keeps a majority, the others are cut off", _majority),
-        Partition("partition-deaf", "one-way partition: the leader receives nothing", _deaf),
-        Partition("partition-mute", "one-way partition: the leader's messages are lost", _mute),
+        Partition("partition-deaf", "one-way partition: the leader receives nothing", _drop_inbound),
+        Partition("partition-mute", "one-way partition: the leader's messages are lost", _drop_outbound),
         Partition("partition-bridge", "two partitions bridged by a single node", _bridge),
         Partition("partition-clients", "clients do not reach the leader, nodes do", _clients, ()),
     ]

@@ -28,16 +28,16 @@ class Kill:
 
     @property
     def about(self) -> str:
-        """What it does."""
+        """A one-line description."""
         return f"kill -9 of a {self.who}, started again later"
 
-    async def start(self, stage: FaultContext) -> None:
+    async def start(self, context: FaultContext) -> None:
         """Kill it."""
-        self._node = node = await (stage.leader() if self.who == "leader" else stage.follower())
-        stage.note(f"kill -9 {node.id}", node)
+        self._node = node = await (context.leader() if self.who == "leader" else context.follower())
+        context.note(f"kill -9 {node.id}", node)
         await blocking(node.kill)
 
-    async def stop(self, stage: FaultContext) -> None:
+    async def stop(self, context: FaultContext) -> None:
         """Start it again."""
         if self._node is not None and not self._node.running:
             await blocking(self._node.start)
@@ -45,7 +45,7 @@ class Kill:
 
 @dataclass
 class KillAll:
-    """kill -9 of all nodes at once: what was acknowledged is on the disks or lost."""
+    """kill -9 of all nodes at once, so that only data on disk survives."""
 
     name: ClassVar[str] = "kill-all"
     about: ClassVar[str] = "kill -9 of all nodes at once, all started again"
@@ -53,18 +53,18 @@ class KillAll:
     hold_s: float | None = SHORT_HOLD_S
     expected_errors: ClassVar[tuple[str, ...]] = ()
 
-    async def start(self, stage: FaultContext) -> None:
+    async def start(self, context: FaultContext) -> None:
         """Kill them: all signals first, so that none outlives another by more than a moment."""
-        nodes = list(stage.cluster.nodes.values())
-        stage.note("kill -9 all", *nodes)
+        nodes = list(context.cluster.nodes.values())
+        context.note("kill -9 all", *nodes)
         for node in nodes:
-            node.signal_end(signal.SIGKILL)
+            node.send_stop_signal(signal.SIGKILL)
         for node in nodes:
             await blocking(node.kill)
 
-    async def stop(self, stage: FaultContext) -> None:
+    async def stop(self, context: FaultContext) -> None:
         """Start them all."""
-        await blocking(stage.cluster.start_all)
+        await blocking(context.cluster.start_all)
 
 
 @dataclass
@@ -78,13 +78,13 @@ class Restart:
     expected_errors: ClassVar[tuple[str, ...]] = ()
     _node: Node | None = None
 
-    async def start(self, stage: FaultContext) -> None:
+    async def start(self, context: FaultContext) -> None:
         """Ask it to stop."""
-        self._node = node = await stage.leader()
+        self._node = node = await context.leader()
         in_order = await blocking(node.stop)
-        stage.note(f"stop {node.id}" + ("" if in_order else ": killed, as it did not stop in time"), node)
+        context.note(f"stop {node.id}" + ("" if in_order else ": killed, as it did not stop in time"), node)
 
-    async def stop(self, stage: FaultContext) -> None:
+    async def stop(self, context: FaultContext) -> None:
         """Start it again."""
         if self._node is not None and not self._node.running:
             await blocking(self._node.start)
@@ -92,7 +92,7 @@ class Restart:
 
 @dataclass
 class RollingKill:
-    """kill -9 of one node after another, each started at once and the next killed while it recovers."""
+    """kill -9 of each node in turn, while the previous one is still recovering."""
 
     name: ClassVar[str] = "kill-in-turn"
     about: ClassVar[str] = "kill -9 of one node after another, while the one before recovers"
@@ -101,34 +101,34 @@ class RollingKill:
     expected_errors: ClassVar[tuple[str, ...]] = ()
     _task: asyncio.Task[None] | None = field(default=None, repr=False)
 
-    async def start(self, stage: FaultContext) -> None:
+    async def start(self, context: FaultContext) -> None:
         """Begin to kill."""
-        self._task = asyncio.create_task(self._kill(stage))
+        self._task = asyncio.create_task(self._kill(context))
 
-    async def _kill(self, stage: FaultContext) -> None:
+    async def _kill(self, context: FaultContext) -> None:
         while True:
-            for node in stage.cluster.nodes.values():
-                stage.note(f"kill -9 {node.id}", node)
+            for node in context.cluster.nodes.values():
+                context.note(f"kill -9 {node.id}", node)
                 await blocking(node.kill)
                 await blocking(node.spawn)
-                await asyncio.sleep(stage.chance.uniform(1.0, 2.5))
+                await asyncio.sleep(context.rng.uniform(1.0, 2.5))
 
-    async def stop(self, stage: FaultContext) -> None:
+    async def stop(self, context: FaultContext) -> None:
         """Stop killing, and bring all up."""
         if self._task is not None:
             self._task.cancel()
             await asyncio.wait([self._task])
             if not self._task.cancelled() and self._task.exception() is not None:
                 raise self._task.exception() or AssertionError
-        await blocking(stage.cluster.start_all)
+        await blocking(context.cluster.start_all)
 
 
 @dataclass
 class Pause:
-    """SIGSTOP, and SIGCONT later.
+    """SIGSTOP, followed later by SIGCONT.
 
-    A leader that stood still believes to lead when it goes on: reads are sent to it before it is resumed, which it
-    finds in its sockets and must not answer from its old state.
+    A resumed leader still believes that it leads. Reads are sent to it during the pause, and it must not serve them
+    from its stale state.
     """
 
     who: Literal["leader", "follower"]
@@ -144,18 +144,18 @@ class Pause:
 
     @property
     def about(self) -> str:
-        """What it does."""
+        """A one-line description."""
         return f"SIGSTOP of a {self.who}; read from it before SIGCONT"
 
-    async def start(self, stage: FaultContext) -> None:
+    async def start(self, context: FaultContext) -> None:
         """Stop it."""
-        self._node = node = await (stage.leader() if self.who == "leader" else stage.follower())
-        stage.note(f"pause {node.id}", node)
+        self._node = node = await (context.leader() if self.who == "leader" else context.follower())
+        context.note(f"pause {node.id}", node)
         await blocking(node.pause)
 
-    async def stop(self, stage: FaultContext) -> None:
-        """Ask it something, and let it go on."""
+    async def stop(self, context: FaultContext) -> None:
+        """Send reads to the node, and resume it."""
         if self._node is not None:
-            stage.probe(self._node)
+            context.probe(self._node)
             await asyncio.sleep(0.3)  # Until the requests are in its sockets.
             self._node.resume()

@@ -34,7 +34,7 @@ def all_faults() -> dict[str, Fault]:
 
 
 def missing(cluster: Cluster) -> Mapping[Requirement, str]:
-    """Return what is not to be had here, and why: needs that are absent from it are met."""
+    """Return the requirements that this machine does not meet, with the reasons."""
     lacking: dict[Requirement, str] = {}
     if len(cluster.nodes) < 3:
         lacking[Requirement.REPLICAS] = f"{len(cluster.nodes)} of 3 nodes"

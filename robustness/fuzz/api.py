@@ -4,8 +4,8 @@ No answer may be a 5xx, or one that the specification does not allow.
 
     python -m robustness.fuzz.api [--requests 10000] [--seed N]
 
-The node itself counts what it was sent. Rounds with one seed after the other follow until enough was sent; the seed of
-a round that fails is printed and repeats it.
+The node itself counts the requests. Rounds with consecutive seeds run until there are enough requests. A failed round
+prints the seed that reproduces it.
 """
 
 from __future__ import annotations
@@ -32,8 +32,8 @@ _CHECKS = (
 )
 _CHANGES = "/namespaces/{namespace}/collections/{collection}/changes"
 _WAIT_MS = 20
-_EXAMPLES_A_ROUND = 100
-_REQUESTS_AN_EXAMPLE = 80
+_EXAMPLES_PER_ROUND = 100
+_REQUESTS_PER_EXAMPLE = 80
 """About how many requests a round sends for each example per operation: positive, negative and stateful."""
 _COUNT = re.compile(r"^themis_http_requests_total\{(?P<labels>[^}]*)\} (?P<count>[0-9.e+]+)$", re.MULTILINE)
 _STATUS = re.compile(r'status="(\d+)"')
@@ -60,8 +60,8 @@ def fuzz(node: Node, directory: Path, requests: int, seed: int) -> Findings:
     findings = Findings()
     _count(node, findings)
     while findings.requests < requests:
-        examples = (requests - findings.requests) // _REQUESTS_AN_EXAMPLE
-        report = _round(node, schema, max(1, min(examples, _EXAMPLES_A_ROUND)), seed)
+        examples = (requests - findings.requests) // _REQUESTS_PER_EXAMPLE
+        report = _round(node, schema, max(1, min(examples, _EXAMPLES_PER_ROUND)), seed)
         if report:
             findings.failed_rounds.append(f"seed {seed}\n{report}")
         seed += 1
@@ -93,7 +93,7 @@ def _schema(node: Node, directory: Path) -> Path:
 
 
 def _round(node: Node, schema: Path, examples: int, seed: int) -> str:
-    # In stateful runs the generator's own negative headers are at times no text, which its HTTP client refuses to send.
+    # In stateful runs the generator makes some invalid headers that are not strings, which its HTTP client rejects.
     return _run(node, schema, examples, seed, ["--phases", "examples,coverage,fuzzing"]) or _run(
         node, schema, examples, seed, ["--phases", "stateful", "--mode", "positive"]
     )

@@ -91,11 +91,11 @@ _BODIES = [
 def _refusal(error: ThemisServerError) -> None:
     assert 400 <= error.status < 500, error
     assert error.detail
-    orjson.dumps(error.fields)  # what it says can be sent
+    orjson.dumps(error.fields)  # the error must be serializable
 
 
 def urn(data: bytes) -> None:
-    """A text is a URN, which then reads back the same, or it is refused with a position in it."""
+    """A string either round-trips as a URN, or is rejected with a position inside it."""
     text = data.decode("utf-8", "surrogateescape")
     parsed, split = _parsed(text), _split(text)
     assert (parsed is None) == (split is None), "the parsers of SDK and server disagree"
@@ -125,7 +125,7 @@ def _split(text: str) -> tuple[str, str] | None:
 
 
 def document(data: bytes) -> None:
-    """A document is taken, and then is what the standard library reads too, or it is refused."""
+    """A document is either rejected, or parsed as the standard library parses it."""
     try:
         check_document(data, _LENIENT)
     except ThemisServerError as error:
@@ -151,7 +151,7 @@ def _check_integers(value: Any) -> None:
 
 
 def merge(data: bytes) -> None:
-    """A merge of two documents is what RFC 7396 says, and a document again."""
+    """Merging two documents follows RFC 7396 and gives a valid document."""
     first, _, second = data.partition(b"\x00")
     try:
         check_document(first, _LENIENT)
@@ -189,7 +189,7 @@ def body(data: bytes) -> None:
 
 
 def entry(data: bytes) -> None:
-    """A log entry decodes, or is said to be unreadable; one that was encoded decodes to the same."""
+    """A log entry is either decoded or reported as unreadable, and encoded entries round-trip."""
     try:
         decoded = decode_entry(data)
     except UnreadableEntry:
@@ -226,7 +226,7 @@ def header(data: bytes) -> None:
 
 
 def layout(data: bytes) -> None:
-    """Keys sort as what they are made of; a stored value reads back."""
+    """Keys sort like their components, and stored values round-trip."""
     size = struct.calcsize(">HI16s")
     parts = [struct.unpack(">HI16s", data[at : at + size]) for at in range(0, len(data) - size + 1, size)]
     made = [keys.entity_prefix(shard, collection) + uuid for shard, collection, uuid in parts]
@@ -245,7 +245,7 @@ def layout(data: bytes) -> None:
 
 
 def frames(data: bytes) -> None:
-    """A stream cut anywhere gives the same frames, none beyond the limit; what is kept is less than one."""
+    """A stream gives the same frames however it is split. None exceeds the limit, and less than one is buffered."""
     whole, refused = _frames([data])
     cut, refused_cut = _frames([data[at : at + 1 + at % 7] for at in _cuts(len(data))])
     assert refused == refused_cut
@@ -274,9 +274,9 @@ def _frames(pieces: list[bytes]) -> tuple[list[bytes], bool]:
 
 
 def hello(data: bytes) -> None:
-    """Nobody is greeted but who the certificate names; the rest is refused by name, or is no greeting."""
+    """A handshake succeeds only for the node in the certificate; others are refused with a code, or malformed."""
     try:
-        said = decode_handshake(data)
+        handshake = decode_handshake(data)
     except MalformedFrame:
         return
     greeting = HandshakeValidator(
@@ -284,17 +284,17 @@ def hello(data: bytes) -> None:
     )
     verdict = greeting.validate(data)
     if isinstance(verdict, AdmittedPeer):
-        assert isinstance(said, Hello)
+        assert isinstance(handshake, Hello)
         assert (verdict.identity.node_id, verdict.identity.raft_id) == ("b", ids.raft_id("b"))
         assert verdict.identity.cluster == "prod"
     else:
         assert verdict.rejection.code in REJECTION_CODES
-        assert verdict.by_peer == isinstance(said, Rejection)
+        assert verdict.by_peer == isinstance(handshake, Rejection)
         assert decode_handshake(encode_rejection(verdict.rejection)) == verdict.rejection
 
 
 def message(data: bytes) -> None:
-    """What a connection for calls carries is read, and then says the same again, or it is malformed."""
+    """An RPC message either round-trips or is reported as malformed."""
     try:
         asked = decode_from_dialer(data)
     except MalformedFrame:
@@ -316,7 +316,7 @@ def message(data: bytes) -> None:
 
 
 def envelope(data: bytes) -> None:
-    """What a stream of Raft carries is read, and then says the same again, or it is malformed."""
+    """A Raft envelope either round-trips or is reported as malformed."""
     try:
         read = decode_envelope(data)
     except MalformedEnvelope:
@@ -328,7 +328,7 @@ def envelope(data: bytes) -> None:
 
 
 def certificate_uri(data: bytes) -> None:
-    """A name in a certificate is read, and written the same, or it is refused."""
+    """A certificate name either round-trips or is rejected."""
     try:
         name = parse_uri(data.decode("latin-1"))
     except InvalidName:
@@ -351,7 +351,7 @@ TARGETS: dict[str, Callable[[bytes], None]] = {
     "certificate_uri": certificate_uri,
 }
 
-# Where a fuzzer begins: inputs that get past the first checks.
+# The seed corpus: inputs that pass the first checks.
 SEEDS: dict[str, list[bytes]] = {
     "urn": [
         b"urn:themis:document:ns:col:00000000-0000-4000-8000-000000000001",

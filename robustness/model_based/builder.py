@@ -58,7 +58,7 @@ class Builder:
         self._params: dict[str, Any] = {}
 
     def chance(self, probability: float) -> bool:
-        """Decide something about the shape."""
+        """Make a random decision about the query's shape."""
         return self.shape.random() < probability
 
     def parameter(self, value: Any) -> Expression:
@@ -154,17 +154,17 @@ class Builder:
         return self.comparison(name, collection, path, (*COMPARISONS, "IN", "NOT IN"))
 
     def filters(self, name: str, collection: Collection, most: int = 2) -> list[Clause]:
-        """Return up to so many FILTERs."""
+        """Return a random number of FILTERs, up to a maximum."""
         return [clauses.where(self.condition(name, collection)) for _ in range(self.shape.randint(0, most))]
 
     def few(self, name: str, collection: Collection, count: int) -> Clause:
-        """Return a FILTER that about so many documents pass."""
+        """Return a FILTER that approximately the given number of documents pass."""
         low = self.values.randrange(max(collection.size - count, 1))
         above = compare(field(name, "n"), ">=", self.parameter(low))
         return clauses.where(expressions.both(above, compare(field(name, "n"), "<", self.parameter(low + count))))
 
     def projection(self, name: str, collection: Collection) -> Expression:
-        """Return what a query shows of a document."""
+        """Return a random projection of a document."""
         kind = self.shape.randrange(8)
         names = self.shape.sample(collection.attributes, 2)
         if kind == 0:

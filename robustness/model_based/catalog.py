@@ -14,7 +14,7 @@ from robustness.model_based.model.draft import Draft
 from robustness.model_based.model.expressions import index_text
 from robustness.model_based.oracle import Rows, is_reported_as
 from robustness.model_based.related import GRAPH, GRAPH_ENDS, KNOWS
-from robustness.model_based.session import PATIENCE_S, Mismatch, Session, judge
+from robustness.model_based.session import WAIT_MAX_S, Mismatch, Session, judge
 from robustness.processes import wait_for
 
 _GRAPHS: Final = f"/namespaces/{NAMESPACE}/graphs"
@@ -49,7 +49,7 @@ class Catalog:
         describe = partial(
             self._session.demand, Request("GET", f"{path}/{index.name}"), HTTPStatus.OK, HTTPStatus.NOT_FOUND
         )
-        wait_for(lambda: describe().body.get("created_at") == created_at, f"the index {index.name}", PATIENCE_S)
+        wait_for(lambda: describe().body.get("created_at") == created_at, f"the index {index.name}", WAIT_MAX_S)
         request, found = self._settled(f"{path}/{index.name}")
         duplicates = index.duplicates(self._database.documents(index.collection), self._database.foreign_keys)
         listed = found.get("duplicates", [])
@@ -71,7 +71,7 @@ class Catalog:
         return list(dict.fromkeys(key for keys in duplicates for key in list(keys)[1:]))
 
     def verify(self, index: UniqueIndex) -> None:
-        """Have the nodes compare a unique index with the documents: a claim too many shows only by chance otherwise."""
+        """Verify a unique index against the documents, since a stale claim would otherwise show only by chance."""
         request = Request("POST", f"{COLLECTIONS}/{index.collection}/indexes/{index.name}/verify")
         claims = self._session.demand(request).body["claims"]
         count = sum(len(index.values(one)) for one in self._database.documents(index.collection).values())
@@ -150,5 +150,5 @@ class Catalog:
             found = self._session.demand(request).body
             return found["state"] not in _UNSETTLED
 
-        wait_for(is_settled, path, PATIENCE_S)
+        wait_for(is_settled, path, WAIT_MAX_S)
         return request, found

@@ -27,7 +27,7 @@ class Request(NamedTuple):
 
 
 class Response(NamedTuple):
-    """An answer; the status is 0 if there was none."""
+    """An HTTP response; the status is 0 if none arrived."""
 
     status: int
     body: Any

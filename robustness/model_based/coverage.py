@@ -143,7 +143,7 @@ WRITE_OUTCOMES: Final = (
     ("delete", "cascade in one collection"),
     *product(("swap", "batch_of_family"), ["done"]),
 )
-"""Kinds of writes, each with something that it must have met."""
+"""The kinds of writes, each with an outcome that a run must cover."""
 OUTCOMES: Final = (
     *dict.fromkeys(f"{kind}: {outcome}" for kind, outcome in WRITE_OUTCOMES),
     *("replay: /transactions", "replay: /query/aql", "replay: /batch/put", "replay: failure"),
@@ -159,7 +159,7 @@ LARGE_OUTCOMES: Final = (
     ("aql_tree", "done"),
     ("aql_failing_late", "query_failed"),
 )
-"""What statements that exceed one transaction must have met in a run with low thresholds."""
+"""The outcomes of statements larger than one transaction that a run with low thresholds must cover."""
 
 PLANTED_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "stale-files": {"themis_server.storage.watch:WriteWatch.between": []},
@@ -228,7 +228,7 @@ class Coverage:
         self._seen.update(rules)
 
     def add_outcome(self, outcome: str) -> None:
-        """Note something that the nodes have done as the model has."""
+        """Record an outcome on which the nodes and the model agreed."""
         self._seen.add(outcome)
 
     def missing_outcomes(self) -> list[str]:

@@ -65,7 +65,7 @@ def _mostly(usual: Callable[[Random], Any], otherwise: Callable[[Random], Any] =
 
 
 def _tags(random: Random) -> list[Any]:
-    """Rarely more than the entries that a document may have in an index."""
+    """Return tags; occasionally more than the index entries that a document may have."""
     return list(range(1001)) if random.random() < 0.001 else [anything(random) for _ in range(random.randrange(4))]
 
 
@@ -96,7 +96,7 @@ DOMAINS: Final[Mapping[str, Callable[[Random], Any]]] = {
     "weight": lambda random: random.choice((0, 1, 2, 2.5, 7)),
 }
 """What each attribute holds, and so what conditions compare it with."""
-_ALWAYS_THERE: Final = ("flag", "kind", "n")
+_REQUIRED_ATTRIBUTES: Final = ("flag", "kind", "n")
 _NOT_COMPARED: Final = ("body", "embedding", "place", "parts", "tags")
 
 
@@ -130,7 +130,7 @@ class Collection:
     attributes: tuple[str, ...]
     indexes: tuple[Index, ...] = ()
     vertices: tuple[Collection, int] | None = None
-    """For edges: between how many of the documents of which collection they run."""
+    """For edges: the vertex collection, and the number of its documents that they connect."""
     is_table: bool = False
     """Whether it has a schema with a primary key."""
 
@@ -191,7 +191,7 @@ class Collection:
         return made
 
     def _attributes(self, random: Random) -> Document:
-        names = [name for name in self.attributes if name in _ALWAYS_THERE or random.random() < 0.9]
+        names = [name for name in self.attributes if name in _REQUIRED_ATTRIBUTES or random.random() < 0.9]
         return {name: self.value(random, name) for name in names}
 
     def some_attributes(self, random: Random) -> Document:

@@ -25,7 +25,7 @@ _SHARDS: Final = 6
 _METRICS_TIMEOUT_S: Final = 30.0
 _ADMIN_TIMEOUT_S: Final = 300.0
 _SETTINGS: Final = {"query.runtime_max_s": "120"}
-"""Time is not what is judged, and the machine may be busy."""
+"""Generous timeouts, because timing is not under test and the machine may be busy."""
 
 
 class Nodes:

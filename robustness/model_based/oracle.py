@@ -19,7 +19,7 @@ _REPORTED_MAX: Final = 256
 
 
 def shown(value: Any) -> str:
-    """Return a value as JSON, cut to what a person reads."""
+    """Return a value as JSON, truncated for display."""
     text = json.dumps(value, ensure_ascii=False)
     return text if len(text) <= _SHOWN_MAX else f"{text[:_SHOWN_MAX]} ... ({len(text)} characters)"
 
@@ -48,7 +48,7 @@ def names_violation(problem: Mapping[str, Any], violation: Violation) -> bool:
 
 
 class Expectation(Protocol):
-    """The answers that are right."""
+    """The set of valid results."""
 
     @property
     def total(self) -> int:
@@ -56,11 +56,11 @@ class Expectation(Protocol):
         ...
 
     def example(self) -> list[Any]:
-        """Return one right answer."""
+        """Return one valid result."""
         ...
 
-    def objection(self, rows: Sequence[Any]) -> str | None:
-        """Say what is wrong with an answer; None if it is right."""
+    def discrepancy(self, rows: Sequence[Any]) -> str | None:
+        """Describe how a result is wrong; None if it is valid."""
         ...
 
 
@@ -86,11 +86,11 @@ class Rows:
         return sum(map(len, self.ties))
 
     def example(self) -> list[Any]:
-        """Return one right answer."""
+        """Return one valid result."""
         return [row for group in self.ties for row in group][self.window or slice(None)]
 
-    def objection(self, rows: Sequence[Any]) -> str | None:
-        """Say what is wrong with an answer; None if it is right."""
+    def discrepancy(self, rows: Sequence[Any]) -> str | None:
+        """Describe how a result is wrong; None if it is valid."""
         key = identity if self.is_exact else self.equality
         groups = [at for at, group in enumerate(self.ties) for _ in group][self.window or slice(None)]
         counts = f"{len(rows)} rows instead of {len(groups)}; " if len(rows) != len(groups) else ""
@@ -124,12 +124,12 @@ class Ranking:
         return len(self.scores)
 
     def example(self) -> list[Any]:
-        """Return one right answer."""
+        """Return one valid result."""
         ranked = sorted(self.scores.items(), key=lambda pair: pair[1], reverse=self.descending)
         return [list(pair) for pair in ranked[: self.count]]
 
-    def objection(self, rows: Sequence[Any]) -> str | None:
-        """Say what is wrong with an answer; None if it is right."""
+    def discrepancy(self, rows: Sequence[Any]) -> str | None:
+        """Describe how a result is wrong; None if it is valid."""
         best = self.example()
         if len(rows) != len(best) or len({key for key, _ in rows}) != len(best):
             return f"{len(rows)} rows instead of {len(best)} different ones"

@@ -1,4 +1,4 @@
-"""What the model allows of a write that exceeds one transaction: when it may be refused, and how it may end halfway."""
+"""The allowed outcomes of a write that exceeds one transaction: refusals and partial results."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from robustness.model_based.writes import Prediction, Write
 
 
 class OversizedWrite:
-    """Judges such a write against the state before it."""
+    """Checks such a write against the state before it."""
 
     def __init__(self, database: Database, write: Write, prediction: Prediction) -> None:
         self._database = database
@@ -38,7 +38,7 @@ class OversizedWrite:
             return True
         return any(draft.commit(row) for row in rows) or bool(draft.actions)
 
-    def objection(self, found: Edits, problem: Mapping[str, Any] | None) -> str | None:
+    def discrepancy(self, found: Edits, problem: Mapping[str, Any] | None) -> str | None:
         """Say what is wrong with the documents after an error; `problem` is None if the outcome is unknown."""
         draft, rows = Draft(self._database), self._write.source_rows
         changed = {one for one in found if identity(found[one]) != identity(draft.get(one))}
@@ -56,9 +56,9 @@ class OversizedWrite:
             return f"the rows that were written violate {min(violations).constraint}"
         if wrong := [one for one in found if identity(found[one]) != identity(draft.get(one))]:
             return f"no source row explains the state of {wrong}"
-        return None if problem is None else self._untruth(problem, done)
+        return None if problem is None else self._wrong_report(problem, done)
 
-    def _untruth(self, problem: Mapping[str, Any], done: Edits) -> str | None:
+    def _wrong_report(self, problem: Mapping[str, Any], done: Edits) -> str | None:
         if done and problem["code"] == "transaction_too_large":
             return "the write was refused after its first part"
         if done and "nothing was written" in problem["detail"]:

@@ -50,7 +50,7 @@ class _Block:
         return made
 
     def result(self) -> Expression:
-        """Return what is shown of the variables at the end."""
+        """Return a random RETURN expression over the variables."""
         return array_of([self._value() for _ in range(self._build.shape.randint(1, 3))])
 
     def _declare(self, collection: Collection | None) -> str:

@@ -43,7 +43,7 @@ def by_key(build: Builder) -> Query:
 
 
 def by_keys(build: Builder) -> Query:
-    """Several keys, some of them twice, absent or no texts: by IN, by a join, or by DOCUMENT."""
+    """Several keys, some repeated, absent or not strings: by IN, by a join, or by DOCUMENT."""
     collection, database = build.collection, build.database
     count = build.values.choice((1, 3, 8, 40, 300))
     keys: list[Any] = [collection.any_key(build.values) for _ in range(count)]

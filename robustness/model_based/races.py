@@ -19,7 +19,7 @@ from robustness.model_based.client import Request, Response, send
 from robustness.model_based.model import lifecycle as model
 from robustness.model_based.model.lifecycle import LIVE, Change, State, Statement
 from robustness.model_based.nodes import Nodes
-from robustness.model_based.session import NO_SUCH_COLLECTION, PATIENCE_S, Mismatch, Session
+from robustness.model_based.session import NO_SUCH_COLLECTION, WAIT_MAX_S, Mismatch, Session
 from robustness.placement import PLACEMENTS
 from robustness.processes import wait_for
 
@@ -70,8 +70,8 @@ class Race:
                 response = running.result()
             finally:
                 is_over.set()
-            for drawer in drawing:
-                drawer.result()
+            for future in drawing:
+                future.result()
         self._draw(node)
         self._judge(request, response, changes)
         self._judge_feed(position)
@@ -96,7 +96,7 @@ class Race:
 
     def _execute(self, request: Request, node: int) -> Response:
         """Send the statement, and again only while the answer says that it had no effect."""
-        deadline_s = time.monotonic() + PATIENCE_S
+        deadline_s = time.monotonic() + WAIT_MAX_S
         while True:
             response = send(self._nodes.endpoint(node), request)
             if response.code != "namespace_converting" or time.monotonic() > deadline_s:
@@ -108,7 +108,7 @@ class Race:
             return running.done() or self._call("GET", f"/collections/{LIVE}/count")["count"] > len(_INITIAL[LIVE])
 
         if self._is_large:
-            wait_for(has_written, "the first part of a statement", PATIENCE_S, _POLL_S / 5)
+            wait_for(has_written, "the first part of a statement", WAIT_MAX_S, _POLL_S / 5)
         else:
             time.sleep(self._random.uniform(0, 0.4))
 
@@ -154,7 +154,7 @@ class Race:
 
     def _convert(self) -> list[Change]:
         self._call("PUT", "/placement", {"placement": self._other_placement})
-        wait_for(lambda: self._call("GET", "/placement").get("state") == "done", "a conversion", PATIENCE_S)
+        wait_for(lambda: self._call("GET", "/placement").get("state") == "done", "a conversion", WAIT_MAX_S)
         return []
 
     def _restore(self, backups: str) -> Change:

@@ -67,7 +67,7 @@ LENGTHS: Final = {
 
 @dataclass(frozen=True)
 class Options:
-    """What decides a run. `program` is another `themis-server`, which gets no probes; `planted` names a fault."""
+    """The parameters of a run. `program` is another `themis-server`, without probes; `planted` names a fault."""
 
     seed: int
     nodes: int = 1
@@ -89,7 +89,7 @@ class Options:
 
 
 class Failure(Exception):
-    """A run has found something; the text says what, and how to replay it."""
+    """A run found a mismatch; the message describes it and how to replay it."""
 
 
 class Recipe(NamedTuple):
@@ -169,7 +169,7 @@ class Run:
                 self._do(step)
 
     def reach_missing_outcomes(self) -> None:
-        """Take further steps for the outcomes that chance has left out."""
+        """Run extra steps for the outcomes that are not covered yet."""
         for _ in range(_EXTRA_ROUNDS_MAX):
             if not (missing := self._coverage.missing_outcomes()):
                 return
@@ -185,7 +185,7 @@ class Run:
                 self._do(step)
 
     def reach_missing_paths(self) -> None:
-        """Run further queries for the paths that chance or timing has left out."""
+        """Run extra queries for the paths that are not covered yet."""
         for _ in range(_EXTRA_ROUNDS_MAX):
             self._nodes.read_metrics()
             families = list(dict.fromkeys(path.family for path in self._coverage.missing()))
@@ -288,7 +288,7 @@ class Run:
         collection = random.choice((ITEMS, NOTES, LINKS))
         self.session.insert(collection, collection.document(random, ""), f"insert-{self.steps_done}")
 
-    # The catalogue
+    # The catalog
 
     def _fill(self, collection: Collection, random: Random) -> None:
         if collection.model != "document" or random.random() < 0.5:  # Otherwise the first write creates it.
@@ -336,7 +336,7 @@ class Run:
     # Faults
 
     def _interrupt_write(self, fault: Fault, random: Random, *, is_script: bool = False) -> None:
-        """Take a node down while two writes are on their way, of which the second meets constraints."""
+        """Take a node down while two writes are in flight; the second is subject to constraints."""
         victim = self._nodes.victim(
             self.session.node if random.random() < 0.6 else random.randrange(len(self._nodes.all))
         )

@@ -106,7 +106,7 @@ class Scenario:
     # Writes
 
     def write(self, random: Random) -> None:
-        """Make a write, and see that it has changed no more and no less than in the model."""
+        """Make a write, and check that its changes equal those in the model."""
         self._write_and_compare(self.any_write(random))
 
     def any_write(self, random: Random) -> Write:
@@ -173,7 +173,7 @@ class Scenario:
     # Reads
 
     def _query_around_write(self, random: Random) -> None:
-        """Have caches hold the results of queries, which a cascade in another collection may then outdate."""
+        """Cache the results of queries, which a cascade in another collection may then invalidate."""
         asked = [random.choice(_QUERIES)(self._builder(collection, random)) for collection in RELATED]
         for query in asked:
             self._session.check(query, [{}, {}])

@@ -29,14 +29,14 @@ from robustness.processes import wait_for
 
 _INDEX_POLL_S: Final = 0.25
 """A listing asks every shard about every index, and builds yield to such requests."""
-PATIENCE_S: Final = 90.0
+WAIT_MAX_S: Final = 90.0
 _RETRY_S: Final = 0.1
 NO_SUCH_COLLECTION: Final = 1203
 _REPLAYABLE_MAX: Final = 40
 
 
 class Mismatch(Exception):
-    """A node answered what the model does not allow; the text has the request and both answers."""
+    """A response contradicts the model; the message has the request and both results."""
 
     def __init__(self, problem: str, request: Request, answer: Any, expected: Any) -> None:
         body = dict(request.body) if isinstance(request.body, dict) else {}
@@ -48,7 +48,7 @@ class Mismatch(Exception):
 
 
 class _CursorLost(Exception):
-    """A cursor has ended with its node, or a page of it with a connection."""
+    """A cursor was lost with its node, or a page with its connection."""
 
 
 class Session:
@@ -73,7 +73,7 @@ class Session:
         return int(major), int(minor)
 
     def note(self, outcome: str) -> None:
-        """Add to the coverage something that the nodes have done as the model has."""
+        """Record in the coverage an outcome on which the nodes and the model agreed."""
         self._coverage.add_outcome(outcome)
 
     # Reads
@@ -81,7 +81,7 @@ class Session:
     def check(
         self, query: Query, variants: Sequence[Mapping[str, Any]], between_pages: Callable[[], None] = lambda: None
     ) -> None:
-        """Run a query once for each variant, which is added to its body, and judge every answer."""
+        """Run a query once for each variant, which is added to its body, and check every answer."""
         expected, accepted = query.expected(), ""
         for variant in variants:
             request = Request("POST", query.path, {**query.body, **variant})
@@ -203,10 +203,10 @@ class Session:
             response = self._retry(write.request, final="outcome_unknown")
         if response.is_transient or response.status >= HTTPStatus.BAD_REQUEST:
             if response.is_transient:
-                wait_for(self._deletes_have_ended, "the end of large deletes", PATIENCE_S)
+                wait_for(self._deletes_have_ended, "the end of large deletes", WAIT_MAX_S)
             found = self._read(oversized.ids)[1]
-            if objection := oversized.objection(found, None if response.is_transient else response.body):
-                raise Mismatch(objection, write.request, [response.body, found], write.source_rows)
+            if discrepancy := oversized.discrepancy(found, None if response.is_transient else response.body):
+                raise Mismatch(discrepancy, write.request, [response.body, found], write.source_rows)
             is_refused = response.code == "transaction_too_large" and oversized.may_be_refused
             self._apply(found)
             self.counts[f"large writes {'refused' if is_refused else 'failed'}"] += 1
@@ -277,7 +277,7 @@ class Session:
         self.counts["writes"] += 1
         self.database.apply(collection.name, {urn.rpartition(":")[2]: document})
 
-    # The catalogue. A request that is retried may find its own work done, hence the second status.
+    # The catalog. A request that is retried may find its own work done, hence the second status.
 
     def create(self, collection: Collection) -> None:
         """Create a collection, with its schema if it is a table."""
@@ -286,7 +286,7 @@ class Session:
         if collection.is_table:
             path = f"{COLLECTIONS}/{collection.name}/schema"
             self.demand(Request("PUT", path, {"schema": {"type": "object"}, "primary_key": collection.primary_key}))
-            wait_for(lambda: self.demand(Request("GET", path)).body["state"] == "valid", "a valid schema", PATIENCE_S)
+            wait_for(lambda: self.demand(Request("GET", path)).body["state"] == "valid", "a valid schema", WAIT_MAX_S)
 
     def drop(self, collection: Collection) -> None:
         """Drop a collection."""
@@ -318,7 +318,7 @@ class Session:
         wait_for(
             lambda: all(index["state"] != "building" for index in self.demand(listing).body["items"]),
             f"the indexes of {collection.name}",
-            PATIENCE_S,
+            WAIT_MAX_S,
             _INDEX_POLL_S,
         )
 
@@ -333,7 +333,7 @@ class Session:
 
     def _retry(self, request: Request, node: int | None = None, final: str | None = None) -> Response:
         """Send a request until its answer is definite or has the `final` code, or time runs out."""
-        deadline_s = time.monotonic() + PATIENCE_S
+        deadline_s = time.monotonic() + WAIT_MAX_S
         while True:
             response = self._send(request, self.node if node is None else node)
             if not response.is_transient or response.code == final or time.monotonic() > deadline_s:
@@ -360,6 +360,6 @@ def _replayed_part(body: Any) -> Any:
 
 def judge(request: Request, rows: Sequence[Any], expected: Expectation) -> None:
     """Raise `Mismatch` unless the model allows some rows."""
-    objection = expected.objection(rows)
-    if objection is not None:
-        raise Mismatch(f"wrong answer: {objection}", request, rows, expected.example())
+    discrepancy = expected.discrepancy(rows)
+    if discrepancy is not None:
+        raise Mismatch(f"wrong answer: {discrepancy}", request, rows, expected.example())

@@ -22,7 +22,7 @@ class Statements(Transactions):
     """Adds those kinds, for the related collections."""
 
     def kinds(self) -> Mapping[str, Callable[[], Write]]:
-        """Return what builds each kind of write, by name; only one of them may be called."""
+        """Return the builder of each kind of write, by name; only one of them may be called."""
         kinds = (self.aql_move, self.aql_purge, self.aql_shift, self.aql_tree, self.aql_edits, self.aql_failing_late)
         return {**super().kinds(), **{kind.__name__: kind for kind in kinds}}
 

@@ -27,7 +27,7 @@ class Transactions(Writes):
         self._others = others
 
     def kinds(self) -> Mapping[str, Callable[[], Write]]:
-        """Return what builds each kind of write, by name; only one of them may be called."""
+        """Return the builder of each kind of write, by name; only one of them may be called."""
         kinds = [self.transaction, self.conditional_transaction, self.aql_statement]
         if "email" in self._collection.attributes:
             kinds += [self.swap, self.aql_upsert_by_value, self.batch_of_family]

@@ -120,7 +120,7 @@ class Writes:
         self._draft = Draft(build.database)
 
     def kinds(self) -> Mapping[str, Callable[[], Write]]:
-        """Return what builds each kind of write, by name; only one of them may be called."""
+        """Return the builder of each kind of write, by name; only one of them may be called."""
         kinds = (
             *(self.put, self.patch, self.delete, self.conditional, self.batch_put, self.batch_delete),
             *(self.aql_insert, self.aql_update, self.aql_replace, self.aql_remove, self.aql_upsert, self.aql_by_key),

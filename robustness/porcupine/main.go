@@ -1,7 +1,7 @@
-// Command porcupine is a second opinion on a history: it reads the JSON lines that robustness/history.py writes and
+// Command porcupine cross-checks a history: it reads the JSON lines that robustness/history.py writes and
 // asks Porcupine (Athalye, 2017) whether each key is linearizable.
 //
-// It shares nothing with the checker in Python but the file: the model is written anew, here, and no operation is
+// It shares nothing with the checker in Python but the file: the model is implemented independently, and no operation is
 // simplified away. It prints one JSON object, {"keys", "operations", "illegal": [...], "undecided": [...]}, and exits
 // with 0 (all keys are linearizable), 1 (one is not), 2 (one could not be decided in time, or there was none), or 3 (the
 // history could not be read).
@@ -38,7 +38,7 @@ type operation struct {
 	Code        string  `json:"code"`
 }
 
-// register is the state of a key. When a write's version is not known, version is what it lies above and exact is false.
+// register is the state of a key. When a write's version is not known, version is a lower bound and exact is false.
 type register struct {
 	value   string
 	present bool
@@ -62,7 +62,7 @@ func (state register) pinned(version int64) (register, bool) {
 	return known, version > state.version
 }
 
-// step returns the state after an operation, or false if the operation cannot be answered so in this state.
+// step returns the state after an operation, or false if the operation cannot have this response in this state.
 func (state register) step(asked operation) (register, bool) {
 	failed := asked.Outcome == "refused" && asked.Code == failedCondition
 	switch {
@@ -114,7 +114,7 @@ var model = porcupine.Model{
 	DescribeOperation: func(input, output interface{}) string { return fmt.Sprintf("%+v", input) },
 }
 
-// takesPart says whether a line is judged: strong reads that were answered, and writes that happened, may have, or
+// takesPart says whether a line is checked: strong reads that were answered, and writes that happened, may have, or
 // found their condition false.
 func takesPart(asked operation) bool {
 	if asked.Kind == "read" {
@@ -151,7 +151,7 @@ func history(asked []operation) []porcupine.Operation {
 		if each.Outcome == "unknown" {
 			end = math.MaxInt64
 		}
-		// A client whose answer never came begins anew: Porcupine takes a client to do one thing at a time.
+		// Porcupine assumes one operation per client at a time, which an unknown outcome would violate.
 		found = append(found, porcupine.Operation{ClientId: number, Input: each, Call: each.Invoked, Return: end})
 	}
 	return found

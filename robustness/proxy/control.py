@@ -13,7 +13,7 @@ from typing import Any, Final
 import msgspec
 
 from robustness.processes import kill, wait_for
-from robustness.proxy.rules import EVERYBODY, Rule
+from robustness.proxy.rules import ANY_SOURCE, Rule
 from robustness.undo import Action, Undo
 
 _START_TIMEOUT_S: Final = 15.0
@@ -29,10 +29,10 @@ class LinkProxy:
         """Describe a proxy.
 
         Args:
-            listen: HOST:PORT that it takes connections at.
+            listen: HOST:PORT that it listens on.
             target: HOST:PORT that it forwards to.
-            control: The Unix socket to talk to it; made by it.
-            undo: Takes what ends it.
+            control: The Unix socket that it creates for commands.
+            undo: Registers its termination.
         """
         if len(str(control)) > _PATH_MAX:
             raise ValueError(f"{control} is too long for the name of a socket")
@@ -46,7 +46,7 @@ class LinkProxy:
         self._ticket = 0
 
     def start(self, wrapper: Sequence[str] = ()) -> None:
-        """Start it, below a wrapper (such as a namespace's), and wait until it takes connections."""
+        """Start the proxy under a wrapper command, such as a namespace's, and wait until it accepts connections."""
         self._process = subprocess.Popen(
             [*wrapper, *self._command], cwd=Path(__file__).parents[2], stdin=subprocess.DEVNULL, start_new_session=True
         )
@@ -65,32 +65,32 @@ class LinkProxy:
     def _ended(self) -> bool:
         return self._process is not None and self._process.poll() is not None
 
-    def set(self, rule: Rule, source: str = EVERYBODY) -> None:
-        """Put a rule in force for connections from an address."""
-        self._tell({"set": source, "rule": msgspec.to_builtins(rule)})
+    def set(self, rule: Rule, source: str = ANY_SOURCE) -> None:
+        """Apply a rule to connections from an address."""
+        self._send({"set": source, "rule": msgspec.to_builtins(rule)})
 
     def clear(self) -> None:
-        """Let everything through again."""
-        self._tell({"clear": True})
+        """Clear all rules."""
+        self._send({"clear": True})
 
-    def reset(self, source: str = EVERYBODY) -> int:
+    def reset(self, source: str = ANY_SOURCE) -> int:
         """Reset the open connections from an address; returns how many there were."""
-        return int(self._tell({"reset": source})["reset"])
+        return int(self._send({"reset": source})["reset"])
 
     def figures(self) -> dict[str, int]:
         """Return how many connections are open, and how many were accepted."""
-        return {name: int(value) for name, value in self._tell({}).items()}
+        return {name: int(value) for name, value in self._send({}).items()}
 
-    def _tell(self, command: dict[str, Any]) -> dict[str, Any]:
-        with socket.socket(socket.AF_UNIX) as plug:
-            plug.settimeout(_ANSWER_TIMEOUT_S)
-            plug.connect(str(self._control))
-            plug.sendall(json.dumps(command).encode() + b"\n")
-            answer: dict[str, Any] = json.loads(plug.makefile("rb").readline())
+    def _send(self, command: dict[str, Any]) -> dict[str, Any]:
+        with socket.socket(socket.AF_UNIX) as sock:
+            sock.settimeout(_ANSWER_TIMEOUT_S)
+            sock.connect(str(self._control))
+            sock.sendall(json.dumps(command).encode() + b"\n")
+            answer: dict[str, Any] = json.loads(sock.makefile("rb").readline())
             return answer
 
     def stop(self) -> None:
-        """End it, and its connections with it."""
+        """Stop the proxy, which closes its connections."""
         if self._process is not None:
             kill(self._process.pid)
             self._process.wait()

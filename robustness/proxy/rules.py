@@ -7,22 +7,22 @@ from typing import Final
 
 import msgspec
 
-EVERYBODY: Final = "*"
-"""The source of a rule for all that have none of their own."""
+ANY_SOURCE: Final = "*"
+"""The source of the default rule."""
 
-_REPEAT_S: Final = (0.2, 1.0)
-"""After how long TCP sends a lost packet again (RFC 6298: at least 1 s, Linux: 0.2 s), roughly."""
+_RETRANSMIT_S: Final = (0.2, 1.0)
+"""The approximate retransmission timeout of TCP (RFC 6298: at least 1 s, Linux: 0.2 s)."""
 
 
 class Rule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """How bytes are passed on; the same both ways.
+    """How bytes are forwarded, in both directions.
 
     Attributes:
-        delay_ms: How much later bytes arrive.
-        jitter_ms: Up to how much more, drawn for each piece; the order stays.
-        loss: The part of pieces that arrive only after they were sent again.
-        bytes_per_s: How many bytes pass in a second; 0: any number.
-        stalled: Nothing passes, and nobody is told.
+        delay_ms: The added latency.
+        jitter_ms: The maximum random extra latency of a chunk; order is preserved.
+        loss: The fraction of chunks that are delayed as if retransmitted.
+        bytes_per_s: The bandwidth; 0 is unlimited.
+        stalled: Nothing is forwarded, but connections stay open.
         refused: New connections are reset at once.
     """
 
@@ -33,13 +33,13 @@ class Rule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     stalled: bool = False
     refused: bool = False
 
-    def wait_s(self, chance: random.Random) -> float:
-        """Draw how much later a piece arrives."""
+    def wait_s(self, rng: random.Random) -> float:
+        """Return a random delay for a chunk."""
         wait_s = self.delay_ms / 1000
         if self.jitter_ms:
-            wait_s += chance.uniform(0.0, self.jitter_ms) / 1000
-        if self.loss and chance.random() < self.loss:
-            wait_s += chance.uniform(*_REPEAT_S)
+            wait_s += rng.uniform(0.0, self.jitter_ms) / 1000
+        if self.loss and rng.random() < self.loss:
+            wait_s += rng.uniform(*_RETRANSMIT_S)
         return wait_s
 
 
@@ -53,13 +53,13 @@ class Rules:
         self._by_source: dict[str, Rule] = {}
 
     def set(self, source: str, rule: Rule) -> None:
-        """Put a rule in force for a source, or for `EVERYBODY`."""
+        """Set the rule for a source, or for `ANY_SOURCE`."""
         self._by_source[source] = rule
 
     def clear(self) -> None:
-        """Let everything through."""
+        """Clear all rules."""
         self._by_source.clear()
 
     def of(self, source: str) -> Rule:
         """Return the rule for a source."""
-        return self._by_source.get(source) or self._by_source.get(EVERYBODY, OPEN)
+        return self._by_source.get(source) or self._by_source.get(ANY_SOURCE, OPEN)

@@ -16,19 +16,19 @@ import msgspec
 
 from robustness.proxy.rules import Rule, Rules
 
-_PIECE: Final = 1 << 16
+_CHUNK_BYTES: Final = 1 << 16
 _HELD_MAX: Final = 4 << 20
-"""Bytes under way in one direction; beyond it the sender waits, as it would for a full window."""
+"""The maximum bytes in flight in one direction; beyond it the sender blocks, as with a full TCP window."""
 _STALL_POLL_S: Final = 0.02
 
 
 class _Direction:
-    """One direction of one connection: pieces that arrived, each with the time from which it may be passed on."""
+    """One direction of a connection: a queue of received chunks, each with its delivery time."""
 
-    def __init__(self, rules: Rules, source: str, chance: random.Random) -> None:
+    def __init__(self, rules: Rules, source: str, rng: random.Random) -> None:
         self._rules = rules
         self._source = source
-        self._chance = chance
+        self._rng = rng
         self._held: deque[tuple[float, bytes]] = deque()
         self._bytes = 0
         self._changed = asyncio.Event()
@@ -39,8 +39,8 @@ class _Direction:
         loop = asyncio.get_running_loop()
         due = 0.0
         try:
-            while piece := await reader.read(_PIECE):
-                due = max(due, loop.time() + self._rules.of(self._source).wait_s(self._chance))
+            while piece := await reader.read(_CHUNK_BYTES):
+                due = max(due, loop.time() + self._rules.of(self._source).wait_s(self._rng))
                 self._held.append((due, piece))
                 self._bytes += len(piece)
                 self._changed.set()
@@ -50,7 +50,7 @@ class _Direction:
             self._ended = True
             self._changed.set()
 
-    async def pass_on(self, writer: asyncio.StreamWriter) -> None:
+    async def send_due(self, writer: asyncio.StreamWriter) -> None:
         """Send what is due, in order, until the other side has ended and all is sent."""
         loop = asyncio.get_running_loop()
         while True:
@@ -84,7 +84,7 @@ class Proxy:
 
     def __init__(self, target: tuple[str, int], seed: int = 0) -> None:
         self._target = target
-        self._chance = random.Random(seed)
+        self._rng = random.Random(seed)
         self._rules = Rules()
         self._open: dict[asyncio.Task[None], tuple[str, list[asyncio.StreamWriter]]] = {}
         self._accepted = 0
@@ -119,19 +119,19 @@ class Proxy:
         here: tuple[asyncio.StreamReader, asyncio.StreamWriter],
         there: tuple[asyncio.StreamReader, asyncio.StreamWriter],
     ) -> None:
-        up, down = (_Direction(self._rules, source, self._chance) for _ in range(2))
+        up, down = (_Direction(self._rules, source, self._rng) for _ in range(2))
         async with asyncio.TaskGroup() as group:
             tasks = [
-                group.create_task(_quietly(up.take(here[0]))),
-                group.create_task(_quietly(down.take(there[0]))),
-                group.create_task(_quietly(up.pass_on(there[1]))),
-                group.create_task(_quietly(down.pass_on(here[1]))),
+                group.create_task(_run_direction(up.take(here[0]))),
+                group.create_task(_run_direction(down.take(there[0]))),
+                group.create_task(_run_direction(up.send_due(there[1]))),
+                group.create_task(_run_direction(down.send_due(here[1]))),
             ]
             left = set(tasks)
             while left:
                 done, left = await asyncio.wait(left, return_when=asyncio.FIRST_COMPLETED)
                 if any(task.result() for task in done):
-                    break  # One side is gone: what is still under way the other way is lost, as on a real wire.
+                    break  # One side has closed, so data in flight the other way is lost, as on a real network.
             broken = bool(left)
             for task in left:
                 task.cancel()
@@ -149,15 +149,15 @@ class Proxy:
                 count += 1
         return count
 
-    async def obey(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        """Carry out commands, a JSON object a line, each answered by one."""
+    async def serve_commands(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        """Execute commands. Each request and each response is one line of JSON."""
         with contextlib.suppress(OSError):
             while line := await reader.readline():
-                writer.write(json.dumps(self._carry_out(json.loads(line))).encode() + b"\n")
+                writer.write(json.dumps(self._execute(json.loads(line))).encode() + b"\n")
                 await writer.drain()
         writer.close()
 
-    def _carry_out(self, command: dict[str, Any]) -> dict[str, Any]:
+    def _execute(self, command: dict[str, Any]) -> dict[str, Any]:
         if "set" in command:
             self._rules.set(command["set"], msgspec.convert(command["rule"], Rule))
         elif "clear" in command:
@@ -167,8 +167,8 @@ class Proxy:
         return {"open": len(self._open), "accepted": self._accepted}
 
 
-async def _quietly(work: Any) -> bool:
-    """Carry out one half; returns True if the connection broke in it."""
+async def _run_direction(work: Any) -> bool:
+    """Run one direction of a connection; returns True if the connection broke."""
     try:
         await work
     except (OSError, asyncio.IncompleteReadError):
@@ -177,11 +177,11 @@ async def _quietly(work: Any) -> bool:
 
 
 def _reset(writer: asyncio.StreamWriter) -> None:
-    """End a connection with RST, as a machine that knows nothing of it would."""
+    """Close a connection with RST, like a host that has no state for it."""
     with contextlib.suppress(OSError):
-        plug = writer.get_extra_info("socket")
-        if plug is not None:
-            plug.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        sock = writer.get_extra_info("socket")
+        if sock is not None:
+            sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
     writer.transport.abort()
 
 
@@ -189,6 +189,6 @@ async def serve(listen: tuple[str, int], target: tuple[str, int], control: Path)
     """Forward until cancelled; the control socket answers when connections are accepted."""
     proxy = Proxy(target)
     server = await asyncio.start_server(proxy.accept, *listen)
-    commands = await asyncio.start_unix_server(proxy.obey, control)
+    commands = await asyncio.start_unix_server(proxy.serve_commands, control)
     async with server, commands:
         await server.serve_forever()

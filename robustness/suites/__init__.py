@@ -36,7 +36,7 @@ class RoundSetup:
     minimum: MinimumLoad
     operations: int
 
-    def chance(self, purpose: object) -> random.Random:
+    def rng(self, purpose: object) -> random.Random:
         """Return a source of randomness that is independent of those for other purposes."""
         return random.Random(f"{self.seed}-{purpose}")
 
@@ -59,11 +59,11 @@ class Suite(Protocol):
     """The clients of one round, and their checkers."""
 
     async def start(self) -> None:
-        """Let the clients go."""
+        """Start the clients."""
         ...
 
     def probe(self, node: Node) -> None:
-        """Begin to read some keys in use from one node, and from no other."""
+        """Start reading some active keys from one node only."""
         ...
 
     def has_enough(self) -> bool:
@@ -71,7 +71,7 @@ class Suite(Protocol):
         ...
 
     async def finish(self) -> list[str]:
-        """Tell the clients to stop and wait for them; returns what went wrong with a client itself."""
+        """Stop the clients and wait for them; returns their unexpected exceptions."""
         ...
 
     async def judge(self, begun: int, ended: int) -> Findings:
@@ -84,7 +84,7 @@ class Suite(Protocol):
 
 
 async def drain(clients: Collection[asyncio.Task[None]]) -> list[str]:
-    """Wait for clients that were told to stop; returns what went wrong with them."""
+    """Wait for stopping clients; returns their unexpected exceptions."""
     done, late = await asyncio.wait(clients, timeout=_DRAIN_TIMEOUT_S)
     for task in late:
         task.cancel()
@@ -96,7 +96,7 @@ async def drain(clients: Collection[asyncio.Task[None]]) -> list[str]:
 
 
 async def compare_replicas(cluster: Cluster, collections: Sequence[str]) -> Verdict:
-    """Judge whether all nodes come to hold the same; raises `SurveyFailed`."""
+    """Check that the replicas converge; raises `SurveyFailed`."""
     endpoints = {node.id: node.endpoint for node in cluster.nodes.values()}
     by_node = await when_quiet(endpoints, collections, _QUIET_TIMEOUT_S)
     return replicas.check(by_node, nodes_min=min(2, len(endpoints)))

@@ -21,7 +21,7 @@ from themis import AsyncThemisClient
 
 SETTLE_TIMEOUT_S: Final = 60.0
 _SUCCESSES_MIN: Final = 5
-"""Of each method in a round; with fewer the round is void."""
+"""The minimum successes of each method in a round; with fewer the round is void."""
 _PROBE_TIMEOUT_S: Final = 20.0
 _POLL_S: Final = 0.2
 
@@ -57,7 +57,7 @@ class ClientGroup:
             self._tasks.append(asyncio.create_task(self._client(self.connect()).repeat(methods, self._shared)))
 
     def probe(self, node: Node, methods: Mapping[str, Method]) -> None:
-        """Begin each method once at one node, and at no other."""
+        """Start each method once, pinned to one node."""
         db = AsyncThemisClient(node.endpoint, NAMESPACE, _PROBE_TIMEOUT_S, 0, model=MODEL, discover=False)
         self._connections.append(db)
         for name, method in methods.items():
@@ -68,16 +68,16 @@ class ClientGroup:
         return self.judge_load().passed and self.successes.total() >= self._setup.operations
 
     async def finish(self) -> list[str]:
-        """Tell the clients to stop and wait for them; returns what went wrong with a client itself."""
+        """Stop the clients and wait for them; returns their unexpected exceptions."""
         self._shared.stop.set()
         return await drain(self._tasks)
 
     def judge_load(self) -> Verdict:
-        """Judge whether every method has succeeded often enough."""
+        """Check whether every method has succeeded often enough."""
         return load.check_kinds(self.successes, self._methods, _SUCCESSES_MIN)
 
     async def judge_locks(self) -> Verdict:
-        """Judge the write intents as soon as there are none, or when recovery has had its time."""
+        """Wait for recovery to resolve all write intents, up to a timeout, and check that none is left."""
         deadline_s = time.monotonic() + SETTLE_TIMEOUT_S
         while True:
             intents = await self.metric(locks.GAUGE)
@@ -100,7 +100,7 @@ class ClientGroup:
 
     def _client(self, db: AsyncThemisClient) -> TransactionClient:
         number = len(self._tasks)
-        return TransactionClient(number, db, self._setup.chance(number), self._record)
+        return TransactionClient(number, db, self._setup.rng(number), self._record)
 
     def _record(self, transaction: Transaction) -> None:
         self._setup.recorder.add(transaction)

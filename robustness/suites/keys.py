@@ -32,18 +32,18 @@ class KeySuite:
     """The clients of one round, and their checkers."""
 
     def __init__(self, setup: RoundSetup) -> None:
-        """Make the clients; `start` lets them go."""
+        """Create the clients without starting them."""
         self.collections = {kind: setup.collection(kind) for kind in ("register", "inserts", "bank", "session")}
         self.shared = loads.WorkloadContext(asyncio.Event(), setup.pause_s)
         self._setup = setup
         self._cluster = setup.cluster
-        self._chance = setup.chance
+        self._rng = setup.rng
         table = setup.table
         self._clients: list[Client] = []
         self._tasks: list[asyncio.Task[None]] = []
         self._probes = 0
-        self.register_ring = KeyRing(_REGISTER_KEYS, self._chance("register"), table)
-        self._rings = {kind: KeyRing(8, self._chance(kind), table) for kind in ("inserts", "bank", "session")}
+        self.register_ring = KeyRing(_REGISTER_KEYS, self._rng("register"), table)
+        self._rings = {kind: KeyRing(8, self._rng(kind), table) for kind in ("inserts", "bank", "session")}
 
     def _client(self, number: int, kind: str, caller: Caller) -> Client:
         made = Client(number, caller, self._setup.recorder, self._setup.table, self.collections[kind])
@@ -55,34 +55,34 @@ class KeySuite:
         start = number % len(endpoints)
         order = [pinned.endpoint] if pinned is not None else endpoints[start:] + endpoints[:start]
         if pinned is not None:
-            return RawCaller(order, self._chance(number), timeout_s=_PROBE_TIMEOUT_S, pinned=True)
-        return RawCaller(order, self._chance(number))
+            return RawCaller(order, self._rng(number), timeout_s=_PROBE_TIMEOUT_S, pinned=True)
+        return RawCaller(order, self._rng(number))
 
     async def start(self) -> None:
-        """Let the clients go."""
+        """Start the clients."""
         shared = self.shared
         work: list[Coroutine[Any, Any, None]] = []
         for number in range(_REGISTER_CLIENTS):
             caller: Caller = SdkCaller(self._cluster.endpoints) if number % 2 == 0 else self._raw(number)
             client = self._client(number, "register", caller)
-            work.append(loads.register(client, self.register_ring, self._chance(f"r{number}"), shared))
+            work.append(loads.register(client, self.register_ring, self._rng(f"r{number}"), shared))
         for number in (10, 11):
             caller = SdkCaller(self._cluster.endpoints) if number % 2 == 0 else self._raw(number)
             client = self._client(number, "inserts", caller)
-            work.append(loads.inserts(client, self._rings["inserts"], self._chance(f"i{number}"), shared))
+            work.append(loads.inserts(client, self._rings["inserts"], self._rng(f"i{number}"), shared))
         for number in (20, 21):
             caller = SdkCaller(self._cluster.endpoints) if number % 2 == 0 else self._raw(number)
             client = self._client(number, "bank", caller)
-            work.append(loads.bank(client, self._rings["bank"], self._chance(f"b{number}"), shared))
+            work.append(loads.bank(client, self._rings["bank"], self._rng(f"b{number}"), shared))
         for number in (30, 31):
             client = self._client(number, "session", self._raw(number))
-            work.append(loads.session(client, self._rings["session"], self._chance(f"s{number}"), shared))
+            work.append(loads.session(client, self._rings["session"], self._rng(f"s{number}"), shared))
         client = self._client(40, "session", self._raw(40))
-        work.append(loads.bounded(client, self._rings["session"], self._chance("l40"), shared))
+        work.append(loads.bounded(client, self._rings["session"], self._rng("l40"), shared))
         self._tasks = [asyncio.create_task(each) for each in work]
 
     def probe(self, node: Node) -> None:
-        """Begin to read some keys in use from one node, and from no other."""
+        """Start reading some active keys from one node only."""
         for key in self.register_ring.keys[:_REGISTER_KEYS]:
             self._probes += 1
             client = self._client(_PROBE_CLIENT + self._probes, "register", self._raw(0, pinned=node))
@@ -93,7 +93,7 @@ class KeySuite:
         return sum(each.ok for each in self._operations()) >= self._setup.operations
 
     async def finish(self) -> list[str]:
-        """Tell the clients to stop and wait for them; returns what went wrong with a client itself."""
+        """Stop the clients and wait for them; returns their unexpected exceptions."""
         self.shared.stop.set()
         return await drain(self._tasks)
 

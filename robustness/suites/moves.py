@@ -50,14 +50,14 @@ class MoveSuite(TransactionSuite):
         self._model_task: asyncio.Task[list[str]] | None = None
 
     async def start(self) -> None:
-        """Fill the collections, and let all clients go."""
+        """Fill the collections, and start all clients."""
         await blocking(self._model.fill)
         await self._expiry.open(self._db.with_options(timeout=_TIMEOUT_S))
         await super().start()
         self._model_task = asyncio.create_task(blocking(self._run_model))
 
     async def finish(self) -> list[str]:
-        """Tell the clients to stop and wait for them; returns what went wrong with a client itself."""
+        """Stop the clients and wait for them; returns their unexpected exceptions."""
         self._model_stop.set()
         return await super().finish()
 
@@ -75,7 +75,7 @@ class MoveSuite(TransactionSuite):
         ]
         if not self._crashes:
             history = self._clients.history
-            failed = [f"{one.method}: {one.code}" for one in history if one.standing not in ("ok", "conflict")]
+            failed = [f"{one.method}: {one.code}" for one in history if one.display_outcome not in ("ok", "conflict")]
             failed += [failure for follower in self._followers for failure in follower.failures]
             verdicts.append(verdict("no-failure", [*failed, *session.failures], len(history) + session.requests))
         await blocking(self._nodes.read_metrics)

@@ -29,10 +29,10 @@ class PredicateSuite:
         hubs = setup.collection("hubs")
         self._workloads = [PredicateWorkload(setup.collection(f"rows{number}"), hubs, number) for number in range(2)]
         self._list_collection = setup.collection("lists")
-        self._lists = ListWorkload(self._list_collection, KeyRing(_LISTS, setup.chance("lists"), setup.table))
+        self._lists = ListWorkload(self._list_collection, KeyRing(_LISTS, setup.rng("lists"), setup.table))
 
     async def start(self) -> None:
-        """Create the collections, and let the clients go."""
+        """Create the collections, and start the clients."""
         await self._db.create_collection(self._list_collection, MODEL)
         for workload in self._workloads:
             await workload.open(self._db)
@@ -40,7 +40,7 @@ class PredicateSuite:
         self._clients.start([self._lists.queries] * 2)
 
     def probe(self, node: Node) -> None:
-        """Begin a transaction of each kind at one node, and at no other."""
+        """Start a transaction of each kind, pinned to one node."""
         self._clients.probe(node, self._workloads[0].methods)
 
     def has_enough(self) -> bool:
@@ -48,14 +48,14 @@ class PredicateSuite:
         return self._clients.has_enough() and self._judge_load().passed
 
     async def finish(self) -> list[str]:
-        """Tell the clients to stop and wait for them; returns what went wrong with a client itself."""
+        """Stop the clients and wait for them; returns their unexpected exceptions."""
         return await self._clients.finish()
 
     async def judge(self, begun: int, ended: int) -> Findings:
         """Read the final state and run the checkers."""
         history = self._clients.history
         reports = [each for each in history if each.method == READ_ONLY]
-        conflicts = [each.describe(at) for at, each in enumerate(reports) if each.standing == "conflict"]
+        conflicts = [each.describe(at) for at, each in enumerate(reports) if each.display_outcome == "conflict"]
         verdicts = [
             self._judge_load(),
             await self._clients.judge_locks(),

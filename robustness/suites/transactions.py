@@ -26,7 +26,7 @@ _ACCOUNTS: Final = 8
 _LISTS: Final = 12
 _JOIN_EVERY_S: Final = 1.0
 _JOINERS_PER_PACE: Final = 10
-"""After so many they join more rarely: each reads the whole feed at the end of a round."""
+"""After this many, new followers start less often, because each reads the whole feed at the end of a round."""
 _JOINER_CHANGES_MAX: Final = 20
 _RECOVERED: Final = "themis_write_intents_recovered_total"
 
@@ -38,9 +38,9 @@ class TransactionSuite:
         self._setup = setup
         self._clients = ClientGroup(setup, connect)
         self._names = names = {kind: setup.collection(kind) for kind in ("accounts", "receipts", "lists", "carts")}
-        accounts = KeyRing(_ACCOUNTS, setup.chance("accounts"), setup.table).keys
+        accounts = KeyRing(_ACCOUNTS, setup.rng("accounts"), setup.table).keys
         self._bank = bank = BankWorkload(names["accounts"], names["receipts"], accounts)
-        self._lists = lists = ListWorkload(names["lists"], KeyRing(_LISTS, setup.chance("lists"), setup.table))
+        self._lists = lists = ListWorkload(names["lists"], KeyRing(_LISTS, setup.rng("lists"), setup.table))
         carts = CartWorkload(names["carts"])
         self._roles = [
             *[bank.transfers] * 2,
@@ -57,7 +57,7 @@ class TransactionSuite:
         self._db = self._clients.connect()
 
     async def start(self) -> None:
-        """Create the collections and accounts, and let the clients and followers go."""
+        """Create the collections and accounts, and start the clients and followers."""
         self._recovered_before = await self._clients.metric(_RECOVERED)
         db = self._db.with_options(timeout=SETTLE_TIMEOUT_S)
         await self._bank.open(db)
@@ -69,7 +69,7 @@ class TransactionSuite:
         self._following.append(asyncio.create_task(self._join_repeatedly(self._clients.connect())))
 
     def probe(self, node: Node) -> None:
-        """Begin an audit and reads of lists at one node, and at no other."""
+        """Start an audit and list reads, pinned to one node."""
         self._clients.probe(node, {**self._bank.audits, **self._lists.reads})
 
     def has_enough(self) -> bool:
@@ -77,7 +77,7 @@ class TransactionSuite:
         return self._clients.has_enough()
 
     async def finish(self) -> list[str]:
-        """Tell the clients to stop and wait for them; returns what went wrong with a client itself."""
+        """Stop the clients and wait for them; returns their unexpected exceptions."""
         problems = await self._clients.finish()
         for task in self._following:
             task.cancel()
@@ -125,11 +125,11 @@ class TransactionSuite:
 
     async def _join_repeatedly(self, db: AsyncThemisClient) -> None:
         """Start followers of collections that are being written. They pause early, and resume after the round."""
-        chance = self._setup.chance("joiners")
+        rng = self._setup.rng("joiners")
         for number in itertools.count():
             await asyncio.sleep(_JOIN_EVERY_S * (1 + number // _JOINERS_PER_PACE) ** 2)
-            follower = self._follower(db, chance.choice(list(self._names.values())))
-            await follower.catch_up(chance.randint(1, _JOINER_CHANGES_MAX))
+            follower = self._follower(db, rng.choice(list(self._names.values())))
+            await follower.catch_up(rng.randint(1, _JOINER_CHANGES_MAX))
 
     async def _recovered(self) -> int:
         """Return a lower bound: the counter of a node that was restarted began at zero again."""

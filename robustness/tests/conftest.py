@@ -1,4 +1,4 @@
-"""A cluster of one real node, for what needs no other."""
+"""Fixtures for tests that need only one real node."""
 
 from __future__ import annotations
 

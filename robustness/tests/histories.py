@@ -1,4 +1,4 @@
-"""Histories written by hand: one call, one operation. Times are small integers."""
+"""Builders of test histories, one operation per call. Times are small integers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Histories of a register: small ones that are right or wrong by name, and long ones of a simulated register."""
+"""Register histories: small named ones, valid or invalid, and long simulated ones."""
 
 from __future__ import annotations
 
@@ -104,38 +104,38 @@ VIOLATIONS: dict[str, list[Operation]] = {
 }
 
 
-def simulated(chance: random.Random, clients: int, count: int, key: str) -> list[Operation]:
-    """Return what clients of a right register would record: each operation takes effect at a moment within its time."""
+def simulated(rng: random.Random, clients: int, count: int, key: str) -> list[Operation]:
+    """Return a history of a correct register: each operation takes effect between its invocation and completion."""
     moments = []
     for client in range(clients):
-        at = chance.randrange(10)
+        at = rng.randrange(10)
         for number in range(count // clients):
-            start, length = at, chance.randrange(1, 30)
-            moments.append((start + chance.randrange(length + 1), client, number, start, start + length))
-            at = start + length + chance.randrange(1, 5)
+            start, length = at, rng.randrange(1, 30)
+            moments.append((start + rng.randrange(length + 1), client, number, start, start + length))
+            at = start + length + rng.randrange(1, 5)
     history = []
     value: str | None = None
     version = 0
     known = dict.fromkeys(range(clients), 0)
     for _, client, number, start, end in sorted(moments):
-        kind = chance.choice(["read", "read", "write", "cas", "cas", "insert"])
+        kind = rng.choice(["read", "read", "write", "cas", "cas", "insert"])
         new = f"{key}-{client}-{number}"
-        lost = kind != "read" and chance.random() < 0.06
+        lost = kind != "read" and rng.random() < 0.06
         if kind == "read":
             history.append(read(client, start, end, value, version or None, key=key))
             known[client] = version
             continue
-        expected = (known[client] if chance.random() < 0.8 else version) or 1_000_000
+        expected = (known[client] if rng.random() < 0.8 else version) or 1_000_000
         holds = {"write": True, "cas": value is not None and expected == version, "insert": value is None}[kind]
-        happens = holds and not (lost and chance.random() < 0.5)
+        happens = holds and not (lost and rng.random() < 0.5)
         found = version
         if happens:
-            value, version = new, version + chance.randrange(1, 4)
-        told: dict[str, object] = {"outcome": "ok", "version": version}
+            value, version = new, version + rng.randrange(1, 4)
+        reported: dict[str, object] = {"outcome": "ok", "version": version}
         if lost:
-            told = {"outcome": "unknown"}
+            reported = {"outcome": "unknown"}
         elif not holds:
-            told = {"outcome": "refused", "code": FAILED_CONDITION, "version": found or None}
+            reported = {"outcome": "refused", "code": FAILED_CONDITION, "version": found or None}
         history.append(
             Operation(
                 client=client,
@@ -145,18 +145,18 @@ def simulated(chance: random.Random, clients: int, count: int, key: str) -> list
                 completed=NEVER if lost else end,
                 argument=new,
                 expected=expected if kind == "cas" else None,
-                **told,  # type: ignore[arg-type]  # the members above
+                **reported,  # type: ignore[arg-type]  # the members above
             )
         )
     return history
 
 
-def disturbed(chance: random.Random, history: list[Operation]) -> list[Operation]:
+def disturbed(rng: random.Random, history: list[Operation]) -> list[Operation]:
     """Return the history with one answer replaced by another one, which may be wrong."""
     answers = [number for number, each in enumerate(history) if each.version is not None]
     if len(answers) < 2:
         return history
-    here, there = chance.sample(answers, 2)
+    here, there = rng.sample(answers, 2)
     fields = {name: getattr(history[here], name) for name in history[here].__struct_fields__}
     fields["version"] = history[there].version
     if history[here].kind == "read":

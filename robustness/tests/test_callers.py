@@ -1,4 +1,4 @@
-"""What a caller says of a request is no more than its answers prove."""
+"""A caller reports only the outcome that the responses prove."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from robustness.workloads.callers import Condition, Freshness, RawCaller, SdkCal
 
 URN = urn_of("things", "550e8400-e29b-41d4-a716-446655440000")
 Answer = tuple[int, dict[str, str], object] | None
-"""Status, headers and JSON body; None closes the connection without a word."""
+"""Status, headers and JSON body; None closes the connection without a response."""
 
 
 class Script:
-    """A server that gives prepared answers, the last one for ever, and remembers what it was asked."""
+    """A server that sends scripted responses, repeats the last one, and records the requests."""
 
     def __init__(self, *answers: Answer) -> None:
         self._answers = list(answers)
@@ -84,9 +84,9 @@ async def test_a_write_that_was_answered() -> None:
     script = Script(_done(7))
     async with serving(script) as endpoints:
         caller = _raw(endpoints)
-        told = await caller.put(URN, {"value": "a"}, Condition(version=3))
+        result = await caller.put(URN, {"value": "a"}, Condition(version=3))
         await caller.close()
-    assert (told.outcome, told.version, told.node, told.attempts) == ("ok", 7, "node-2", 1)
+    assert (result.outcome, result.version, result.node, result.attempts) == ("ok", 7, "node-2", 1)
     assert script.asked[0][1]["if-match"] == '"3"'
 
 
@@ -94,9 +94,9 @@ async def test_a_condition_that_did_not_hold_is_final() -> None:
     script = Script(_problem(412, FAILED_CONDITION, version=9))
     async with serving(script) as endpoints:
         caller = _raw(endpoints)
-        told = await caller.put(URN, {}, Condition(absent=True))
+        result = await caller.put(URN, {}, Condition(absent=True))
         await caller.close()
-    assert (told.outcome, told.code, told.version) == ("refused", FAILED_CONDITION, 9)
+    assert (result.outcome, result.code, result.version) == ("refused", FAILED_CONDITION, 9)
     assert script.asked[0][1]["if-none-match"] == "*"
     assert len(script.asked) == 1
 
@@ -105,19 +105,19 @@ async def test_a_condition_that_names_no_version_tells_nothing_of_the_key() -> N
     script = Script(_problem(412, FAILED_CONDITION))
     async with serving(script) as endpoints:
         for caller in (_raw(endpoints), SdkCaller(endpoints, timeout_s=1.0)):
-            told = await caller.put(URN, {"value": "a"}, Condition(version=3))
+            result = await caller.put(URN, {"value": "a"}, Condition(version=3))
             await caller.close()
-            assert (told.outcome, told.version) == ("refused", None)
-            assert told.code != FAILED_CONDITION
+            assert (result.outcome, result.version) == ("refused", None)
+            assert result.code != FAILED_CONDITION
 
 
-async def test_a_lost_answer_is_asked_for_again_under_the_same_key_elsewhere() -> None:
+async def test_a_lost_response_is_retried_on_another_node_with_the_same_key() -> None:
     first, second = Script(None), Script(_done(7))
     async with serving(first, second) as endpoints:
         caller = _raw(endpoints)
-        told = await caller.put(URN, {})
+        result = await caller.put(URN, {})
         await caller.close()
-    assert (told.outcome, told.version, told.attempts) == ("ok", 7, 2)
+    assert (result.outcome, result.version, result.attempts) == ("ok", 7, 2)
     assert first.asked[0][1]["idempotency-key"] == second.asked[0][1]["idempotency-key"]
 
 
@@ -125,9 +125,9 @@ async def test_a_lost_answer_and_then_refusals_are_unknown() -> None:
     first, second = Script(None), Script(_problem(503, "no_leader"))
     async with serving(first, second) as endpoints:
         caller = _raw(endpoints, 0.6)
-        told = await caller.put(URN, {})
+        result = await caller.put(URN, {})
         await caller.close()
-    assert told.outcome == "unknown"
+    assert result.outcome == "unknown"
 
 
 @pytest.mark.parametrize("status", [500, 502, 504])
@@ -135,57 +135,57 @@ async def test_an_answer_that_may_hide_a_write_is_unknown(status: int) -> None:
     script = Script(_problem(status, "outcome_unknown"), _problem(503, "no_leader"))
     async with serving(script) as endpoints:
         caller = _raw(endpoints, 0.5)
-        told = await caller.put(URN, {})
+        result = await caller.put(URN, {})
         await caller.close()
-    assert told.outcome == "unknown"
-    assert told.version is None
+    assert result.outcome == "unknown"
+    assert result.version is None
 
 
 async def test_an_unknown_write_that_is_answered_later_is_known() -> None:
     script = Script(_problem(504, "outcome_unknown"), _done(7))
     async with serving(script) as endpoints:
         caller = _raw(endpoints)
-        told = await caller.put(URN, {})
+        result = await caller.put(URN, {})
         await caller.close()
-    assert (told.outcome, told.version) == ("ok", 7)
+    assert (result.outcome, result.version) == ("ok", 7)
 
 
 async def test_refusals_alone_are_a_refusal() -> None:
     script = Script(_problem(503, "no_leader"))
     async with serving(script) as endpoints:
         caller = _raw(endpoints, 0.5)
-        told = await caller.put(URN, {})
+        result = await caller.put(URN, {})
         await caller.close()
-    assert (told.outcome, told.code) == ("refused", "no_leader")
-    assert told.attempts > 2
+    assert (result.outcome, result.code) == ("refused", "no_leader")
+    assert result.attempts > 2
 
 
-async def test_nobody_there_is_a_refusal() -> None:
+async def test_a_failed_connection_is_a_refusal() -> None:
     async with serving(Script(_done(1))) as endpoints:
         pass
     caller = _raw(endpoints, 0.4)
-    told = await caller.put(URN, {})
+    result = await caller.put(URN, {})
     await caller.close()
-    assert (told.outcome, told.code) == ("refused", "transport_connect")
+    assert (result.outcome, result.code) == ("refused", "transport_connect")
 
 
-async def test_what_is_absent_is_a_read_and_no_refusal() -> None:
+async def test_a_missing_entity_is_a_successful_read() -> None:
     script = Script((404, {"Themis-Lag-Ms": "12"}, {"code": "collection_not_found"}))
     async with serving(script) as endpoints:
         caller = _raw(endpoints)
-        told = await caller.get(URN, Freshness("bounded", 100))
+        result = await caller.get(URN, Freshness("bounded", 100))
         await caller.close()
-    assert (told.outcome, told.version, told.document, told.lag_ms) == ("ok", None, None, 12.0)
+    assert (result.outcome, result.version, result.document, result.lag_ms) == ("ok", None, None, 12.0)
     assert script.asked[0][0].endswith("?consistency=bounded&max_lag_ms=100")
 
 
-async def test_another_404_is_none() -> None:
+async def test_any_other_404_is_a_refusal() -> None:
     script = Script((404, {}, {"code": "route_not_found"}))
     async with serving(script) as endpoints:
         caller = _raw(endpoints)
-        told = await caller.get(URN)
+        result = await caller.get(URN)
         await caller.close()
-    assert told.outcome == "refused"
+    assert result.outcome == "refused"
 
 
 async def test_a_session_is_carried_and_only_grows() -> None:
@@ -207,9 +207,9 @@ async def test_a_pinned_caller_asks_one_node_once() -> None:
     first, second = Script(_problem(503, "no_leader")), Script(_done(7))
     async with serving(first, second) as endpoints:
         caller = _raw(endpoints, pinned=True)
-        told = await caller.get(URN)
+        result = await caller.get(URN)
         await caller.close()
-    assert told.outcome == "refused"
+    assert result.outcome == "refused"
     assert (len(first.asked), len(second.asked)) == (1, 0)
 
 
@@ -217,15 +217,15 @@ async def test_the_sdk_s_unknown_is_unknown() -> None:
     script = Script(_problem(504, "outcome_unknown", retryable=False))
     async with serving(script) as endpoints:
         caller = SdkCaller(endpoints, timeout_s=1.0)
-        told = await caller.put(URN, {"value": "a"})
+        result = await caller.put(URN, {"value": "a"})
         await caller.close()
-    assert told.outcome == "unknown"
+    assert result.outcome == "unknown"
 
 
 async def test_the_sdk_s_failed_condition_says_the_version() -> None:
     script = Script(_problem(412, FAILED_CONDITION, version=9))
     async with serving(script) as endpoints:
         caller = SdkCaller(endpoints, timeout_s=1.0)
-        told = await caller.put(URN, {"value": "a"}, Condition(version=3))
+        result = await caller.put(URN, {"value": "a"}, Condition(version=3))
         await caller.close()
-    assert (told.outcome, told.code, told.version) == ("refused", FAILED_CONDITION, 9)
+    assert (result.outcome, result.code, result.version) == ("refused", FAILED_CONDITION, 9)

@@ -1,4 +1,4 @@
-"""The program as a person runs it, on a cluster of one that was there before and is there afterwards."""
+"""Runs the chaos command on an existing one-node cluster, which must still run afterwards."""
 
 from __future__ import annotations
 
@@ -42,10 +42,10 @@ def test_a_run_leaves_a_verdict_and_the_cluster(cluster: Cluster, tmp_path: Path
     try:
         assert done.returncode == 0, done.stdout + done.stderr
         assert f"{len(faults)} of {len(faults)} rounds passed, 1 skipped" in done.stdout
-        told = json.loads((out / "report.json").read_text())
-        assert told["passed"] is True
-        assert "3 nodes" in told["skipped"]["kill-in-turn"]
-        assert [each["fault"] for each in told["rounds"]] == faults
+        reported = json.loads((out / "report.json").read_text())
+        assert reported["passed"] is True
+        assert "3 nodes" in reported["skipped"]["kill-in-turn"]
+        assert [each["fault"] for each in reported["rounds"]] == faults
         assert len(list(read(out / "history.jsonl"))) > 200
         assert "<svg" in (out / "timeline.svg").read_text()
         node = state.load(cluster.directory).nodes[0]

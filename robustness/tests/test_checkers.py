@@ -1,4 +1,4 @@
-"""Every rule of every other checker, broken once; and a history that breaks none."""
+"""The simple checkers pass a valid history, and fail a violation of each of their rules."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from robustness.tests.histories import (
 MS = 1_000_000
 
 
-def condemned(found: Verdict, words: str) -> bool:
+def fails_with(found: Verdict, words: str) -> bool:
     return found.result == "fail" and any(words in problem for problem in found.problems)
 
 
@@ -47,37 +47,37 @@ def test_no_answers_are_void() -> None:
     assert versions.check([refused_write(0, 0, 1, "a")]).result == "void"
 
 
-def test_a_write_below_a_version_that_was_told() -> None:
-    assert condemned(versions.check([write(0, 0, 1, "a", 5), write(1, 2, 3, "b", 5 - 1)]), "wrote version 4 after 5")
+def test_a_write_below_an_observed_version() -> None:
+    assert fails_with(versions.check([write(0, 0, 1, "a", 5), write(1, 2, 3, "b", 5 - 1)]), "wrote version 4 after 5")
 
 
-def test_a_write_at_a_version_that_was_told() -> None:
-    assert condemned(versions.check([write(0, 0, 1, "a", 5), write(1, 2, 3, "a", 5)]), "wrote version 5 after 5")
+def test_a_write_at_an_observed_version() -> None:
+    assert fails_with(versions.check([write(0, 0, 1, "a", 5), write(1, 2, 3, "a", 5)]), "wrote version 5 after 5")
 
 
-def test_a_strong_read_below_a_version_that_a_replica_told() -> None:
+def test_a_strong_read_below_a_version_that_a_replica_returned() -> None:
     history = [
         write(0, 0, 1, "a", 1),
         write(0, 2, 30, "b", 2),
         read(1, 4, 5, "b", 2, consistency="eventual"),
         read(2, 6, 7, "a", 1),
     ]
-    assert condemned(versions.check(history), "read version 1 after 2")
+    assert fails_with(versions.check(history), "read version 1 after 2")
 
 
 def test_one_version_with_two_values() -> None:
     history = [write(0, 0, 9, "a", 1), write(1, 0, 9, "b", 1)]
-    assert condemned(versions.check(history), "version 1 is a and b")
+    assert fails_with(versions.check(history), "version 1 is a and b")
 
 
 def test_an_acknowledged_write_read_at_another_version() -> None:
     history = [write(0, 0, 1, "a", 1), read(1, 2, 3, "a", 2, consistency="eventual")]
-    assert condemned(versions.check(history), "it happened twice")
+    assert fails_with(versions.check(history), "it happened twice")
 
 
-def test_a_value_of_nobody() -> None:
+def test_a_value_that_was_never_written() -> None:
     history = [refused_write(0, 0, 1, "a"), read(1, 2, 3, "a", 1, consistency="eventual")]
-    assert condemned(versions.check(history), "never successfully written")
+    assert fails_with(versions.check(history), "never successfully written")
 
 
 # sessions
@@ -100,12 +100,12 @@ def test_reads_outside_a_session_are_not_judged() -> None:
 
 def test_a_write_that_its_own_client_does_not_read() -> None:
     history = [write(0, 0, 1, "a", 1, session=True), read(0, 2, 3, None, None, session=True)]
-    assert condemned(sessions.check(history), "does not read its own write")
+    assert fails_with(sessions.check(history), "does not read its own write")
 
 
 def test_reads_that_go_back() -> None:
     history = [read(0, 0, 1, "b", 2, session=True), read(0, 2, 3, "a", 1, session=True)]
-    assert condemned(sessions.check(history), "not monotonic")
+    assert fails_with(sessions.check(history), "not monotonic")
 
 
 # staleness
@@ -125,32 +125,32 @@ def test_reads_within_their_bound_pass() -> None:
 
 
 def test_a_read_older_than_it_claims() -> None:
-    assert condemned(staleness.check([*_WRITES, _bounded(50, "a", 1, 10)]), "had been acknowledged 47.0 ms before")
+    assert fails_with(staleness.check([*_WRITES, _bounded(50, "a", 1, 10)]), "had been acknowledged 47.0 ms before")
 
 
 def test_a_read_that_misses_everything() -> None:
     history = [*_WRITES, read(1, 500 * MS, 501 * MS, None, None, consistency="bounded", lag_ms=5, max_lag_ms=9)]
-    assert condemned(staleness.check(history), "found version None")
+    assert fails_with(staleness.check(history), "found version None")
 
 
 def test_a_lag_above_the_bound() -> None:
-    assert condemned(staleness.check([*_WRITES, _bounded(50, "b", 2, 101)]), "100 were allowed")
+    assert fails_with(staleness.check([*_WRITES, _bounded(50, "b", 2, 101)]), "100 were allowed")
 
 
 def test_a_bounded_read_that_claims_nothing() -> None:
-    assert condemned(staleness.check([*_WRITES, _bounded(50, "b", 2, None)]), "does not report its lag")
+    assert fails_with(staleness.check([*_WRITES, _bounded(50, "b", 2, None)]), "does not report its lag")
 
 
 def test_an_absence_without_a_claim_is_held_to_the_bound() -> None:
     nothing = read(1, 500 * MS, 501 * MS, None, None, consistency="bounded", max_lag_ms=600)
     assert staleness.check([*_WRITES, nothing]).passed
     nothing = read(1, 500 * MS, 501 * MS, None, None, consistency="bounded", max_lag_ms=100)
-    assert condemned(staleness.check([*_WRITES, nothing]), "claims 100 ms and found version None")
+    assert fails_with(staleness.check([*_WRITES, nothing]), "claims 100 ms and found version None")
 
 
 def test_an_eventual_read_that_lies_about_its_lag() -> None:
     history = [*_WRITES, read(1, 500 * MS, 501 * MS, "a", 1, consistency="eventual", lag_ms=5)]
-    assert condemned(staleness.check(history), "claims 5 ms")
+    assert fails_with(staleness.check(history), "claims 5 ms")
 
 
 # inserts
@@ -167,28 +167,28 @@ def test_inserts_that_are_all_there_pass() -> None:
 
 
 def test_a_lost_insert() -> None:
-    assert condemned(sets.check([insert(0, 0, 1, "a", 1)], []), "is lost")
+    assert fails_with(sets.check([insert(0, 0, 1, "a", 1)], []), "is lost")
 
 
 def test_an_insert_listed_twice() -> None:
-    assert condemned(sets.check([insert(0, 0, 1, "a", 1)], [ListedKey("k", 1, "a")] * 2), "listed 2 times")
+    assert fails_with(sets.check([insert(0, 0, 1, "a", 1)], [ListedKey("k", 1, "a")] * 2), "listed 2 times")
 
 
 def test_an_insert_carried_out_again() -> None:
-    assert condemned(sets.check([insert(0, 0, 1, "a", 1)], [ListedKey("k", 2, "a")]), "inserted again")
+    assert fails_with(sets.check([insert(0, 0, 1, "a", 1)], [ListedKey("k", 2, "a")]), "inserted again")
 
 
 def test_two_winners_of_one_key() -> None:
     history = [insert(0, 0, 1, "a", 1), insert(1, 0, 1, "b", 2)]
-    assert condemned(sets.check(history, [ListedKey("k", 2, "b")]), "more than one insert was acknowledged")
+    assert fails_with(sets.check(history, [ListedKey("k", 2, "b")]), "more than one insert was acknowledged")
 
 
 def test_a_refused_insert_that_is_there() -> None:
-    assert condemned(sets.check([failed_insert(0, 0, 1, "a", 7)], [ListedKey("k", 1, "a")]), "was refused")
+    assert fails_with(sets.check([failed_insert(0, 0, 1, "a", 7)], [ListedKey("k", 1, "a")]), "was refused")
 
 
-def test_an_insert_of_nobody() -> None:
-    assert condemned(sets.check([], [ListedKey("k", 1, "a")]), "was never inserted")
+def test_a_key_that_was_never_inserted() -> None:
+    assert fails_with(sets.check([], [ListedKey("k", 1, "a")]), "was never inserted")
 
 
 # bank
@@ -206,35 +206,35 @@ def test_a_bank_that_adds_up_passes() -> None:
 
 def test_money_from_nothing() -> None:
     forged = Bank((10, 10), (10, 11))
-    assert condemned(bank.check(_TRANSFERS, {"k": {1: forged}}, {}), "sum up to 21")
+    assert fails_with(bank.check(_TRANSFERS, {"k": {1: forged}}, {}), "sum up to 21")
 
 
 def test_balances_that_are_not_of_the_transfers() -> None:
     forged = Bank((10, 10), (9, 11))
-    assert condemned(bank.check(_TRANSFERS, {"k": {1: forged}}, {}), "its transfers make")
+    assert fails_with(bank.check(_TRANSFERS, {"k": {1: forged}}, {}), "its transfers make")
 
 
 def test_a_lost_transfer() -> None:
     found = bank.check(_TRANSFERS, {"k": {1: _OPENING}}, {"k": _OPENING.after(_T2)})
-    assert condemned(found, "transfer t1 was acknowledged at version 2, and is lost")
+    assert fails_with(found, "transfer t1 was acknowledged at version 2, and is lost")
 
 
 def test_a_transfer_made_twice() -> None:
-    assert condemned(bank.check(_TRANSFERS, {}, {"k": _BANKS[3].after(_T1)}), "t1 was applied more than once")
+    assert fails_with(bank.check(_TRANSFERS, {}, {"k": _BANKS[3].after(_T1)}), "t1 was applied more than once")
 
 
 def test_a_refused_transfer_that_was_made() -> None:
     found = bank.check(_TRANSFERS, {}, {"k": _BANKS[3].after(Transfer("t9", 0, 1, 1))})
-    assert condemned(found, "t9 was refused, but was applied")
+    assert fails_with(found, "t9 was refused, but was applied")
 
 
-def test_a_state_that_was_taken_back() -> None:
-    taken_back = {**_BANKS, 4: _OPENING.after(_T1).after(_T3)}
-    assert condemned(bank.check(_TRANSFERS, {"k": taken_back}, {"k": taken_back[4]}), "an older version had")
+def test_a_state_that_was_rolled_back() -> None:
+    rolled_back = {**_BANKS, 4: _OPENING.after(_T1).after(_T3)}
+    assert fails_with(bank.check(_TRANSFERS, {"k": rolled_back}, {"k": rolled_back[4]}), "an older version had")
 
 
 def test_a_bank_that_is_gone() -> None:
-    assert condemned(bank.check(_TRANSFERS, {}, {}), "missing at the end")
+    assert fails_with(bank.check(_TRANSFERS, {}, {}), "missing at the end")
 
 
 # replicas
@@ -251,17 +251,17 @@ def test_one_replica_is_void() -> None:
 
 
 def test_a_replica_that_lacks_one() -> None:
-    assert condemned(replicas.check({"n1": _COPIES, "n2": _COPIES[:1]}), "u2 is at n1: 2, n2: none")
+    assert fails_with(replicas.check({"n1": _COPIES, "n2": _COPIES[:1]}), "u2 is at n1: 2, n2: none")
 
 
 def test_a_replica_at_another_version() -> None:
     other = [_COPIES[0], ReplicaEntity("u2", 3, b"{}")]
-    assert condemned(replicas.check({"n1": _COPIES, "n2": other}), "u2 is at n1: 2, n2: 3")
+    assert fails_with(replicas.check({"n1": _COPIES, "n2": other}), "u2 is at n1: 2, n2: 3")
 
 
 def test_a_replica_with_another_document() -> None:
     other = [_COPIES[0], ReplicaEntity("u2", 2, b"[]")]
-    assert condemned(replicas.check({"n1": _COPIES, "n2": other}), "2 different documents at version 2")
+    assert fails_with(replicas.check({"n1": _COPIES, "n2": other}), "2 different documents at version 2")
 
 
 # load
@@ -315,11 +315,11 @@ def test_an_error_that_the_fault_explains_passes() -> None:
 
 
 def test_an_error_that_nothing_explains() -> None:
-    assert condemned(logs.check({"n1": f"{_INFO}\n{_FATAL}"}, ()), "n1: ")
+    assert fails_with(logs.check({"n1": f"{_INFO}\n{_FATAL}"}, ()), "n1: ")
 
 
 def test_a_traceback_past_the_logger() -> None:
-    assert condemned(logs.check({"n1": "Traceback (most recent call last):\n  at\nBoom\nmore"}, ()), "logger: at Boom")
+    assert fails_with(logs.check({"n1": "Traceback (most recent call last):\n  at\nBoom\nmore"}, ()), "logger: at Boom")
 
 
 # all

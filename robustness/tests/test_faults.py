@@ -1,4 +1,4 @@
-"""What the faults do to a cluster of several nodes, as far as it can be seen without one."""
+"""The effects of faults on a multi-node cluster, tested with fakes."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ from robustness.undo import Undo
 from tools.cluster.state import ClusterState, NodeState
 
 
-class _Wires:
-    """Stands in for the namespaces: remembers who hears whom."""
+class _FakeNetwork:
+    """A fake network that records which links are open."""
 
     def __init__(self) -> None:
         self.cuts: set[tuple[str, str]] = set()
@@ -50,70 +50,70 @@ def _cluster(count: int, directory: Path, undo: Undo, *, hosts: bool = True, dis
 
 
 @pytest.fixture
-def stage(tmp_path: Path, undo: Undo, request: pytest.FixtureRequest) -> FaultContext:
-    """A stage of as many nodes as the test asks for; node-1 leads."""
+def context(tmp_path: Path, undo: Undo, request: pytest.FixtureRequest) -> FaultContext:
+    """A fault context with as many nodes as the test asks for; node-1 leads."""
     cluster = _cluster(request.param, tmp_path, undo)
     cluster.busiest = lambda: cluster.nodes["node-1"]  # type: ignore[method-assign]
-    return FaultContext(cluster, undo, random.Random(1), cast("Network", _Wires()))
+    return FaultContext(cluster, undo, random.Random(1), cast("Network", _FakeNetwork()))
 
 
-def _reached(stage: FaultContext, node: str) -> set[str]:
+def _reached(context: FaultContext, node: str) -> set[str]:
     """Return the nodes that a node can talk to, both ways."""
-    cuts = cast("_Wires", stage.network).cuts
-    return {other for other in stage.cluster.nodes if other != node and not {(node, other), (other, node)} & cuts}
+    cuts = cast("_FakeNetwork", context.network).cuts
+    return {other for other in context.cluster.nodes if other != node and not {(node, other), (other, node)} & cuts}
 
 
-async def _cut(stage: FaultContext, name: str) -> set[tuple[str, str]]:
+async def _cut(context: FaultContext, name: str) -> set[tuple[str, str]]:
     fault = {partition.name: partition for partition in partitions()}[name]
-    await fault.start(stage)
-    return cast("_Wires", stage.network).cuts
+    await fault.start(context)
+    return cast("_FakeNetwork", context.network).cuts
 
 
-@pytest.mark.parametrize("stage", [3, 5], indirect=True)
-async def test_the_leader_alone(stage: FaultContext) -> None:
-    await _cut(stage, "partition-minority")
-    assert _reached(stage, "node-1") == set()
-    assert len(_reached(stage, "node-2")) == len(stage.cluster.nodes) - 2
+@pytest.mark.parametrize("context", [3, 5], indirect=True)
+async def test_the_leader_alone(context: FaultContext) -> None:
+    await _cut(context, "partition-minority")
+    assert _reached(context, "node-1") == set()
+    assert len(_reached(context, "node-2")) == len(context.cluster.nodes) - 2
 
 
-@pytest.mark.parametrize("stage", [3, 5], indirect=True)
-async def test_the_leader_with_a_majority(stage: FaultContext) -> None:
-    await _cut(stage, "partition-majority")
-    assert len(_reached(stage, "node-1")) + 1 == len(stage.cluster.nodes) // 2 + 1
+@pytest.mark.parametrize("context", [3, 5], indirect=True)
+async def test_the_leader_with_a_majority(context: FaultContext) -> None:
+    await _cut(context, "partition-majority")
+    assert len(_reached(context, "node-1")) + 1 == len(context.cluster.nodes) // 2 + 1
 
 
-@pytest.mark.parametrize("stage", [3, 5], indirect=True)
-async def test_one_way(stage: FaultContext) -> None:
-    others = set(stage.cluster.nodes) - {"node-1"}
-    assert await _cut(stage, "partition-deaf") == {(other, "node-1") for other in others}
-    cast("_Wires", stage.network).heal()
-    assert await _cut(stage, "partition-mute") == {("node-1", other) for other in others}
+@pytest.mark.parametrize("context", [3, 5], indirect=True)
+async def test_one_way(context: FaultContext) -> None:
+    others = set(context.cluster.nodes) - {"node-1"}
+    assert await _cut(context, "partition-deaf") == {(other, "node-1") for other in others}
+    cast("_FakeNetwork", context.network).heal()
+    assert await _cut(context, "partition-mute") == {("node-1", other) for other in others}
 
 
-@pytest.mark.parametrize("stage", [3, 5], indirect=True)
-async def test_a_bridge_is_reached_by_all_and_sides_by_neither(stage: FaultContext) -> None:
-    await _cut(stage, "partition-bridge")
-    count = len(stage.cluster.nodes)
-    bridges = [node for node in stage.cluster.nodes if len(_reached(stage, node)) == count - 1]
+@pytest.mark.parametrize("context", [3, 5], indirect=True)
+async def test_a_bridge_is_reached_by_all_and_sides_by_neither(context: FaultContext) -> None:
+    await _cut(context, "partition-bridge")
+    count = len(context.cluster.nodes)
+    bridges = [node for node in context.cluster.nodes if len(_reached(context, node)) == count - 1]
     assert len(bridges) == 1
-    for node in stage.cluster.nodes:
+    for node in context.cluster.nodes:
         if node not in bridges:
-            assert len(_reached(stage, node)) + 1 == count // 2 + 1, "a side and the bridge are a majority"
+            assert len(_reached(context, node)) + 1 == count // 2 + 1, "a side and the bridge are a majority"
 
 
-@pytest.mark.parametrize("stage", [3], indirect=True)
-async def test_clients_alone_are_cut_off(stage: FaultContext) -> None:
-    assert await _cut(stage, "partition-clients") == {(CLIENTS, "node-1")}
+@pytest.mark.parametrize("context", [3], indirect=True)
+async def test_clients_alone_are_cut_off(context: FaultContext) -> None:
+    assert await _cut(context, "partition-clients") == {(CLIENTS, "node-1")}
 
 
-@pytest.mark.parametrize("stage", [3], indirect=True)
+@pytest.mark.parametrize("context", [3], indirect=True)
 @pytest.mark.parametrize("fault", partitions(), ids=lambda fault: fault.name)
-async def test_partitions_heal(stage: FaultContext, fault: Partition) -> None:
-    await fault.start(stage)
-    assert cast("_Wires", stage.network).cuts
-    assert stage.victims
-    await fault.stop(stage)
-    assert not cast("_Wires", stage.network).cuts
+async def test_partitions_heal(context: FaultContext, fault: Partition) -> None:
+    await fault.start(context)
+    assert cast("_FakeNetwork", context.network).cuts
+    assert context.victims
+    await fault.stop(context)
+    assert not cast("_FakeNetwork", context.network).cuts
 
 
 # Which faults are tried
@@ -125,7 +125,7 @@ def test_every_fault_has_a_name_of_its_own_and_says_what_it_does() -> None:
     assert len({fault.about for fault in faults.values()}) == len(faults)
 
 
-def test_what_is_missing_is_said(tmp_path: Path, undo: Undo) -> None:
+def test_missing_requirements_are_reported(tmp_path: Path, undo: Undo) -> None:
     alone = _cluster(1, tmp_path, undo, disposable=False)
     assert {Requirement.REPLICAS, Requirement.DISPOSABLE} <= set(missing(alone))
     shared = _cluster(3, tmp_path, undo, hosts=False)
@@ -152,22 +152,22 @@ def test_a_fault_that_does_not_exist_is_refused(capsys: pytest.CaptureFixture[st
 
 def test_all_faults_are_listed(capsys: pytest.CaptureFixture[str]) -> None:
     assert chaos.main(["--list"]) == 0
-    told = capsys.readouterr().out
-    assert all(name in told for name in all_faults())
+    reported = capsys.readouterr().out
+    assert all(name in reported for name in all_faults())
 
 
-@pytest.mark.parametrize("stage", [5, 7], indirect=True)
+@pytest.mark.parametrize("context", [5, 7], indirect=True)
 @pytest.mark.parametrize("name", ["partition-majority", "partition-bridge"])
-async def test_faults_hit_the_shard_of_a_tenant(stage: FaultContext, name: str) -> None:
-    cluster, followers = stage.cluster, {"node-2", "node-5"}
+async def test_faults_hit_the_shard_of_a_tenant(context: FaultContext, name: str) -> None:
+    cluster, followers = context.cluster, {"node-2", "node-5"}
     replicas = [{"node_id": one} for one in ("node-2", "node-4", "node-5")]
     shards = [{"shard_id": "other", "leader": "node-1"}, {"shard_id": "home", "leader": "node-4", "replicas": replicas}]
     del cluster.busiest
     cluster.topology = lambda: {"tokens": [["0" * 16, "other"], ["f" * 16, "home"]], "shards": shards}  # type: ignore[method-assign]
     cluster.tenants["acme"] = "c010ca7e-0000-0000-0000-000000000000"
-    assert (await stage.leader()).id == "node-4"
+    assert (await context.leader()).id == "node-4"
     for _ in range(10):
-        assert (await stage.follower()).id in followers
-        await all_faults()[name].start(stage)
-        assert len(_reached(stage, "node-4") & followers) == 1
-        await all_faults()[name].stop(stage)
+        assert (await context.follower()).id in followers
+        await all_faults()[name].start(context)
+        assert len(_reached(context, "node-4") & followers) == 1
+        await all_faults()[name].stop(context)

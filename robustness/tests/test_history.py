@@ -1,4 +1,4 @@
-"""Histories survive the disk, and a crash of ours in the middle of a line."""
+"""Histories round-trip through a file, also after a crash in the middle of a line."""
 
 from __future__ import annotations
 
@@ -38,14 +38,14 @@ def test_a_torn_last_line_is_left_out(tmp_path: Path) -> None:
     assert [each.argument for each in read(file)] == ["a"]
 
 
-def test_a_line_that_is_none_is_refused(tmp_path: Path) -> None:
+def test_an_invalid_line_is_rejected(tmp_path: Path) -> None:
     file = tmp_path / "history.jsonl"
     file.write_bytes(b'{"client": 1, "other": 2}\n')
     with pytest.raises(msgspec.ValidationError):
         list(read(file))
 
 
-def test_keys_are_in_the_order_of_their_beginnings() -> None:
+def test_operations_of_a_key_are_in_invocation_order() -> None:
     operations = [histories.write(0, 5, 6, "b", 2), histories.write(1, 1, 9, "a", 1)]
     assert [each.argument for each in by_key(operations)["k"]] == ["a", "b"]
 

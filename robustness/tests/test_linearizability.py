@@ -29,12 +29,12 @@ def test_a_violation_is_found(name: str) -> None:
     assert "k" in found.problems[0]
 
 
-def test_keys_are_judged_apart() -> None:
+def test_keys_are_checked_independently() -> None:
     history = [write(0, 0, 1, "a", 1, key="x"), read(0, 2, 3, None, None, key="y")]
     assert check(history).passed
 
 
-def test_nothing_is_void() -> None:
+def test_an_empty_history_is_void() -> None:
     assert check([]).result == "void"
 
 
@@ -52,7 +52,7 @@ def test_a_long_history_of_five_clients_is_decided_quickly() -> None:
     assert found.checked > 800
 
 
-def test_a_long_history_with_one_stale_read_is_condemned() -> None:
+def test_a_long_history_with_one_stale_read_fails() -> None:
     history = simulated(random.Random(7), 5, 300, "k")
     reads = [number for number, each in enumerate(history) if each.kind == "read" and each.version]
     late, early = history[reads[-1]], history[reads[5]]
@@ -95,10 +95,10 @@ def _possible(order: tuple[Step, ...]) -> bool:
 @settings(max_examples=400, deadline=None)
 @given(seed=st.integers(0, 2**32), count=st.integers(2, 6), disturb=st.booleans())
 def test_the_search_agrees_with_brute_force(seed: int, count: int, disturb: bool) -> None:
-    chance = random.Random(seed)
-    history = simulated(chance, clients=min(3, count), count=count, key="k")
+    rng = random.Random(seed)
+    history = simulated(rng, clients=min(3, count), count=count, key="k")
     if disturb:
-        history = disturbed(chance, history)
+        history = disturbed(rng, history)
     steps = plain(history)
     expected = _brute_force(steps)
     assert expected or disturb, "what a right register did can be explained"

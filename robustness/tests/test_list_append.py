@@ -124,28 +124,28 @@ def has_serial_order(history, final):
     )
 
 
-def random_history(chance):
+def random_history(rng):
     """Return transactions whose reads, and final lists, are each taken from one of two serial executions."""
     numbers, history = itertools.count(1), []
     for client in range(4):
-        steps = [chance.choice("xy") + chance.choice(["=", f"+{next(numbers)}"]) for _ in range(chance.randint(1, 3))]
-        outcome = chance.choices(["ok", "unknown", "refused"], [6, 2, 1])[0]
-        invoked = chance.randrange(10)
-        made = tx(" ".join(steps), outcome, (invoked, invoked + chance.randrange(30)))
+        steps = [rng.choice("xy") + rng.choice(["=", f"+{next(numbers)}"]) for _ in range(rng.randint(1, 3))]
+        outcome = rng.choices(["ok", "unknown", "refused"], [6, 2, 1])[0]
+        invoked = rng.randrange(10)
+        made = tx(" ".join(steps), outcome, (invoked, invoked + rng.randrange(30)))
         history.append(msgspec.structs.replace(made, client=client))
-    applied = [each for each in history if chance.random() < {"ok": 0.98, "unknown": 0.5, "refused": 0.1}[each.outcome]]
-    runs = [execute(applied), execute(chance.sample(applied, len(applied)))]
+    applied = [each for each in history if rng.random() < {"ok": 0.98, "unknown": 0.5, "refused": 0.1}[each.outcome]]
+    runs = [execute(applied), execute(rng.sample(applied, len(applied)))]
     for client in [each.client for each in applied]:
         versions = [next(each for each in done if each.client == client).steps for done, _ in runs]
-        steps = tuple(chance.choices(pair, [5, 1])[0] for pair in zip(*versions, strict=True))
+        steps = tuple(rng.choices(pair, [5, 1])[0] for pair in zip(*versions, strict=True))
         history[client] = msgspec.structs.replace(history[client], steps=steps)
-    return history, {key: chance.choices(runs, [5, 1])[0][1][key] for key in "xy"}
+    return history, {key: rng.choices(runs, [5, 1])[0][1][key] for key in "xy"}
 
 
 def test_the_checker_fails_exactly_the_histories_that_have_no_serial_order():
-    chance, legal = random.Random(1), Counter()
+    rng, legal = random.Random(1), Counter()
     for _ in range(1500):
-        history, final = random_history(chance)
+        history, final = random_history(rng)
         verdict, is_legal = list_append.check(history, final), has_serial_order(history, final)
         assert (verdict.result != "fail") == is_legal, (history, final, str(verdict))
         legal[is_legal] += 1

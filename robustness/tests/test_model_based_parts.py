@@ -92,7 +92,7 @@ def test_the_model_deletes_a_parent_as_the_manual_says(on_delete: str, edits: di
 )
 def test_a_limit_may_cut_ties_anywhere_and_nothing_else(answer: list[str], is_right: bool) -> None:
     expected = Rows([["a"], ["b", "c"], ["d", "e"]], slice(2, 4))
-    assert (expected.objection(answer) is None) == is_right
+    assert (expected.discrepancy(answer) is None) == is_right
 
 
 @pytest.mark.parametrize(
@@ -100,8 +100,8 @@ def test_a_limit_may_cut_ties_anywhere_and_nothing_else(answer: list[str], is_ri
     [([1], [True]), ([2**53 + 1], [2.0**53]), ([{}], [{"a": None}]), ([1, 2], [1, 1]), ([1, 1], [1]), ([], [None])],
 )
 def test_rows_that_only_look_alike_are_wrong(rows: list[Any], answer: list[Any]) -> None:
-    assert Rows([rows]).objection(rows[::-1]) is None
-    assert Rows([rows]).objection(answer) is not None
+    assert Rows([rows]).discrepancy(rows[::-1]) is None
+    assert Rows([rows]).discrepancy(answer) is not None
 
 
 @pytest.mark.parametrize(
@@ -117,7 +117,7 @@ def test_rows_that_only_look_alike_are_wrong(rows: list[Any], answer: list[Any])
 )
 def test_a_ranking_has_the_best_with_their_own_scores(answer: list[Any], is_right: bool) -> None:
     expected = Ranking({"a": 0.9, "b": 0.5, "c": 0.5 + 1e-12, "d": 0.1}, 2, descending=True)
-    assert (expected.objection(answer) is None) == is_right
+    assert (expected.discrepancy(answer) is None) == is_right
 
 
 @pytest.mark.parametrize("name", FAMILIES)

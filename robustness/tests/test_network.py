@@ -1,4 +1,4 @@
-"""Namespaces: every pair of nodes can be cut, one way or both, and clients from nodes; healing brings all back."""
+"""Network namespaces support one-way and two-way partitions of nodes and clients, and heal completely."""
 
 from __future__ import annotations
 
@@ -24,37 +24,37 @@ HOSTS = {f"node-{number}": f"127.78.0.{number}" for number in (1, 2, 3)}
 
 _ECHO = """
 import socket, sys
-with socket.socket(type=socket.SOCK_DGRAM) as plug:
-    plug.bind((sys.argv[1], 8000))
+with socket.socket(type=socket.SOCK_DGRAM) as sock:
+    sock.bind((sys.argv[1], 8000))
     while True:
-        data, sender = plug.recvfrom(100)
-        plug.sendto(data, sender)
+        data, sender = sock.recvfrom(100)
+        sock.sendto(data, sender)
 """
 _ASK = """
 import socket, sys
-with socket.socket(type=socket.SOCK_DGRAM) as plug:
-    plug.settimeout(0.25)
+with socket.socket(type=socket.SOCK_DGRAM) as sock:
+    sock.settimeout(0.25)
     for _ in range(8):
-        plug.sendto(b"?", (sys.argv[1], 8000))
+        sock.sendto(b"?", (sys.argv[1], 8000))
         try:
-            sys.exit(plug.recv(10) != b"?")
+            sys.exit(sock.recv(10) != b"?")
         except TimeoutError:
             pass
 sys.exit(1)
 """
 _LISTEN = """
 import socket, sys
-with socket.socket(type=socket.SOCK_DGRAM) as plug:
-    plug.bind((sys.argv[1], 8001))
+with socket.socket(type=socket.SOCK_DGRAM) as sock:
+    sock.bind((sys.argv[1], 8001))
     print("ready", flush=True)
     sys.stdin.read()
-    plug.settimeout(0.5)
-    plug.recv(1)
+    sock.settimeout(0.5)
+    sock.recv(1)
 """
 _SEND = """
 import socket, sys
-with socket.socket(type=socket.SOCK_DGRAM) as plug:
-    plug.sendto(b"?", (sys.argv[1], 8001))
+with socket.socket(type=socket.SOCK_DGRAM) as sock:
+    sock.sendto(b"?", (sys.argv[1], 8001))
 """
 
 
@@ -84,7 +84,7 @@ def made(undo: Undo) -> Iterator[Network]:
 
 
 def _reaches(net: Network, source: str, target: str) -> bool:
-    """Whether a datagram goes there and an answer comes back."""
+    """Whether a datagram makes the round trip."""
     command = net.command(source, [sys.executable, "-c", _ASK, HOSTS[target]])
     return subprocess.run(command, capture_output=True, check=False).returncode == 0
 
@@ -134,7 +134,7 @@ def test_nodes_that_share_an_address_are_refused(undo: Undo) -> None:
 
 @pytest.mark.filterwarnings("ignore:subprocess .* is still running:ResourceWarning")
 def test_a_node_moves_into_the_network_and_out_again(cluster: Cluster, undo: Undo) -> None:
-    """Address and data stay; only who stands in the clients' namespace reaches it, and the filter rules apply."""
+    """The node keeps its address and data, is reachable only from the clients' namespace, and can be partitioned."""
     (node,) = cluster.nodes.values()
     net = Network({node.id: node.host}, undo)
 
@@ -159,7 +159,7 @@ def test_a_node_moves_into_the_network_and_out_again(cluster: Cluster, undo: Und
 
 
 def _in_a_thread(work: Callable[[], _T]) -> _T:
-    """Carry out what changes the namespace of its thread."""
+    """Run a function that changes its thread's network namespace."""
     found: list[_T] = []
     errors: list[BaseException] = []
 

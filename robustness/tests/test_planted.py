@@ -1,4 +1,4 @@
-"""The whole chain notices a server that breaks a promise: workloads, history, checkers, and the second opinion."""
+"""A faulty server is detected end to end: by workloads, history, checkers and Porcupine."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ CAUGHT_BY = {
     "replicas differ": {"replicas"},
     "listing lacks one": {"inserts"},
 }
-"""What must condemn each plant; other checkers may, too."""
+"""The checkers that must detect each planted bug; others may too."""
 
 
 @dataclass
@@ -51,10 +51,10 @@ class Nothing:
     hold_s: float | None = 2.0
     expected_errors: ClassVar[tuple[str, ...]] = ()
 
-    async def start(self, stage: FaultContext) -> None:
+    async def start(self, context: FaultContext) -> None:
         """Do nothing."""
 
-    async def stop(self, stage: FaultContext) -> None:
+    async def stop(self, context: FaultContext) -> None:
         """Do nothing."""
 
 
@@ -88,25 +88,25 @@ def _toy(plant: str, directory: Path, undo: Undo) -> Iterator[Cluster]:
 
 
 async def _judged(plant: str, directory: Path, undo: Undo, monkeypatch: pytest.MonkeyPatch) -> rounds.Round:
-    # The toy leads under its own name; and replicas that differ shall not be waited for.
+    # The fake node reports its own name as leader, and diverged replicas must not be waited for.
     monkeypatch.setattr(Cluster, "wait_settled", lambda self, timeout_s: None)
     monkeypatch.setattr(suites, "_QUIET_TIMEOUT_S", 0.1)
     with _toy(plant, directory, undo) as cluster, Recorder(directory / "history.jsonl") as recorder:
-        stage = FaultContext(cluster, undo, random.Random(5))
+        context = FaultContext(cluster, undo, random.Random(5))
         pace = rounds.RoundTiming(warm_s=0.2, recover_s=0.1, pause_s=0.004, operations=2500)
-        return await rounds.run(Nothing(), stage, recorder, Timeline(now()), pace, "planted")
+        return await rounds.run(Nothing(), context, recorder, Timeline(now()), pace, "planted")
 
 
 @pytest.mark.parametrize("plant", PLANTS)
-async def test_a_plant_is_found(plant: str, tmp_path: Path, undo: Undo, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_planted_bug_is_found(plant: str, tmp_path: Path, undo: Undo, monkeypatch: pytest.MonkeyPatch) -> None:
     found = await _judged(plant, tmp_path, undo, monkeypatch)
     failed = {verdict.checker for verdict in found.verdicts if verdict.result == "fail"}
-    told = "\n".join(map(str, found.verdicts))
+    reported = "\n".join(map(str, found.verdicts))
     if plant == "none":
-        assert found.result == "pass", told
+        assert found.result == "pass", reported
     else:
-        assert failed >= CAUGHT_BY[plant], told
-        assert "recovery" not in failed, told
+        assert failed >= CAUGHT_BY[plant], reported
+        assert "recovery" not in failed, reported
 
 
 async def test_the_second_opinion_is_the_same(tmp_path: Path, undo: Undo, monkeypatch: pytest.MonkeyPatch) -> None:

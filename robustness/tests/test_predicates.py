@@ -56,14 +56,14 @@ def matching(state, low, high):
     return tuple(sorted(value for value in state.values() if value is not None and low <= value < high))
 
 
-def history_with_stale_reads(chance):
+def history_with_stale_reads(rng):
     states, history, busy_until = [{}], [], dict.fromkeys("abc", -99)
-    for at, value in enumerate(chance.sample(range(20), 5)):
-        invoked, completed = 10 * at - chance.randrange(15), 10 * at + chance.randrange(15)
-        low, key, state = chance.randrange(10), chance.choice("abc"), dict(states[-1])
-        steps = [read(*matching(chance.choice(states[-2:]), low, low + 10), low=low, high=low + 10)]
+    for at, value in enumerate(rng.sample(range(20), 5)):
+        invoked, completed = 10 * at - rng.randrange(15), 10 * at + rng.randrange(15)
+        low, key, state = rng.randrange(10), rng.choice("abc"), dict(states[-1])
+        steps = [read(*matching(rng.choice(states[-2:]), low, low + 10), low=low, high=low + 10)]
         if busy_until[key] < invoked:
-            busy_until[key], state[key] = completed, chance.choice((value, value, None))
+            busy_until[key], state[key] = completed, rng.choice((value, value, None))
             steps.append(WriteRow(key, state[key]))
         states.append(state)
         history.append(ran(invoked, completed, *steps))

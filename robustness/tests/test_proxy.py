@@ -77,7 +77,7 @@ async def _round_trip(port: int, data: bytes = b"x") -> float:
 
 
 async def _fastest(port: int, data: bytes = b"x") -> float:
-    """Return how long the fastest of three round trips took: a busy machine only ever adds."""
+    """Return the time of the fastest of three round trips, since a busy machine only adds delay."""
     return min([await _round_trip(port, data) for _ in range(3)])
 
 

@@ -1,4 +1,4 @@
-"""What a run found is told: in a table, in a file, and in a picture that is well-formed."""
+"""The results of a run appear in a table, a file and a well-formed chart."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def test_only_proof_is_a_pass() -> None:
     assert not _report().passed
 
 
-def test_a_second_opinion_that_was_not_had_is_no_pass() -> None:
+def test_a_missing_cross_check_is_not_a_pass() -> None:
     found = _report("pass")
     found.overall.append(Verdict("porcupine", "unknown", ("not asked",), 0))
     assert not found.passed
@@ -73,9 +73,9 @@ def test_the_table_names_what_failed_and_what_was_not_tried() -> None:
 def test_the_files_are_there(tmp_path: Path) -> None:
     files = write(_report("pass", "void"), _TIMELINE, _HISTORY, tmp_path / "out")
     assert [file.name for file in files] == ["report.json", "report.txt", "timeline.svg"]
-    told = json.loads(files[0].read_text())
-    assert told["passed"] is False
-    assert told["rounds"][1]["verdicts"][1]["result"] == "void"
+    reported = json.loads(files[0].read_text())
+    assert reported["passed"] is False
+    assert reported["rounds"][1]["verdicts"][1]["result"] == "void"
 
 
 def test_the_picture_has_bands_columns_and_lanes() -> None:

@@ -1,4 +1,4 @@
-"""Porcupine and our own checker say the same of the same histories."""
+"""Porcupine and the built-in checker agree."""
 
 from __future__ import annotations
 
@@ -30,17 +30,17 @@ def test_it_agrees_on_small_histories(name: str, tmp_path: Path) -> None:
 def test_it_agrees_on_long_ones_key_by_key(tmp_path: Path) -> None:
     history: list[Operation] = []
     for seed in range(60):
-        chance = random.Random(seed)
-        made = simulated(chance, 5, 60, f"key-{seed}")
-        history += made if seed % 3 == 0 else disturbed(chance, made)
+        rng = random.Random(seed)
+        made = simulated(rng, 5, 60, f"key-{seed}")
+        history += made if seed % 3 == 0 else disturbed(rng, made)
     write(tmp_path / "history.jsonl", history)
     ours = linearizability.check(history)
     theirs = second_opinion.check(tmp_path / "history.jsonl")
-    condemned = {problem.split(":")[0] for problem in ours.problems}
-    assert {problem.split(" ")[0] for problem in theirs.problems} == condemned
-    assert 5 < len(condemned) < 40
+    fails_with = {problem.split(":")[0] for problem in ours.problems}
+    assert {problem.split(" ")[0] for problem in theirs.problems} == fails_with
+    assert 5 < len(fails_with) < 40
 
 
-def test_nothing_is_void(tmp_path: Path) -> None:
+def test_an_empty_history_is_void(tmp_path: Path) -> None:
     (tmp_path / "history.jsonl").touch()
     assert second_opinion.check(tmp_path / "history.jsonl").result == "void"

@@ -1,4 +1,4 @@
-"""Nothing is left behind: after an end in order, and after kill -9."""
+"""All changes are reverted, both after a normal exit and after kill -9."""
 
 from __future__ import annotations
 
@@ -103,7 +103,7 @@ def test_what_was_undone_is_not_undone_again(tmp_path: Path) -> None:
     assert order.read_text().split() == ["once"]
 
 
-def test_another_process_of_the_same_number_is_left_alone() -> None:
+def test_a_process_with_a_reused_pid_is_left_alone() -> None:
     with subprocess.Popen(["sleep", "600"]) as sleeper:
         Action("kill", (str(sleeper.pid), "1")).perform()
         time.sleep(0)

@@ -1,8 +1,7 @@
 """A fake node: an in-memory entity API that is correct by default or has one selectable bug.
 
-`python -m robustness.tests.toy PORT PLANT`. It stands in for a cluster that breaks a promise, to see that the whole
-chain (workloads, history, checkers) notices, and not a checker on a history that was written by hand. It answers the
-requests of the workloads and no others.
+`python -m robustness.tests.toy PORT PLANT`. It replaces a faulty cluster, to test workloads, history and checkers end
+to end. It answers the requests of the workloads and no others.
 """
 
 from __future__ import annotations
@@ -36,24 +35,24 @@ _TOKENS = [["0000000000000000", "shard_001"], ["8000000000000000", "shard_002"]]
 
 
 class Store:
-    """All entities, the answers given to idempotency keys, and the plant."""
+    """The entities, the stored responses of idempotency keys, and the planted bug."""
 
     def __init__(self, plant: str) -> None:
         self._plant = plant
-        self._chance = random.Random(1)
+        self._rng = random.Random(1)
         self._version = 1000
         self.entities: dict[str, list[tuple[int, Any]]] = {}
         """By URN: all states that it had, the newest last."""
         self._answers: dict[str, Answer] = {}
 
     def _strikes(self, plant: str) -> bool:
-        return self._plant == plant and self._chance.random() < _ODDS
+        return self._plant == plant and self._rng.random() < _ODDS
 
     def get(self, urn: str, consistency: str) -> Answer:
         """Answer a read."""
         states = self.entities.get(urn, [])
-        old = consistency != "strong" and self._plant == "session ignored" and self._chance.random() < 0.2
-        late = consistency == "bounded" and self._plant == "lag is a lie" and self._chance.random() < 0.2
+        old = consistency != "strong" and self._plant == "session ignored" and self._rng.random() < 0.2
+        late = consistency == "bounded" and self._plant == "lag is a lie" and self._rng.random() < 0.2
         if len(states) > 1 and (self._strikes("stale read") or old or late):
             states = states[:1]
         more = {"Themis-Node": "toy", "Themis-Role": "leader", "Themis-Lag-Ms": "0"}
@@ -82,15 +81,15 @@ class Store:
         self._answers[key] = answer
         if self._strikes("refused and written"):
             return 409, {}, {"code": "metadata_conflict"}
-        # Answers get lost on the way now and then, whatever is planted: retries are part of the game.
-        return None if self._chance.random() < _ODDS else answer
+        # Some responses are always dropped, so that retries are exercised.
+        return None if self._rng.random() < _ODDS else answer
 
     def _failed_condition(self, headers: dict[str, str], current: int | None) -> Answer | None:
         wanted = headers.get("if-match", "").strip('"')
         holds = not wanted or (current is not None and str(current) == wanted)
         if "if-none-match" in headers:
             holds = current is None
-        if wanted and self._plant == "cas ignores its version" and self._chance.random() < 0.3:
+        if wanted and self._plant == "cas ignores its version" and self._rng.random() < 0.3:
             holds = True
         if "if-none-match" in headers and current is not None and self._plant == "insert over a key":
             holds = True
@@ -106,7 +105,7 @@ class Store:
         if self._plant == "listing lacks one" and consistency == "strong":
             items = items[1:]
         if self._plant == "replicas differ" and consistency == "eventual" and items:
-            items[0]["version"] += self._chance.randrange(1, 100)
+            items[0]["version"] += self._rng.randrange(1, 100)
         return 200, {}, {"items": items}
 
 

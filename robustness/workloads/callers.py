@@ -1,7 +1,7 @@
 """Two ways to call a cluster, raw HTTP and the SDK; both classify the outcome of each request.
 
-By hand a caller chooses the node, the consistency and the session, and sees who answered. The SDK routes and retries as
-users' programs do. Invariant: "refused" is said of a write only when no attempt of it can have been carried out.
+A raw caller chooses the node, the consistency and the session, and sees who answered. The SDK routes and retries as
+users' programs do. Invariant: a write is "refused" only if none of its attempts can have taken effect.
 """
 
 from __future__ import annotations
@@ -29,8 +29,8 @@ MODEL: Final = "document"
 NAMESPACE: Final = "chaos"
 _ABSENT: Final = frozenset({"entity_not_found", "collection_not_found", "namespace_not_found"})
 _MAYBE_DONE: Final = frozenset({500, 502, 504})
-_AGAIN: Final = frozenset({408, 421, 429, 500, 502, 503, 504, 507})
-_UNTOLD: Final = f"{FAILED_CONDITION}_without_version"
+_RETRYABLE_STATUSES: Final = frozenset({408, 421, 429, 500, 502, 503, 504, 507})
+_CONDITION_WITHOUT_VERSION: Final = f"{FAILED_CONDITION}_without_version"
 _SHORTEST_ATTEMPT_S: Final = 0.01
 
 Document = dict[str, Any]
@@ -38,9 +38,9 @@ Document = dict[str, Any]
 
 @dataclass(frozen=True)
 class CallResult:
-    """What a caller knows after a call.
+    """The result of a call.
 
-    `version` is the one made, found, or, after a failed condition, met instead (None: the key is absent). `document` is
+    `version` is the version written, read, or reported by a failed condition (None: the key is absent). `document` is
     what a read found.
     """
 
@@ -68,7 +68,7 @@ STRONG: Final = Freshness()
 
 @dataclass(frozen=True)
 class Condition:
-    """What a write asks for: that the entity has a version, or (`absent`) that there is none."""
+    """A write's precondition: the entity has a version, or is `absent`."""
 
     version: int | None = None
     absent: bool = False
@@ -78,7 +78,7 @@ ALWAYS: Final = Condition()
 
 
 class Caller(Protocol):
-    """Carries out one request, retries included, and never raises for what a cluster may answer."""
+    """Sends one request with its retries, and returns errors of the cluster as results."""
 
     async def get(self, urn: str, freshness: Freshness = STRONG) -> CallResult:
         """Read an entity."""
@@ -96,16 +96,16 @@ class Caller(Protocol):
 
 
 class RawCaller:
-    """HTTP by hand.
+    """A caller that uses plain HTTP.
 
-    It stays with a node while that answers, and goes to the next when it does not. A request that may be sent again is,
-    until `timeout_s` is over: as it was, under its idempotency key.
+    It uses one node until that stops responding, and then the next. A retryable request is resent unchanged, with the
+    same idempotency key, until `timeout_s` has passed.
     """
 
     def __init__(
         self,
         endpoints: Sequence[str],
-        chance: random.Random,
+        rng: random.Random,
         *,
         timeout_s: float = 8.0,
         attempt_timeout_s: float = 2.0,
@@ -115,13 +115,13 @@ class RawCaller:
 
         Args:
             endpoints: URLs of nodes, tried in turn from the first.
-            chance: Draws keys and waits.
+            rng: Generates keys and backoff delays.
             timeout_s: For a request with all its attempts.
             attempt_timeout_s: For one attempt.
             pinned: Ask the first node only, and once.
         """
         self._endpoints = [Endpoint.parse(endpoint) for endpoint in endpoints]
-        self._chance = chance
+        self._rng = rng
         self._timeout_s = timeout_s
         self._attempt_timeout_s = timeout_s if pinned else attempt_timeout_s
         self._pinned = pinned
@@ -144,7 +144,7 @@ class RawCaller:
         self, urn: str, document: Document, condition: Condition = ALWAYS, *, session: bool = False
     ) -> CallResult:
         """Write an entity."""
-        headers = {"Content-Type": "application/json", "Idempotency-Key": f"chaos-{self._chance.getrandbits(96):024x}"}
+        headers = {"Content-Type": "application/json", "Idempotency-Key": f"chaos-{self._rng.getrandbits(96):024x}"}
         if condition.version is not None:
             headers["If-Match"] = f'"{condition.version}"'
         if condition.absent:
@@ -165,7 +165,7 @@ class RawCaller:
         deadline_s = time.monotonic() + self._timeout_s
         attempts = 0
         maybe_done = False
-        told = CallResult("refused", code="timeout")
+        result = CallResult("refused", code="timeout")
         while (left_s := deadline_s - time.monotonic()) > _SHORTEST_ATTEMPT_S:
             attempts += 1
             endpoint = self._endpoints[self._current]
@@ -174,29 +174,29 @@ class RawCaller:
             try:
                 response = await self._transport.asend(request, min(self._attempt_timeout_s, left_s))
             except TransportFailure as failure:
-                told = CallResult("refused", code=f"transport_{failure.kind}")
+                result = CallResult("refused", code=f"transport_{failure.kind}")
                 maybe_done |= failure.sent
                 if failure.kind != FailureKind.LOST or not failure.reused:
                     self._current = (self._current + 1) % len(self._endpoints)
             else:
-                told = _read_answer(method, response)
-                again = response.status in _AGAIN
+                result = _read_answer(method, response)
+                again = response.status in _RETRYABLE_STATUSES
                 maybe_done |= response.status in _MAYBE_DONE
-                if told.outcome == "ok" and session:
+                if result.outcome == "ok" and session:
                     self._note_session(response.headers.get("themis-session", ""))
                 if again and response.status != 429:
                     self._current = (self._current + 1) % len(self._endpoints)
             if not again or self._pinned:
                 break
-            await asyncio.sleep(self._chance.uniform(0.0, min(0.2, 0.02 * 2.0**attempts)))
+            await asyncio.sleep(self._rng.uniform(0.0, min(0.2, 0.02 * 2.0**attempts)))
         if (
-            told.outcome == "refused"
+            result.outcome == "refused"
             and maybe_done
             and method != "GET"
-            and told.code not in (FAILED_CONDITION, _UNTOLD)
+            and result.code not in (FAILED_CONDITION, _CONDITION_WITHOUT_VERSION)
         ):
-            told = replace(told, outcome="unknown", version=None)
-        return replace(told, attempts=max(attempts, 1))
+            result = replace(result, outcome="unknown", version=None)
+        return replace(result, attempts=max(attempts, 1))
 
     def _note_session(self, header: str) -> None:
         for part in filter(None, header.split(",")):
@@ -209,7 +209,7 @@ class RawCaller:
 
 
 def _read_answer(method: str, response: Response) -> CallResult:
-    """Return what one answer says by itself; that a 5xx may hide a write is the business of whoever counts attempts."""
+    """Classify one response. The retry loop accounts for a 5xx that may hide a write."""
     headers = response.headers
     lag = headers.get("themis-lag-ms")
     node, role = headers.get("themis-node", ""), headers.get("themis-role", "")
@@ -227,28 +227,28 @@ def _read_answer(method: str, response: Response) -> CallResult:
         return CallResult("ok", None, None, "", node, role, lag_ms)
     if code == FAILED_CONDITION and "version" in problem:
         return CallResult("refused", problem["version"], None, code, node, role, lag_ms)
-    # A failed condition that does not say which version it met is a refusal, and no sighting of an absent key.
-    code = _UNTOLD if code == FAILED_CONDITION else code
+    # A failed condition without a version is a plain refusal, and does not show that the key is absent.
+    code = _CONDITION_WITHOUT_VERSION if code == FAILED_CONDITION else code
     return CallResult("refused", None, None, code, node, role, lag_ms)
 
 
 def sdk_client(
     endpoints: Sequence[str], timeout_s: float = 8.0, attempt_timeout_s: float = 2.0, retries_max: int = 20
 ) -> AsyncThemisClient:
-    """Return a client that gives up on a node soon, and on the cluster late."""
+    """Return a client with a short attempt timeout and a long overall timeout."""
     return AsyncThemisClient(
         endpoints,
         namespace=NAMESPACE,
         timeout=timeout_s,
         retry=RetryPolicy(retries_max, backoff_max_s=0.3, attempt_timeout_s=attempt_timeout_s),
-        retry_budget=RetryBudget(ratio=10.0),  # The load shall go on while a shard has no leader.
+        retry_budget=RetryBudget(ratio=10.0),  # The load must continue while a shard has no leader.
         connect_timeout=1.0,
         refresh_interval=2.0,
     )
 
 
 class SdkCaller:
-    """themis-python, with its own routing and retries. It tells role and lag, and not which node answered."""
+    """A caller that uses the SDK's routing and retries. It reports the role and lag, but not the node."""
 
     def __init__(
         self, endpoints: Sequence[str], *, timeout_s: float = 8.0, attempt_timeout_s: float = 2.0, retries_max: int = 20
@@ -292,7 +292,7 @@ def result_of(error: ThemisError) -> CallResult:
         return CallResult("refused", error.problem["version"], code=FAILED_CONDITION, attempts=attempts)
     unknown = isinstance(error, ApiError | TransportError | TimeoutError) and error.outcome_unknown
     code = error.code if isinstance(error, ApiError) else type(error).__name__
-    code = _UNTOLD if code == FAILED_CONDITION else code
+    code = _CONDITION_WITHOUT_VERSION if code == FAILED_CONDITION else code
     return CallResult("unknown" if unknown else "refused", code=code, attempts=attempts)
 
 

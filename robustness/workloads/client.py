@@ -21,9 +21,9 @@ class Client:
 
         Args:
             number: Its number in the history.
-            caller: How it asks.
-            recorder: Where it writes operations down.
-            table: Tells the shard of a key.
+            caller: Sends its requests.
+            recorder: Records its operations.
+            table: Maps keys to shards.
             collection: Where its keys are.
         """
         self.number = number
@@ -39,22 +39,22 @@ class Client:
         return f"{self._collection}-{self.number}-{self._written}"
 
     async def read(self, key: str, freshness: Freshness = STRONG) -> tuple[Operation, Mapping[str, Any] | None]:
-        """Read a key; returns what was noted, and the document."""
+        """Read a key; returns the recorded operation and the document."""
         begun = now()
-        told = await self.caller.get(urn_of(self._collection, key), freshness)
-        value = None if told.document is None else str(told.document[VALUE])
+        result = await self.caller.get(urn_of(self._collection, key), freshness)
+        value = None if result.document is None else str(result.document[VALUE])
         noted = self._note(
             "read",
             key,
             begun,
-            told,
+            result,
             value=value,
             consistency=freshness.consistency,
             max_lag_ms=freshness.max_lag_ms,
-            lag_ms=told.lag_ms,
+            lag_ms=result.lag_ms,
             session=freshness.session,
         )
-        return noted, told.document
+        return noted, result.document
 
     async def write(self, key: str, *, session: bool = False) -> Operation:
         """Put a fresh value."""
@@ -86,23 +86,23 @@ class Client:
     ) -> Operation:
         begun = now()
         urn = urn_of(self._collection, key)
-        told = await self.caller.put(urn, {VALUE: value, **document}, condition, session=session)
-        return self._note(kind, key, begun, told, argument=value, expected=expected, session=session)
+        result = await self.caller.put(urn, {VALUE: value, **document}, condition, session=session)
+        return self._note(kind, key, begun, result, argument=value, expected=expected, session=session)
 
-    def _note(self, kind: Kind, key: str, begun: int, told: CallResult, **more: Any) -> Operation:
+    def _note(self, kind: Kind, key: str, begun: int, result: CallResult, **more: Any) -> Operation:
         operation = Operation(
             client=self.number,
             kind=kind,
             key=key,
             invoked=begun,
-            completed=NEVER if told.outcome == "unknown" else now(),
-            outcome=told.outcome,
-            version=told.version,
-            node=told.node,
-            role=told.role,
+            completed=NEVER if result.outcome == "unknown" else now(),
+            outcome=result.outcome,
+            version=result.version,
+            node=result.node,
+            role=result.role,
             shard=self._table.shard_for_uuid(key),
-            attempts=told.attempts,
-            code=told.code,
+            attempts=result.attempts,
+            code=result.code,
             **more,
         )
         self._recorder.add(operation)

@@ -61,8 +61,8 @@ class CartWorkload:
         self.transactions: Mapping[str, Method] = {"put and delete by transaction": self._move}
 
     async def _move(self, client: TransactionClient, _: list[Step]) -> None:
-        emptied, filled = client.chance.sample(_CARTS, 2)
+        emptied, filled = client.rng.sample(_CARTS, 2)
         async with client.db.transaction() as tx:
             carts = tx.collection(self._collection)
             await carts.delete(emptied)
-            await carts.put(filled, {"item": client.chance.getrandbits(32)})
+            await carts.put(filled, {"item": client.rng.getrandbits(32)})

@@ -41,13 +41,13 @@ class ListWorkload:
     async def _mix(self, client: TransactionClient, steps: list[Step], query_share: float = 0) -> None:
         async with client.db.transaction() as tx:
             lists = tx.collection(self._collection)
-            for _ in range(client.chance.randint(2, _STEPS_MAX)):
-                if client.chance.random() < query_share:
+            for _ in range(client.rng.randint(2, _STEPS_MAX)):
+                if client.rng.random() < query_share:
                     await self._append_by_query(tx.query, steps)
                     continue
                 key = self._ring.draw()
                 elements = elements_of(await lists.get(key))
-                if client.chance.random() < 0.5:
+                if client.rng.random() < 0.5:
                     steps.append(ReadList(key, elements))
                 else:
                     steps.append(append := Append(key, next(self._elements)))

@@ -20,13 +20,13 @@ from robustness.workloads.transactions import Method, TransactionClient
 from themis import AsyncThemisClient, AsyncTransaction, ThemisError
 
 _WEIGHTS: Final = (1, 10, 2, 1)
-"""Of the groups. A cycle needs concurrent transactions that write where the others read, so one group is hot."""
+"""The weights of the groups. One is hot, because a cycle needs transactions that write where others read."""
 _GROUPS: Final = len(_WEIGHTS)
 _WIDTH: Final = 10**10
 """The values of one group."""
 _SERIALS: Final = 10**7
 _ROWS: Final = 12
-"""About so many rows exist at a time."""
+"""The approximate number of rows at any time."""
 _TOP: Final = 2
 _IN_RANGE: Final = "FOR r IN `{rows}` FILTER r.value >= @low && r.value < @high"
 _READS: Final = {
@@ -45,7 +45,7 @@ READ_ONLY: Final = "rows by read-only transaction"
 
 
 class _Read(NamedTuple):
-    """A query for the values from `low` up to, but without, `high`."""
+    """A query for the values from `low` up to but excluding `high`."""
 
     form: str
     text: str
@@ -106,11 +106,11 @@ class PredicateWorkload:
             await db.create_index(self.collection, ["_from"], scope="global", wait=True)
 
     async def _transaction(self, client: TransactionClient, steps: list[Step]) -> None:
-        chance = client.chance
-        with self._changes(chance, chance.choice((0, 1, 1, 1, 2))) as changes:
-            program: list[_Change | _Read] = [*changes, *[self._draw_read(chance) for _ in range(chance.randint(1, 2))]]
-            chance.shuffle(program)
-            program.insert(0, self._draw_read(chance))  # an early read has the most time to become stale
+        rng = client.rng
+        with self._changes(rng, rng.choice((0, 1, 1, 1, 2))) as changes:
+            program: list[_Change | _Read] = [*changes, *[self._draw_read(rng) for _ in range(rng.randint(1, 2))]]
+            rng.shuffle(program)
+            program.insert(0, self._draw_read(rng))  # an early read has the most time to become stale
 
             async def attempt(tx: AsyncTransaction) -> None:
                 steps.clear()
@@ -118,56 +118,56 @@ class PredicateWorkload:
                     if isinstance(action, _Read):
                         steps.append(action.step(await tx.query(action.text, action.params)))
                         continue
-                    document = self._write(action, chance, steps)
-                    if chance.random() < 0.5:
+                    document = self._write(action, rng, steps)
+                    if rng.random() < 0.5:
                         await tx.query(f"{action.operation} @row IN `{self.collection}`", row=document)
                     elif action.operation == "REMOVE":
                         await tx.delete("graph", self.collection, action.key)
                     else:
                         await tx.put("graph", self.collection, action.key, document)
 
-            await client.db.run_transaction(attempt, max_attempts=chance.choice((1, None)))
+            await client.db.run_transaction(attempt, max_attempts=rng.choice((1, None)))
 
     async def _statement(self, client: TransactionClient, steps: list[Step]) -> None:
-        read = self._draw_read(client.chance)
-        with self._changes(client.chance, 1) as (change,):
+        read = self._draw_read(client.rng)
+        with self._changes(client.rng, 1) as (change,):
             text = f"LET found = ({read.text}) {change.operation} @row IN `{self.collection}` RETURN found"
-            document = self._write(change, client.chance, steps)
+            document = self._write(change, client.rng, steps)
             (values,) = await client.db.with_options(atomic=True).query(text, read.params, row=document)
             steps.insert(0, read.step(values))
 
     async def _script(self, client: TransactionClient, steps: list[Step]) -> None:
-        read = self._draw_read(client.chance)
-        with self._changes(client.chance, 1) as (change,):
+        read = self._draw_read(client.rng)
+        with self._changes(client.rng, 1) as (change,):
             write = f"{change.operation} @row IN `{self.collection}`"
             text = f"LET before = ({read.text}); {write}; RETURN [before, ({read.text})]"
-            document = self._write(change, client.chance, steps)
+            document = self._write(change, client.rng, steps)
             ((before, after),) = await client.db.run_script(text, read.params, row=document)
             steps[:] = [read.step(before), *steps, read.step(after)]
 
     async def _report(self, client: TransactionClient, steps: list[Step]) -> None:
         async def attempt(tx: AsyncTransaction) -> None:
             for _ in range(3):
-                read = self._draw_read(client.chance)
+                read = self._draw_read(client.rng)
                 steps.append(read.step(await tx.query(read.text, read.params)))
 
         await client.db.run_transaction(attempt, read_only=True, max_attempts=1)
 
     async def _plain_write(self, client: TransactionClient, steps: list[Step]) -> None:
-        with self._changes(client.chance, 1) as (change,):
-            document = self._write(change, client.chance, steps)
+        with self._changes(client.rng, 1) as (change,):
+            document = self._write(change, client.rng, steps)
             if change.operation == "REMOVE":
                 await client.db.delete("graph", self.collection, change.key)
             else:
                 await client.db.put("graph", self.collection, document.pop("_key"), document)
 
     @contextmanager
-    def _changes(self, chance: Random, count: int) -> Iterator[list[_Change]]:
+    def _changes(self, rng: Random, count: int) -> Iterator[list[_Change]]:
         """Reserve rows for one transaction. After an unknown outcome they are never written again."""
         changes = []
         for _ in range(count):
-            if (at := chance.randrange(_ROWS * 3 // 2)) < len(self._idle):
-                changes.append(_Change(self._idle.pop(at), chance.choice(("UPDATE", "REMOVE"))))
+            if (at := rng.randrange(_ROWS * 3 // 2)) < len(self._idle):
+                changes.append(_Change(self._idle.pop(at), rng.choice(("UPDATE", "REMOVE"))))
             else:
                 changes.append(_Change(f"row{self._groups.start}-{next(self._serials)}", "INSERT"))
         try:
@@ -178,27 +178,27 @@ class PredicateWorkload:
             raise
         self._idle += [key for key, operation in changes if operation != "REMOVE"]
 
-    def _write(self, change: _Change, chance: Random, steps: list[Step]) -> dict[str, Any]:
+    def _write(self, change: _Change, rng: Random, steps: list[Step]) -> dict[str, Any]:
         """List a write with a new value, and return its document."""
         if change.operation == "REMOVE":
             steps.append(WriteRow(change.key, None))
             return {"_key": change.key}
-        group = self._draw_group(chance)
-        value = self._latest = group * _WIDTH + chance.randrange(0, _WIDTH, _SERIALS) + next(self._serials)
+        group = self._draw_group(rng)
+        value = self._latest = group * _WIDTH + rng.randrange(0, _WIDTH, _SERIALS) + next(self._serials)
         steps.append(WriteRow(change.key, value))
         ends = {"_from": urn_of(self._hubs, _hub_key(group)), "_to": urn_of(self._hubs, _hub_key(group + 1))}
         return {"_key": change.key, "value": value, "unindexed": value, "group": group, **ends}
 
-    def _draw_group(self, chance: Random) -> int:
-        return chance.choices(self._groups, _WEIGHTS)[0]
+    def _draw_group(self, rng: Random) -> int:
+        return rng.choices(self._groups, _WEIGHTS)[0]
 
-    def _draw_read(self, chance: Random) -> _Read:
-        form, group = chance.choice(FORMS), self._draw_group(chance)
+    def _draw_read(self, rng: Random) -> _Read:
+        form, group = rng.choice(FORMS), self._draw_group(rng)
         low, high = group * _WIDTH, (group + 1) * _WIDTH
         if form == "value lookup":
             low, high = self._latest, self._latest + 1
         elif "@high" in _READS[form]:
-            low, high = low + chance.randrange(_WIDTH // 2), high + chance.randrange(_WIDTH)
+            low, high = low + rng.randrange(_WIDTH // 2), high + rng.randrange(_WIDTH)
         given = {"low": low, "high": high, "group": group, "hub": urn_of(self._hubs, _hub_key(group))}
         params = {name: value for name, value in given.items() if f"@{name}" in _READS[form]}
         return _Read(form, _READS[form].format(rows=self.collection, hubs=self._hubs), params, low, high)

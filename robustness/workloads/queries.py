@@ -32,7 +32,7 @@ UPDATES: Final = (
     "FOR d IN @@c FILTER d._key == @key REPLACE d WITH {name: d.name, value: @value} IN @@c "
     "RETURN [d._key, d._rev, NEW._rev]",
 )
-"""They change a document if it is there."""
+"""Queries that change a document if it exists."""
 LASTING: Final = (
     *UPDATES,
     f"FOR d IN @@c FILTER d.name >= @key UPDATE d {_SET}",
@@ -43,7 +43,7 @@ LASTING: Final = (
 """For documents that are never removed: also several in different shards at once, and the upsert that creates them."""
 _REMOVE: Final = "FOR d IN @@c FILTER d.name == @key && @value REMOVE d IN @@c RETURN [d._key, d._rev, null]"
 _KEYS: Final = 4
-_PATIENCE_S: Final = 90.0
+_WAIT_MAX_S: Final = 90.0
 
 
 class Workload:
@@ -63,8 +63,8 @@ class Workload:
         """The number of the document that is being written and removed."""
 
     def run(self, clients: int, queries: int, meanwhile: Callable[[], None] = lambda: None) -> None:
-        """Have each client send so many queries, and read all documents at the end."""
-        with httpx.Client(timeout=_PATIENCE_S) as http:
+        """Send a number of queries from each client, and then read all documents."""
+        with httpx.Client(timeout=_WAIT_MAX_S) as http:
             ask = partial(self._ask, http, Random(self._seed), clients)
             ask(LASTING[-1], "lasting", "k0")
             for number in range(clients * queries // 20 + 1):
@@ -122,7 +122,7 @@ class Workload:
     def _rows(self, http: httpx.Client, random: Random, query: str, params: dict[str, str], key: str | None) -> Any:
         body = {"namespace": self._namespace, "query": query, "params": params}
         headers = {} if key is None else {"Idempotency-Key": key}
-        deadline_s = time.monotonic() + _PATIENCE_S
+        deadline_s = time.monotonic() + _WAIT_MAX_S
         while True:
             may_repeat = self._keyed and time.monotonic() < deadline_s
             try:

@@ -25,14 +25,14 @@ class TransactionClient:
 
     number: int
     db: AsyncThemisClient
-    chance: random.Random
+    rng: random.Random
     record: Callable[[Transaction], None]
 
     async def repeat(self, methods: Mapping[str, Method], shared: WorkloadContext) -> None:
         """Run methods drawn at random until told to stop."""
         while not shared.stop.is_set():
-            await self.run(*self.chance.choice(list(methods.items())))
-            await shared.rest(self.chance)
+            await self.run(*self.rng.choice(list(methods.items())))
+            await shared.rest(self.rng)
 
     async def run(self, name: str, method: Method) -> None:
         """Run one transaction and record it."""
@@ -47,15 +47,15 @@ class TransactionClient:
 
     async def write_by_query(self, text: str, params: Mapping[str, Any]) -> list[Any]:
         """Run an AQL statement. Half of them have an idempotency key, and are resent after an unknown outcome."""
-        if self.chance.random() < 0.5:
+        if self.rng.random() < 0.5:
             return await self.db.query(text, params)
-        db = self.db.with_options(query_idempotency_key=f"chaos-{self.chance.getrandbits(96):024x}")
-        doubts: list[ThemisError] = []
+        db = self.db.with_options(query_idempotency_key=f"chaos-{self.rng.getrandbits(96):024x}")
+        send_errors: list[ThemisError] = []
         for _ in range(_SENDS_MAX):
             try:
                 return await db.query(text, params)
             except ThemisError as error:
-                if not doubts and result_of(error).outcome == "refused":
+                if not send_errors and result_of(error).outcome == "refused":
                     raise
-                doubts.append(error)
-        raise doubts[0]
+                send_errors.append(error)
+        raise send_errors[0]

@@ -52,8 +52,8 @@ class BankWorkload:
         (await db.collection(self._accounts).batch_put(documents)).raise_for_errors()
 
     def _draw(self, client: TransactionClient, steps: list[Step]) -> Transfer:
-        source, target = client.chance.sample(list(self.opening), 2)
-        transfer = Transfer(f"t{next(self._numbers)}", source, target, client.chance.randint(1, _AMOUNT_MAX))
+        source, target = client.rng.sample(list(self.opening), 2)
+        transfer = Transfer(f"t{next(self._numbers)}", source, target, client.rng.randint(1, _AMOUNT_MAX))
         steps.append(transfer)
         return transfer
 
@@ -86,7 +86,7 @@ class BankWorkload:
 
     async def _audit_by_query(self, client: TransactionClient, steps: list[Step]) -> None:
         db = client.db.with_options(consistency="snapshot")
-        steps.append(Audit(tuple(await db.query(client.chance.choice(_AUDITS), {"@accounts": self._accounts}))))
+        steps.append(Audit(tuple(await db.query(client.rng.choice(_AUDITS), {"@accounts": self._accounts}))))
 
     async def _audit_by_batch(self, client: TransactionClient, steps: list[Step]) -> None:
         db = client.db.with_options(consistency="snapshot")

@@ -23,7 +23,7 @@ class Symbol(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fie
 
 
 def breaks(old: Symbol, new: Symbol, path: str = "") -> Iterator[str]:
-    """Yield each change that a program written for `old` can notice. Optional additions are none."""
+    """Yield each change that a program written for `old` can notice. Optional additions do not count."""
     if new.required and not old.required:
         yield f"{path} is required now"
     if old.position not in (None, new.position):

@@ -12,7 +12,7 @@ from robustness.model_based.model.values import AGGREGATES, Document, Key, disti
 
 
 class Clause(NamedTuple):
-    """An operation: its text, and the rows that it makes of the rows before it."""
+    """An operation: its text, and the function from its input rows to its output rows."""
 
     text: str
     apply: Callable[[Iterable[Row]], Iterable[Row]]

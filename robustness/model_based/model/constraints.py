@@ -15,7 +15,7 @@ from robustness.model_based.model.values import Document, Key, is_number, is_tru
 UNIQUE: Final = "unique_violation"
 FOREIGN_KEY: Final = "foreign_key_violation"
 INVALID: Final = ""
-"""The parent of a document whose fields hold something that is no key."""
+"""The parent of a document whose fields do not hold a valid key."""
 
 
 class Violation(NamedTuple):
@@ -96,7 +96,7 @@ class ForeignKey:
     ids: Callable[[str], str] | None = None
 
     def reference(self, child: Document) -> Key:
-        """Return what tells whether a write has left the reference as it was."""
+        """Return a value that changes exactly when the reference does."""
         return (self.parent(child),) if self.ids else tuple(order_key(_at(child, path)) for path in self.fields)
 
     def parent(self, child: Document) -> str | None:

@@ -1,4 +1,4 @@
-"""Writes on top of the database that have not been applied to it, and what the constraints make of them."""
+"""Uncommitted writes on top of the database, with their cascades and constraint checks."""
 
 from __future__ import annotations
 
@@ -79,17 +79,17 @@ class Draft:
     def _transaction(self, edits: Edits) -> Draft:
         draft = Draft(self._database, self)
         draft.edits |= edits
-        while cascaded := draft._bereaved("cascade"):
+        while cascaded := draft._orphaned("cascade"):
             draft.edits |= {child: None for _, child in cascaded}
             draft.actions |= {"edge removal" if key.ids else "cascade" for key, _ in cascaded}
             if any(key.parents == (key.collection,) for key, _ in cascaded):
                 draft.actions.add("cascade in one collection")
-        for key, child in draft._bereaved("set_null"):
+        for key, child in draft._orphaned("set_null"):
             draft.edits[child] = key.without_reference(draft.get(child) or {})
             draft.actions.add("set_null")
         return draft
 
-    def _bereaved(self, on_delete: str) -> list[tuple[ForeignKey, str]]:
+    def _orphaned(self, on_delete: str) -> list[tuple[ForeignKey, str]]:
         """Return the children that keep their reference to a parent which is deleted."""
         deleted = self._deleted()
         return [

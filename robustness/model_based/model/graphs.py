@@ -90,5 +90,5 @@ class Graph:
         return found
 
     def _counts(self, path: Path) -> bool:
-        """A vertex without a document is met by way of an edge, but is no path by itself."""
+        """A missing vertex can be reached by an edge, but is not a path by itself."""
         return bool(path.edges) or self._database.by_id(path.vertices[0]) is not None

@@ -51,7 +51,7 @@ SLOW_STATEMENTS: Final = (
 
 
 def large_insert(count: int) -> Statement:
-    """Return a statement that inserts so many documents."""
+    """Return a statement that inserts the given number of documents."""
 
     def apply(state: State) -> list[Any]:
         state.setdefault(LIVE, {}).update({f"new{n}": n for n in range(count)})
