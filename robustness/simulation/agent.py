@@ -1,7 +1,7 @@
 """A simulated node's topology agent: follows the topology, adds and removes replicas, reports group status.
 
-The rules are the server's: the store on group 0, the keeper and its fence, the duties. Here is only what
-`themis_server.node` does to connect them: a change goes to the leader of group 0, wherever that is.
+The rules are the server's: the store on group 0, the keeper and its fence, the duties. This module only wires them
+together, as `themis_server.node` does: a change goes to the leader of group 0, wherever that is.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ class _OnDisk:
 
 
 class Agent:
-    """The part of a process that has to do with the cluster. Belongs to its main loop."""
+    """The cluster management of a process. It runs on the main loop."""
 
     def __init__(self, process: Process) -> None:
         self._process = process
@@ -114,15 +114,15 @@ class Agent:
         self.look()
 
     def publish(self, changes: list[MetadataChange]) -> None:
-        """Take what group 0 applied."""
+        """Publish the changes that group 0 applied."""
         self.store.publish(changes)
 
     def replaced(self) -> None:
-        """Take note that a snapshot took the place of the metadata."""
+        """Handle a snapshot that replaced the metadata."""
         self.store.on_snapshot_installed()
 
     def knows(self, raft_id: int) -> bool:
-        """Whether a node is one of the cluster, as far as this one knows: else it has no address to send to."""
+        """Whether a node is in the local topology; otherwise there is no address for it."""
         topology = self.view.current
         if self._told is not None and self._told.epoch > topology.epoch:
             topology = self._told
@@ -131,12 +131,12 @@ class Agent:
         return raft_id in self._known
 
     def _identity(self, raft_id: int) -> Identity | None:
-        """Return who a node says that it is; whether it is spoken to was asked when its message came (`knows`)."""
+        """Return a node's claimed identity. `knows` checked its membership when the message arrived."""
         return Identity("simulated", f"n{raft_id}", raft_id, f"{raft_id:032x}", 0, "0")
 
     # -- replicas -----------------------------------------------------------------------------------------------
     def look(self) -> None:
-        """Compare what this node has with what it shall have, and do what is to be done."""
+        """Reconcile this node's replicas with the topology."""
         process, topology = self._process, self.view.current
         driver = process.driver
         if topology is not self._acted_on:
@@ -146,7 +146,7 @@ class Agent:
             driver.set_peers(frozenset(node.raft_id for node in topology.nodes) - {process.id})
         for group in list(driver.groups):
             if driver.views[group].released:
-                process.remove_group(group)  # also if it shall come back: then with a replica of its own
+                process.remove_group(group)  # even if reassigned: it then gets a new replica
         mine = assignments.memberships_of(topology, self.me().node_id)
         for group in mine:
             if group not in driver.groups and not driver.is_removing(group):
@@ -159,12 +159,12 @@ class Agent:
         process.wake()
 
     def reports(self) -> dict[str, NodeReport]:
-        """Return what the nodes last said of themselves, as far as this one knows."""
+        """Return the latest node reports that this node has seen."""
         found = meta.read_prefix(self._process.node.state, NODES)
         return {key[len(NODES) :]: topologies.decode_report(stored.value) for key, stored in found.items()}
 
     async def _found(self) -> None:
-        """Put the first topology into the store: whoever leads the metadata of a new cluster does."""
+        """Store the initial topology, as the metadata leader of a new cluster does."""
         first = topologies.encode(self._process.node.first_topology)
         while self._process.node.genesis and meta.read(self._process.node.state, KEY) is None:
             view = self._process.driver.views.get(METADATA_GROUP)
@@ -183,7 +183,7 @@ class Agent:
             await asyncio.sleep(_REPORT_S)
 
     async def _report(self) -> None:
-        """Look again, and say how the groups are that this node leads, now and then."""
+        """Periodically reconcile, and report the status of the groups that this node leads."""
         while True:
             self.look()
             views = self._process.driver.views
@@ -213,7 +213,7 @@ class Agent:
         return view is not None and view.leader != 0
 
     def _unheard(self, topology: Topology) -> list[str]:
-        """Return who does not answer this node, the leader of the metadata: reports here have no lease that ends."""
+        """Return the nodes that do not respond to this metadata leader. Simulated reports have no expiring lease."""
         progress = self._process.driver.groups[METADATA_GROUP].raft.status().progress
         return [
             node.node_id
@@ -243,7 +243,7 @@ class Agent:
             raise ThemisServerError(ErrorCode.NO_LEADER, "no proof in time") from None
 
     async def _change(self, command: bytes) -> Result:
-        """Put a command through group 0, by way of its leader."""
+        """Propose a command to the leader of group 0."""
         refused: ThemisServerError = ThemisServerError(ErrorCode.NO_LEADER, "nobody leads the metadata")
         for _ in range(_TRIES):
             view = self._process.driver.views.get(METADATA_GROUP)

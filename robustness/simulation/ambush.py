@@ -1,12 +1,13 @@
 """A targeted fault that exposes quorums counted over only one half of a joint configuration.
 
 A leader is in a joint phase for one exchange with its followers, and few runs have such a leader cut off just then.
-Only who counts the new half alone is wrong, since every election in the phase, and every one after it, needs the old
-half. So what it takes is voters of the old half that have the entry of the phase and do not know that it is committed:
+Only counting the new half alone is unsafe, since every election in the phase, and every one after it, needs the old
+half. The fault therefore needs voters of the old half that have the entry of the phase and do not know that it is
+committed:
 
     1  as soon as a leader of a shard is in the phase, a majority of the old half is cut off from it and from the others
     2  it may be paused, so that it still believes that it leads when they have elected another
-    3  whoever they elect is written to, and what it says first is lost: so its first entry goes to the others together
+    3  the new leader gets writes, and its first messages are lost, so its first entry goes to the others together
        with the writes, and these are committed by the old half alone, before the phase begins for these voters too
     4  the leader that was cut off is asked for strong reads
 """
@@ -24,10 +25,10 @@ if TYPE_CHECKING:
 
 _MS = 1000
 _PATIENCE_US = 2_000 * _MS
-"""How long a joint phase is waited for, and how long for another leader."""
+"""The timeout for a joint phase to begin, and for the election of another leader."""
 _UNHEARD_US = 40 * _MS
 _COMMITTED_US = 250 * _MS
-"""When the writes are committed, if they are: the first heartbeat that is heard has everything sent again."""
+"""The time by which the writes commit, if at all: the first delivered heartbeat triggers their retransmission."""
 _WRITES = 5
 _READS = 8
 _READ_EVERY_US = 40 * _MS
@@ -47,18 +48,18 @@ class Ambush:
         """How often a leader was cut off in a joint phase, and how often another was then elected and written to."""
 
     def lay(self) -> None:
-        """Wait for the next joint phase, and see to it that there is one."""
+        """Trigger a joint phase, and wait for it."""
         if self._leader is None:
             self._ends_at_us = self._world.now_us + _PATIENCE_US
             self._world.operator.reshape(shards_only=True)
 
     @property
     def laid(self) -> bool:
-        """Whether turns have to be looked at."""
+        """Whether the ambush is armed, so that turns must be inspected."""
         return self._world.now_us < self._ends_at_us
 
     def turned(self, node: SimulatedNode, driver: Driver) -> None:
-        """A node finished a turn, while an ambush is laid."""
+        """Inspect a node's finished turn while the ambush is armed."""
         if self._leader is None:
             for group in driver.groups.values():
                 if group.id and group.is_leader and len(group.halves) == 2 and self._spring(node, group):
@@ -71,7 +72,7 @@ class Ambush:
     def _spring(self, node: SimulatedNode, group: Group) -> bool:
         world = self._world
         new, old = group.halves
-        # Those of the old half alone before those of both: the new half is to have its majority with the leader.
+        # Prefer voters that are only in the old half, so that the leader keeps a majority of the new half.
         candidates = sorted(old - {node.id}, key=lambda voter: (voter in new, voter))
         behind = candidates[: len(old) // 2 + 1]
         if 2 * len(behind) <= len(old) or 2 * len(new - set(behind)) <= len(new):
@@ -100,7 +101,7 @@ class Ambush:
             world.after(_COMMITTED_US + at * _READ_EVERY_US, world.one_shot, leader.id, self._group, "strong")
 
     def _end(self) -> None:
-        """Let the leader go on, and the network be whole."""
+        """Resume the leader, and heal the network."""
         leader, self._leader = self._leader, None
         self._ends_at_us = 0
         if leader is not None:

@@ -67,7 +67,7 @@ _KINDS: Final = (*["transfer"] * 2, "guarded", *["blind"] * 5, *["plain"] * 3, "
 _OPERATIONS_MAX: Final = 16
 """Per client. It bounds the cost of runs in which little goes wrong."""
 _ROUND_US: Final = 100_000
-"""Clients start their operations together, so that they meet."""
+"""Clients start their operations together, so that they conflict."""
 _SKEW_ROUNDS: Final = 0.25
 """The share of rounds in which all clients start a guarded write."""
 _ATTEMPTS_MAX: Final = 4

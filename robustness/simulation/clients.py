@@ -60,7 +60,7 @@ class Attempt:
 
 @dataclass(eq=False)
 class Operation:
-    """What a client wants, and what came of it."""
+    """A client operation and its outcome."""
 
     id: bytes
     kind: str
@@ -68,7 +68,7 @@ class Operation:
     key: bytes
     start_us: int
     floor: int
-    """The entry whose effects had been promised to somebody when the operation began."""
+    """The latest entry that any client had observed when the operation began."""
     session: int
     """The entry whose effects this client has seen in the group."""
     session_version: int
@@ -87,7 +87,7 @@ class Operation:
 
 
 class Client:
-    """One client; the world calls it when its time comes."""
+    """A client, driven by the world's events."""
 
     def __init__(self, world: World, number: int, random: Random) -> None:
         self._world = world
@@ -196,7 +196,7 @@ class Client:
         return key if self._routes.owners[key] == operation.group else operation.key
 
     def _by_newer_rules(self, operation: Operation, writes: list[Write]) -> tuple[list[Write], bool]:
-        """Give writes what a newer release knows: names, checks, and that they are made together or not at all."""
+        """Add the features of newer rules to writes: names, checks and atomicity."""
         luck = self._luck
         if luck.random() < 0.3:
             writes = [structs.replace(write, name=f"name {luck.randrange(3)}") for write in writes]
@@ -248,7 +248,7 @@ class Client:
             self._advance_session(operation.group, result.session)
             self._end(operation)
         elif isinstance(result, MutateResult) and result.outcomes[0].status == Status.RULES_TOO_OLD:
-            attempt.outcome = "refused"  # the shard has not come as far as the topology says
+            attempt.outcome = "refused"  # the shard lags behind the topology
             self._again(operation)
         elif isinstance(result, WrongShard):
             attempt.outcome = "refused"

@@ -1,7 +1,7 @@
 """The two clocks of a simulated node.
 
 The monotonic one runs a little too fast or too slow, as real ones do, and never jumps: leases and lags are measured on
-it. The wall clock may be set to anything at any moment, and must therefore decide nothing but how versions look.
+it. The wall clock may be set to anything at any moment, and must therefore affect only the values of versions.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ _START_UNIX_US = 1_767_225_600_000_000
 class NodeClock:
     """A node's clocks (`themis_server.clock.Clock`), driven by the simulated time.
 
-    Inside a turn time passes too: a sync takes as long as the disk is slow. `inside_us` says how far the turn that is
-    being computed has come, beyond the time at which it began.
+    Inside a turn time passes too: a sync takes as long as the disk is slow. `inside_us` is the time elapsed within the
+    current turn.
     """
 
     def __init__(self, drift: float, offset_us: int) -> None:
@@ -41,7 +41,7 @@ class NodeClock:
         return (_START_UNIX_US + self.now_us + self.inside_us + self._wall_offset_us) // _US_PER_MS
 
     def set_wall(self, offset_us: int) -> None:
-        """Set the wall clock to `offset_us` beside true time."""
+        """Offset the wall clock from true time by `offset_us`."""
         self._wall_offset_us = offset_us
 
     def true_us(self, monotonic_s: float) -> float:

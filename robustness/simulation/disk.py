@@ -1,8 +1,8 @@
 """Simulated disks of a node, which may lose power at any operation.
 
-RocksDB's promise, which this engine keeps and no more: after a power failure the store holds everything up to the last
-sync, and of the writes after it some prefix, in the order in which they were made; a write is there whole or not at
-all. After the end of the process alone (kill -9), it holds every write.
+This engine gives exactly RocksDB's guarantee: after a power failure the store holds everything up to the last sync, and
+of the writes after it some prefix, in the order in which they were made; each write is atomic. After a process crash
+(kill -9), it holds every write.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ _METADATA = frozenset(b"KR")
 
 
 class PowerLoss(BaseException):
-    """The node's machine lost its power, here and now. No code under test may catch it."""
+    """The node's machine lost power. Code under test must not catch this."""
 
 
 class Power:
@@ -42,14 +42,14 @@ class Power:
         self._left, self._begins_at = operations, begins_at
 
     def restore(self) -> None:
-        """Let there be power, and let it stay."""
+        """Restore power, and cancel any scheduled failure."""
         self._left = None
         self.lost = False
         self.where = ""
 
     @property
     def failing(self) -> bool:
-        """Whether a failure is about to come."""
+        """Whether a failure is scheduled."""
         return self._left is not None
 
     def use(self, where: str) -> None:
@@ -98,7 +98,7 @@ class SimulatedDisk(MemoryEngine):
         super().sync()
 
     def bulk_load(self, name: str) -> MemoryLoad:
-        """Begin to lay down pairs under `name`."""
+        """Begin a bulk load named `name`."""
         self._power.use(f"{self._name} load")
         return super().bulk_load(name)
 
@@ -108,7 +108,7 @@ class SimulatedDisk(MemoryEngine):
         super().discard_load(name)
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
-        """Let a load take the place of `ranges`, in slices; the power may fail before each."""
+        """Replace `ranges` with a load, in slices; the power may fail before each."""
         return self._powered(super().replace(ranges, name, verify=verify), "replace")
 
     def ingest(self, name: str, *, verify: bool = False, is_foreign: bool = False) -> Iterator[None]:
@@ -137,7 +137,7 @@ class SimulatedDisk(MemoryEngine):
         return lost
 
     def end_process(self) -> None:
-        """Keep every write, and nothing that only the process knew."""
+        """Simulate a process crash: keep every write, and discard in-memory state."""
         self.crash(self.unsynced)
 
 

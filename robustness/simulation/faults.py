@@ -22,7 +22,7 @@ _S = 1_000_000
 
 
 class Faults:
-    """The bad luck of one run."""
+    """The fault schedule of one run."""
 
     def __init__(self, world: World, random: Random) -> None:
         self._world = world
@@ -57,11 +57,11 @@ class Faults:
             "remove": self._remove,
         }
         self.over = False
-        """Whether everything was mended, for good."""
+        """Whether all faults are permanently healed."""
         self.count = 0
 
     def begin(self) -> None:
-        """Let things go wrong from now on."""
+        """Start injecting faults."""
         self._next()
 
     def _next(self) -> None:
@@ -76,7 +76,7 @@ class Faults:
         self._next()
 
     def end(self) -> None:
-        """Mend everything, for good."""
+        """Heal all faults permanently."""
         self.over = True
         world = self._world
         world.note(0, "all mended")
@@ -99,7 +99,7 @@ class Faults:
             node.start()
 
     def _duration_us(self) -> int:
-        """Return how long a fault lasts: now and then shorter than an election, now and then much longer."""
+        """Return a fault's duration, which may be shorter or much longer than an election."""
         return self._random.choice((20, 200, 600, 1_500, 3_000)) * _MS + self._random.randrange(100 * _MS)
 
     def _someone(self) -> SimulatedNode | None:
@@ -128,13 +128,13 @@ class Faults:
             node.power.fail_after(operations)
 
     def _crash_in_install(self) -> None:
-        """Let the power fail while a snapshot takes the place of a state, on whatever nodes get one from now on."""
+        """Cut the power of any node that installs a snapshot from now on, during the installation."""
         for node in self._world.nodes.values():
             if node.up and not node.power.failing:
                 node.power.fail_after(self._random.randrange(5), "state replace")
 
     def _burst(self) -> None:
-        """Let many clients write to a leader at once, which often is cut off just then: so logs come to differ."""
+        """Send a burst of writes to a leader, and often isolate it at that moment, so that logs diverge."""
         node = self._someone()
         if node is None:
             return
@@ -215,7 +215,7 @@ class Faults:
         self._heal_later()
 
     def _bridge(self) -> None:
-        """Two halves that one node alone can speak to."""
+        """Partition the nodes into two halves that only one node can both reach."""
         nodes = self._shuffled()
         half = max(1, (len(nodes) - 1) // 2)
         left, right = nodes[1 : 1 + half], nodes[1 + half :]
@@ -224,7 +224,7 @@ class Faults:
         self._heal_later()
 
     def _raft_lost(self) -> None:
-        """Let a node and the others not hear each other's Raft, while they go on to confirm who leads."""
+        """Drop a node's Raft messages, but deliver its leadership confirmations."""
         node = self._someone()
         if node is not None:
             self._world.note(0, "fault", f"Raft messages from and to n{node.id} are lost")
@@ -290,7 +290,7 @@ class Faults:
             node.process.on_driver(transfer)
 
     def _reset(self) -> None:
-        """Let the streams of a node break and be made anew."""
+        """Break and reconnect the streams of a node."""
         node = self._someone()
         if node is not None:
             self._world.note(node.id, "fault", "its streams break")
@@ -303,7 +303,7 @@ class Faults:
             node.process.maintain(idle=True)
 
     def _remove(self) -> None:
-        """Remove a node for good, after its machine has burnt down."""
+        """Remove a node whose machine is permanently lost."""
         node = self._someone()
         if node is not None and len(self._world.nodes) > 3 and not any(n.retired for n in self._world.nodes.values()):
             node.retired = True

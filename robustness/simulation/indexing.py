@@ -1,6 +1,6 @@
 """Creates, builds and drops indexes concurrently with the rest of the simulation.
 
-Each command is proposed once, by whoever leads just then. So builds stand still at any step, and go on under other
+Each command is proposed once, by the current leader. Builds can therefore stall at any step, and continue under other
 leaders, from snapshots, or never.
 """
 
@@ -32,7 +32,7 @@ CHOICES: Final = (Index(1, ("by",), stored=("a",)), Index(2, ("a", "b")), Index(
 
 
 class IndexWorkload:
-    """Asks for indexes of the one collection, and has them built step by step."""
+    """Creates indexes on the collection, and builds them step by step."""
 
     def __init__(self, world: World, random: Random) -> None:
         self._world = world
@@ -40,7 +40,7 @@ class IndexWorkload:
         self._revision = 0
 
     def look(self) -> None:
-        """Propose something to the leader of some shard."""
+        """Propose an index command to the leader of a random shard."""
         if self._world.operator.resting and self._world.moving.active is None:
             return
         random = self._random
@@ -82,7 +82,7 @@ def _leads(process: Process, group: int) -> bool:
 
 
 def wrong_entries(state: Reader, group: int, collection: int = COLLECTION) -> set[bytes]:
-    """Return the entries of a shard that are there and should not be, or should be there and are not."""
+    """Return the surplus and the missing index entries of a shard."""
     layout = layouts.decode(state.get(keys.indexes(group, collection)))
     wanted = set()
     for built in layout.built:

@@ -1,8 +1,8 @@
 """The invariants checked after every step and at the end of a run.
 
-The checks know more than any node: every entry that any replica ever applied (the chronicle of a group), every answer
-that a client got, and when. From the chronicle follows what each read may have returned: a read was served from the
-state after some entry, and that entry must not come before anything that had been promised when the read began.
+The checks know more than any node: every entry that any replica ever applied (a group's commit history), every answer
+that a client got, and when. The history determines what each read may have returned: a read was served from the
+state after some entry, and that entry must not come before anything that had been acknowledged when the read began.
 
 That is linearizability of the group as a whole, which is stronger than linearizability of each key, and cheap: the
 order is the log's, so nothing has to be searched for.
@@ -48,7 +48,7 @@ GENESIS_INDEX = 1
 
 
 class Violation(Exception):
-    """A promise was broken. The run ends here."""
+    """An invariant was violated, which ends the run."""
 
     def __init__(self, invariant: str, detail: str) -> None:
         super().__init__(f"{invariant}: {detail}")
@@ -74,14 +74,14 @@ class CommitHistory:
     digests: dict[int, int] = field(default_factory=dict)
     """The digest of the state after an entry."""
     places: dict[bytes, list[tuple[int, Result]]] = field(default_factory=dict)
-    """Where the command of an operation stands in the log, and what it was answered; by the operation's id."""
+    """By operation id: the log position of its command, and its result."""
     versions: dict[tuple[int, bytes], int] = field(default_factory=dict)
     """The last version of each key, deleted or not."""
     first_with: dict[int, int] = field(default_factory=dict)
     """The first entry after which the last version given out was this one."""
     promised_at_us: list[int] = field(default_factory=list)
     promised: list[int] = field(default_factory=list)
-    """From when on clients were owed the effects of which entry; both ascending."""
+    """The times from which entries had to be visible to clients; both ascending."""
 
     @property
     def last(self) -> int:
@@ -89,7 +89,7 @@ class CommitHistory:
         return GENESIS_INDEX + len(self.entries)
 
     def entry_of(self, version: int) -> int:
-        """Return the entry that gave out `version`: who has a state with it, or with a later one, has that entry."""
+        """Return the entry that assigned `version`. Any state with this or a later version includes that entry."""
         return min((index for given, index in self.first_with.items() if given >= version), default=GENESIS_INDEX)
 
     def promise(self, at_us: int, index: int) -> None:
@@ -104,7 +104,7 @@ class CommitHistory:
         return self.promised[-1] if self.promised else GENESIS_INDEX
 
     def floor_at(self, at_us: float) -> int:
-        """Return what had been promised at `at_us`."""
+        """Return the latest entry that had to be visible at `at_us`."""
         position = bisect_right(self.promised_at_us, at_us)
         return self.promised[position - 1] if position else GENESIS_INDEX
 
@@ -209,27 +209,27 @@ class Checks:
             self.chronicles[command.source].promise(self.now_us, self._releases[command.move])
 
     def machine_loaded(self, node: int, group: int, applied: int) -> None:
-        """A replica begins, or goes on after a snapshot, with the state that storage has."""
+        """Check the state that a replica loads at startup or after a snapshot."""
         if applied > self._applied.get((node, group), GENESIS_INDEX):
             self.installs += 1
         self._applied[node, group] = applied or GENESIS_INDEX
 
     def installed(self, node: int, group: int) -> None:
-        """A start finished the installation of a snapshot, which takes the place of the whole log.
+        """Record that startup completed a snapshot installation, which replaces the whole log.
 
-        What the log had beyond it contradicted the snapshot's own entry (Raft refuses one that the log agrees with), so
-        nobody counts on it. Usually the turn that installs says so; one that ended with a power loss could not.
+        Later log entries conflicted with the snapshot's own entry (Raft ignores a snapshot that matches the log), so
+        nothing depends on them. The installing turn normally records this, unless a power loss interrupted it.
         """
         term, vote, _ = self._promises.get((node, group), (0, 0, 0))
         self._promises[node, group] = (term, vote, 0)
 
     def group_removed(self, node: int, group: int) -> None:
-        """A replica is destroyed: of its promises those in votes stay."""
+        """Record that a replica was destroyed. Its votes must still be remembered."""
         term, vote, _ = self._promises.get((node, group), (0, 0, 0))
         self._promises[node, group] = (term, vote, 0)
 
     def turned(self, node: SimulatedNode, driver: Driver) -> None:
-        """A node finished a turn: look at every group it has."""
+        """Check every group of a node after a turn."""
         for group in driver.groups.values():
             raft = group.raft
             if raft.role == "leader":
@@ -247,18 +247,18 @@ class Checks:
                     raise Violation("equal states at equal indexes", where)
 
     def broken_off(self, node: SimulatedNode, driver: Driver) -> None:
-        """The power failed in a turn, which may have cut a log that contradicts its leader's: nobody counts on that."""
+        """Record a power loss during a turn, which may have truncated entries that conflict with the leader's log."""
         for group in driver.groups.values():
             term, vote, last = self._promises.get((node.id, group.id), (0, 0, 0))
             self._promises[node.id, group.id] = (term, vote, min(last, group.last_logged))
 
     def started(self, node: SimulatedNode, driver: Driver) -> None:
-        """A node started from its disks: nothing that it had promised to other nodes may be forgotten."""
+        """Check that a restarted node has kept everything that it acknowledged to other nodes."""
         for group in driver.groups.values():
             self.remembers(node.id, group)
 
     def remembers(self, node: int, group: Group) -> None:
-        """A replica was made from the disks."""
+        """Check a replica that was loaded from disk."""
         term, vote, last = self._promises.get((node, group.id), (0, 0, 0))
         hard_state = group.hard_state
         require(
@@ -341,7 +341,7 @@ class Checks:
             )
 
     def probed(self, node: int, group: int, key: bytes, kind: str, read: ReadResponse) -> None:
-        """A node answered a read, just now and at once, in the middle of a sync."""
+        """Check a read that a node served in the middle of a sync."""
         chronicle = self.chronicles[group]
         what = f"{kind} read of k{key[-1]} at n{node} g{group} in a sync"
         self._read_value(chronicle, what, key, read)
@@ -352,7 +352,7 @@ class Checks:
         )
 
     def refused(self, attempt: Attempt, why: object) -> None:
-        """A node refused a request: it may not say of a session that what it saw never was."""
+        """Check that a refusal does not deny a version that the session has seen."""
         require(
             isinstance(why, Rejected)
             or not isinstance(why, ThemisServerError)

@@ -1,7 +1,7 @@
-"""An asyncio event loop in simulated time, so that the code of a node's main loop runs as it is.
+"""An asyncio event loop in simulated time, on which the code of a node's main loop runs unchanged.
 
-One for each life of a node. It knows no sockets and never waits: what is to run later is an event of the world, at the
-time that the node's own clock will show then. When the process dies its loop dies too: nothing runs on it any more.
+Each incarnation of a node has one. It has no sockets and never blocks: a timer is an event of the world, scheduled by
+the node's own clock. Nothing runs on the loop after its process has died.
 """
 
 from __future__ import annotations
@@ -27,21 +27,20 @@ class SimulatedLoop(asyncio.AbstractEventLoop):
         """Make a loop that is running from now on.
 
         Args:
-            world: whose time passes.
-            clock: the node's.
+            world: the source of simulated time.
+            clock: the node's clock.
             after_step: called after each callback.
         """
         self._world = world
         self._clock = clock
         self._after_step = after_step
         self.not_before_us = 0
-        """Nothing runs before: a turn of the driver is computed at its beginning, and its end must not be seen earlier
-        than it comes."""
+        """The earliest time for callbacks. A turn is computed at its start, but must not be visible before its end."""
         self._dead = False
         self._held: list[asyncio.Handle] | None = None
         self._tasks: dict[asyncio.Task[Any], None] = {}
         self.errors: list[BaseException] = []
-        """What tasks ended with that nobody asked about."""
+        """The unretrieved exceptions of tasks."""
 
     # -- what code under test calls -----------------------------------------------------------------------------
     def time(self) -> float:
@@ -51,7 +50,7 @@ class SimulatedLoop(asyncio.AbstractEventLoop):
     def call_soon(  # type: ignore[override]
         self, callback: Callable[..., object], *args: Any, context: Context | None = None
     ) -> asyncio.Handle:
-        """Run `callback` as soon as what runs now has ended."""
+        """Run `callback` after the current one."""
         handle = asyncio.Handle(callback, args, self, context)
         if not self._dead:
             self._world.after(0, self._run, handle)
@@ -102,7 +101,7 @@ class SimulatedLoop(asyncio.AbstractEventLoop):
         return False
 
     def is_running(self) -> bool:
-        """Whether the process lives."""
+        """Whether the process is alive."""
         return not self._dead
 
     def is_closed(self) -> bool:
@@ -110,10 +109,10 @@ class SimulatedLoop(asyncio.AbstractEventLoop):
         return self._dead
 
     def _timer_handle_cancelled(self, handle: asyncio.TimerHandle) -> None:
-        """Leave a cancelled timer where it is: when its time comes nothing happens."""
+        """Leave a cancelled timer queued; it does nothing when it fires."""
 
     def call_exception_handler(self, context: dict[str, Any]) -> None:
-        """Keep what a task or callback ended with and nobody took."""
+        """Record an unhandled exception of a task or callback."""
         error = context.get("exception")
         if error is not None and not self._dead:
             self.errors.append(error)
@@ -145,18 +144,18 @@ class SimulatedLoop(asyncio.AbstractEventLoop):
         self._after_step()
 
     def hold(self) -> None:
-        """Let nothing run until `release`: the process is paused."""
+        """Pause the loop until `release`."""
         if self._held is None:
             self._held = []
 
     def release(self) -> None:
-        """Let everything go on."""
+        """Resume the loop."""
         held, self._held = self._held or [], None
         for handle in held:
             self._world.after(0, self._run, handle)
 
     def die(self) -> None:
-        """End the process: what its tasks would still do in their `finally` happens now, and to nobody."""
+        """End the process. The `finally` blocks of its tasks run now, without any outside effect."""
         self._dead = True
         asyncio._set_running_loop(self)
         try:
@@ -166,6 +165,6 @@ class SimulatedLoop(asyncio.AbstractEventLoop):
                 try:
                     task.get_coro().close()
                 except BaseException as error:
-                    del error  # the machine has no power any more: whatever fails now fails unseen
+                    del error  # the machine is off, so errors are ignored
         finally:
             asyncio._set_running_loop(None)

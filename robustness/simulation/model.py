@@ -53,7 +53,7 @@ _Key = tuple[int, bytes]
 
 
 def hash_of(key: bytes) -> int:
-    """Return where a key is on the circle of hashes."""
+    """Return a key's position on the hash ring."""
     return key_hash(uuid_from_bytes(key))
 
 
@@ -80,7 +80,7 @@ class SharedState:
     released: dict[int, dict[_Key, EntityState]] = field(default_factory=dict)
     """By move: the entities that its source gave up."""
     remembered: dict[bytes, _IdempotencyRecord] = field(default_factory=dict)
-    """A request is remembered wherever its keys go."""
+    """Idempotency records, which move with their keys."""
 
 
 @dataclass
@@ -103,7 +103,7 @@ class ShardModel:
     _dropped: set[int] = field(default_factory=set)
 
     def apply(self, index: int, entry: Entry) -> list[Result]:
-        """Apply an entry and return what each of its commands must be answered."""
+        """Apply an entry and return the expected result of each command."""
         return [self.execute(index, entry.proposed, command) for command in entry.commands]
 
     def execute(self, index: int, proposed: int, command: Command) -> Result:
@@ -143,7 +143,7 @@ class ShardModel:
         return MutateResult(outcomes, False, self.last_version)
 
     def has(self, key: bytes) -> bool:
-        """Whether the shard was told that it has a key."""
+        """Whether a key is in the shard's assigned ranges."""
         at = hash_of(key)
         return any(start <= at <= end for start, end in self.ownership.ranges)
 
@@ -153,7 +153,7 @@ class ShardModel:
         return PlacementKey(key) in before if before is not None else self.has(key) or not self.ownership.revision
 
     def lacks(self, command: Mutate) -> bool:
-        """Whether the shard knows that a key of a command is another's."""
+        """Whether the shard knows that another shard owns a key of a command."""
         return bool(self.ownership.revision) and not all(self.has(write.uuid) for write in command.writes)
 
     def may_refuse(self, command: Mutate, result: Result) -> bool:

@@ -1,8 +1,8 @@
 """The simulated network between nodes and clients, with delays, loss and partitions.
 
 A link is a pair (from, to), so a partition may cut one direction alone. Real streams between nodes are TCP: within a
-stream nothing is reordered or doubled, but a stream breaks and is made anew, and then a message may be lost or arrive
-twice. Raft must bear all of it anyway, so here each message fares for itself.
+stream nothing is reordered or duplicated, but when a stream reconnects, a message may be lost or arrive
+twice. Raft must tolerate all of this, so each message is handled independently.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 class Network:
-    """Carries messages between nodes, when and if it pleases."""
+    """Delivers messages between nodes, with random delay, loss and duplication."""
 
     def __init__(self, world: World, random: Random, weather: NetworkConditions) -> None:
         self._world = world
@@ -79,19 +79,19 @@ class Network:
                     self._blocked.update((frm, to) for frm in one for to in other)
 
     def cut_one_way(self, frm: int, to: Iterable[int]) -> None:
-        """Let nothing that `frm` says reach `to`; what they say still reaches it."""
+        """Drop messages from `frm` to `to`, but not in the other direction."""
         self._blocked.update((frm, other) for other in to)
 
     def join(self, nodes: Iterable[int]) -> None:
-        """Join some nodes again, and leave the others as they are."""
+        """Reconnect some nodes, and leave other partitions in place."""
         together = set(nodes)
         self._blocked = {link for link in self._blocked if not together.issuperset(link)}
 
     def lose_raft(self, node: int) -> None:
-        """Lose the Raft messages from and to a node; what nodes say beside Raft arrives."""
+        """Drop the Raft messages from and to a node; other messages still arrive."""
         self._without_raft.add(node)
 
     def heal(self) -> None:
-        """Join everything again."""
+        """Remove all partitions."""
         self._blocked.clear()
         self._without_raft.clear()

@@ -36,9 +36,9 @@ class SimulatedNode:
         """Make a machine with empty disks.
 
         Args:
-            world: where it stands.
+            world: the simulation.
             number: its number, which is its Raft id as well.
-            random: its luck.
+            random: its random generator.
         """
         self.id = number
         self.random = random
@@ -100,7 +100,7 @@ class SimulatedNode:
     def kill(self) -> None:
         """End the process (kill -9); the disks keep everything that was written."""
         self._world.note(self.id, "kill")
-        self.power.lost = True  # nothing that the process still has in hand may reach the disks
+        self.power.lost = True  # pending writes must not reach the disks
         self._end()
         self.log.end_process()
         self.state.end_process()
@@ -120,7 +120,7 @@ class SimulatedNode:
             self.process.loop.hold()
 
     def resume(self) -> None:
-        """Let the process go on."""
+        """Resume the process."""
         if self.process is not None and self.paused:
             self._world.note(self.id, "resume")
             self.paused = False
@@ -151,7 +151,7 @@ class SimulatedNode:
         }
 
     def tally(self, group: int) -> tuple[CollectionStats, list[int]]:
-        """Return what a shard says that it has, and the bytes of each entity that it really has."""
+        """Return a shard's recorded statistics, and the actual size of each entity."""
         stored = self.state.scan(*keys.entity_range(group, COLLECTION))
         return collection_stats.decode(self.state.get(keys.count(group, COLLECTION))), [
             len(value) for _, value in stored
@@ -181,7 +181,7 @@ class SimulatedNode:
 
 
 def _nothing() -> None:
-    """Take no time: whoever waits for this is no thread that is simulated."""
+    """Take no time, because the caller is not a simulated thread."""
 
 
 def entry(number: int) -> Node:

@@ -1,7 +1,7 @@
 """Simulated operators: add nodes, move replicas and remove nodes; the cluster must converge to the result.
 
 A change is made as the server makes one: by the keeper of some node, with compare-and-swap through group 0. The node
-may die meanwhile, and then nobody knows whether it was made; the next one goes on from whatever is there.
+may die meanwhile, and then the outcome is unknown; the next change starts from the current topology.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ Transition = Callable[[Topology], Topology]
 
 
 class Operator:
-    """Whoever runs the cluster."""
+    """The simulated operator of the cluster."""
 
     def __init__(self, world: World, random: Random) -> None:
         self._world = world
@@ -41,7 +41,7 @@ class Operator:
         self.changes = 0
 
     def rest(self) -> None:
-        """Ask for nothing more."""
+        """Stop requesting changes."""
         self.resting = True
 
     def _running(self) -> list[Process]:
@@ -76,14 +76,14 @@ class Operator:
 
     # -- what can be asked for ----------------------------------------------------------------------------------
     def join(self) -> None:
-        """Let a further node join: admitted, given a replica of the metadata, started."""
+        """Add a node: admit it, give it a metadata replica, and start it."""
         number = len(self._world.nodes) + 1
         if number <= self._world.plan.nodes and not self._joining:
             self._joining = number
             self._admit(number)
 
     def _admit(self, number: int) -> None:
-        """Admit a node, again and again until an answer says that it is."""
+        """Admit a node, retrying until the admission is confirmed."""
         if number in self._world.nodes:
             return
 
@@ -101,7 +101,7 @@ class Operator:
         self._world.after(_AGAIN_US, self._admit, number)
 
     def upgrade(self) -> None:
-        """Note that the last node has come back with the newest release, again and again until that is done."""
+        """Record that all nodes run the newest release, retrying until it succeeds."""
         if self._world.upgraded:
             return
 
@@ -148,7 +148,7 @@ class Operator:
         self._change("reshape", shape)
 
     def remove(self, node: SimulatedNode) -> None:
-        """Remove a node that is down, for good; its disks are not seen again."""
+        """Permanently remove a node that is down, together with its disks."""
 
         def gone(topology: Topology) -> Topology:
             if topology.node(f"n{node.id}") is None:
@@ -161,7 +161,7 @@ class Operator:
 
     # -- the end ------------------------------------------------------------------------------------------------
     def not_whole(self) -> str:
-        """Return what keeps the cluster from being as it was asked for; empty when nothing does."""
+        """Return how the cluster differs from the requested state; empty once it has converged."""
         world = self._world
         waiting = [client.current for client in world.clients if client.current is not None]
         if waiting:

@@ -41,14 +41,14 @@ FAULTS = (
 """Every kind of fault but `RAFT_LOST`, `AMBUSH` and `MINORITY`; `faults.py` says what each does."""
 
 RAFT_LOST = "raft_lost"
-"""Raft messages of a node are lost while what is said beside Raft arrives: drawn apart from the other kinds.
+"""A node's Raft messages are lost while its other messages arrive. It is enabled independently of other faults.
 
 So the others elect a leader while the old one can still ask them whether it leads.
 """
 _RAFT_LOST_SHARE = 0.25
 
 AMBUSH = "ambush"
-"""A leader is cut off in the middle of a membership change (`ambush.py`): drawn apart too, where members change."""
+"""A leader is isolated during a membership change (`ambush.py`). It is enabled independently, if members change."""
 _AMBUSH_SHARE = 0.5
 
 MINORITY = "minority"
@@ -83,7 +83,7 @@ _TRANSACTIONS_BY_US = 1_500_000
 """Transactions are refused until all nodes are upgraded, so that happens early."""
 
 _PROVEN_EVERY_S = (0.03, 0.1, 0.3, 0.3)
-"""A server's, and longer: clients here ask less often than proofs are made, which else are half of what happens."""
+"""The server's interval, and longer ones. Simulated clients read rarely, so barriers would be half of all events."""
 
 MAX_LAG_MS = (0, 50, 200, 1000)
 """What bounded reads ask for."""
@@ -113,11 +113,11 @@ class Plan:
     shards: int
     clients: int
     keys: int
-    """How many keys there are in each shard: few, so that clients meet."""
+    """The number of keys per shard; it is small, so that clients conflict."""
     fault_us: int
-    """How long faults happen."""
+    """The duration of the fault phase."""
     heal_us: int
-    """How long the cluster then has to become whole: the bound of its liveness."""
+    """The time that the cluster then has to recover: the liveness bound."""
     think_us: int
     """How long a client waits between operations, on average."""
     client_timeout_us: int
@@ -136,11 +136,11 @@ class Plan:
     chunk_bytes: int
     """Bytes of a snapshot sent at once."""
     proven_every_s: float
-    """How old the proofs get by which nodes serve reads that may lag, while such reads come in."""
+    """The interval between the barriers that bound a replica's lag, while it serves reads that may lag."""
     indexes: bool
     """Whether indexes are made and built."""
     upgrade_us: int
-    """When the last node has come back with the release that all of them run; 0: the cluster began with it."""
+    """When the rolling upgrade completes; 0 if the cluster starts on the newest release."""
     faults: tuple[str, ...] = field(default=())
     accounts: int = 0
     """How many accounts of the bank each shard has; 0: there are no transactions."""
@@ -194,7 +194,7 @@ def draw(
     voters = min(nodes, random.choice((3, 3, 3, 5)))
     faults = tuple(kind for kind in FAULTS if random.random() < random_share(random))
     if "reshape" in faults:
-        # Who takes a group down to two voters and then burns one of them has lost it, and no database can help.
+        # Shrinking a group to two voters and then destroying one loses its quorum in any database.
         faults = tuple(kind for kind in faults if kind != "remove")
     if Random(f"raft lost {seed}").random() < _RAFT_LOST_SHARE:
         faults = (*faults, RAFT_LOST, RAFT_LOST)

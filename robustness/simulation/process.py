@@ -51,23 +51,23 @@ if TYPE_CHECKING:
     from robustness.simulation.world import World
 
 _BETWEEN_TURNS_US = 30
-"""What the main loop gets of the interpreter between two turns that follow each other."""
+"""The time that the main loop gets between two consecutive turns."""
 _TURN_US = 20
 """What a turn costs beside its syncs."""
 _MAINTENANCE_TICKS = 10
 _MARK_BYTES = 256
-"""In what steps logs are forgotten: a run writes less than what is one step on a real node."""
+"""The granularity of log compaction. A run writes less than one step of a real node."""
 _PROPOSALS_MAX = 10_000
 _PROPOSAL_BYTES_MAX = 64 << 20
 _WRITE_TIMEOUT_S = 3.0
 _READ_TIMEOUT_S = 2.0
 _NOTICED_S = 0.3
-"""How long it takes at most until the node lets go of a replica that is none any more."""
+"""The maximum delay until a node drops a replica that was removed from its group."""
 _LEVELS = {"strong": Level.STRONG, "bounded": Level.BOUNDED, "eventual": Level.EVENTUAL}
 
 
 class CheckedMachine:
-    """A machine whose every step is shown to the checks."""
+    """A state machine that reports every step to the invariant checks."""
 
     def __init__(self, machine: Machine, show: Callable[[int, int, bytes, list[Result], Overlay], None]) -> None:
         self.machine = machine
@@ -103,7 +103,7 @@ class CheckedMachine:
         return self.machine.intents
 
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
-        """Apply an entry, and show what came of it."""
+        """Apply an entry, and report its results to the checks."""
         results = self.machine.apply(index, term, payload, overlay)
         self._show(index, term, payload, results, overlay)
         return results
@@ -266,7 +266,7 @@ class Process:
         self.wake()
 
     def remove_group(self, group: int) -> None:
-        """Let go of a group and its data, unless the driver knows better."""
+        """Remove a group and its data, unless the driver refuses."""
         try:
             self.driver.remove_group(group)
         except Busy as busy:
@@ -283,7 +283,7 @@ class Process:
 
     # -- the end ------------------------------------------------------------------------------------------------
     def end(self) -> None:
-        """Die. Who waits for an answer sees the connection break."""
+        """Terminate the process. Waiting clients see their connections break."""
         self.dead = True
         self.loop.die()
         self.serving.end()
@@ -314,7 +314,7 @@ class Process:
         self.wake()
 
     def refresh(self) -> None:
-        """Have every replica proven anew in the next turn."""
+        """Request a new read barrier for every replica in the next turn."""
         self._work.refresh = True
         self.wake()
 
@@ -324,7 +324,7 @@ class Process:
         return self._work
 
     def wake(self, pause_us: int = 0) -> None:
-        """See to it that the driver is turned soon, at the earliest `pause_us` after the turn that runs now."""
+        """Schedule a turn of the driver, at least `pause_us` after the current one."""
         if self._turn_at is None and not self.dead and not self.node.paused:
             self._turn_at = max(self.world.now_us, self._busy_until + pause_us)
             self.world.at(self._turn_at, self._turn)
@@ -333,7 +333,7 @@ class Process:
         if self.dead:
             return
         if not self.node.paused:
-            self._work.ticks = 1  # as the thread does: what nobody could use is not made up for
+            self._work.ticks = 1  # like the real thread, skip missed ticks
             self._ticks += 1
             self.wake()
             if self._ticks % _MAINTENANCE_TICKS == 0:
@@ -359,7 +359,7 @@ class Process:
             self.wake(_BETWEEN_TURNS_US)
 
     def _run(self, step: Callable[[], list[Completion] | None]) -> None:
-        """Do a step of the driver: time passes in it, the power may fail, and then the checks look."""
+        """Run a step of the driver, during which time passes and the power may fail; then check the invariants."""
         clock = self.node.clock
         clock.now_us, clock.inside_us = self.world.now_us, _TURN_US
         try:
@@ -397,7 +397,7 @@ class Process:
             self.loop.call_soon(self.agent.publish, changes)
 
     def maintain(self, *, idle: bool) -> None:
-        """Compact logs: the state is synced in another thread, then the driver forgets; a crash may come between."""
+        """Compact logs: another thread syncs the state, then the driver truncates. A crash may come in between."""
         due = self.driver.compaction_due(idle=idle)
         if due:
             try:
@@ -453,7 +453,7 @@ class Process:
             self.loop.call_soon(self.calls.arrived, payload)
 
     def stream(self, peer: int, *, up: bool) -> None:
-        """A stream to or from a peer stands, or broke."""
+        """Handle a peer stream that has connected or broken."""
         if up:
             self._work.connected.append((peer, VERSION_MAX))
         else:
@@ -465,7 +465,7 @@ class Process:
 
 
 class NullObserver:
-    """An observer of the driver that looks away."""
+    """A driver observer that ignores all events."""
 
     def logged(self, entries: int, size_bytes: int, sync_s: float) -> None:
         """Ignore a log write."""

@@ -1,6 +1,6 @@
 """Calls between the main loops of simulated nodes: `peer.PeerCalls` without sockets.
 
-A call fails as a real one does: surely not delivered (`PeerUnreachable`), or nobody knows (`PeerLost`).
+A call fails as a real one does: definitely not delivered (`PeerUnreachable`), or with an unknown outcome (`PeerLost`).
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ Send = Callable[[int, object], bool]
 
 
 class Call(NamedTuple):
-    """A request on its way."""
+    """A request in flight."""
 
     number: int
     caller: int
@@ -31,7 +31,7 @@ class Call(NamedTuple):
 
 
 class Response(NamedTuple):
-    """The answer on its way back: a payload, or an error and its code."""
+    """A response in flight: a payload, or an error and its code."""
 
     number: int
     payload: bytes
@@ -48,9 +48,9 @@ class SimulatedCalls:
 
         Args:
             loop: the process's main loop.
-            me: who this node is.
+            me: this node's identity.
             send: how messages leave it.
-            life: which run of the node this is: what an earlier one asked is not answered to this one.
+            life: the node's incarnation; responses to an earlier one are dropped.
         """
         self._loop = loop
         self._me = me

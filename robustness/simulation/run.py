@@ -18,7 +18,7 @@ _server_log.addHandler(logging.NullHandler())
 _server_log.propagate = False
 
 _SHARE = 5
-"""How many seeds a process is given at a time: who stops early waits for those."""
+"""The number of seeds per batch of a process. An early stop waits for the current batches."""
 
 
 @dataclass(frozen=True)
@@ -38,7 +38,7 @@ class Outcome:
     reads: int
     faults: int
     changes: int
-    """Of the topology."""
+    """The number of topology changes."""
     installs: int
     """Snapshots that were installed."""
     misplaced: int
@@ -53,7 +53,7 @@ class Outcome:
 
 @dataclass
 class RunStatistics:
-    """What many runs came to."""
+    """The totals of many runs."""
 
     seeds: int = 0
     events: int = 0

@@ -1,6 +1,6 @@
 """Serves client requests in a simulated process: writes, and reads at the requested consistency.
 
-The rules are those of `themis_server.shard`; here is only what the checks must know beside the answer.
+The rules are those of `themis_server.shard`; this module adds what the checks need besides the response.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ class ReadResponse:
     """The answer to a read."""
 
     index: int
-    """The entry up to which the state was applied that answered."""
+    """The applied index of the state that served the read."""
     session: int
     """The version that the answer says the reader has seen."""
     version: int
@@ -47,9 +47,9 @@ class ReadResponse:
     fresh_us: float | None
     """It claims to include everything that was acknowledged before this time; None: it claims nothing."""
     removed: bool
-    """The replica knew that it is no member of its group any more."""
+    """Whether the replica knew that it had been removed from its group."""
     torn: bool
-    """A snapshot was taking the place of the replica's state."""
+    """Whether a snapshot was replacing the replica's state."""
 
     def __str__(self) -> str:
         return f"entry {self.index}: {self.version} {self.document}"
@@ -63,7 +63,7 @@ class RequestHandler:
         self._open: dict[Attempt, None] = {}
 
     def end(self) -> None:
-        """Die with the process: who waits for an answer sees the connection break."""
+        """Stop with the process. Waiting clients see their connections break."""
         world = self._process.world
         for attempt in self._open:
             world.after(world.network.latency_us(), attempt.client.lost, attempt)
@@ -108,7 +108,7 @@ class RequestHandler:
         return ReadResponse(index, serve.version, *unpacked(stored), listed, fresh_us, replica.view.removed, is_torn)
 
     def probe(self) -> None:
-        """Read in the middle of a sync of the Raft thread, as the main loop may, whatever needs no proof."""
+        """Serve reads that need no barrier during a sync of the Raft thread, as the main loop may."""
         for group, replica in self._process.replicas.items():
             if group == METADATA_GROUP or (not replica.view.is_leader and self._process.node.random.random() < 0.5):
                 continue
@@ -127,7 +127,7 @@ class RequestHandler:
                 self._process.world.at(at_us, self._probed, group, key, kind, read)
 
     def _probed(self, group: int, key: bytes, kind: str, read: ReadResponse) -> None:
-        if not self._process.dead:  # who was killed in the middle of the sync has answered only what came before
+        if not self._process.dead:  # a process killed during the sync served only the earlier reads
             self._process.world.checks.probed(self._process.id, group, key, kind, read)
 
 
@@ -136,7 +136,7 @@ def _need(kind: str, max_lag_ms: int, version: int, key: bytes, ranges_since: in
 
 
 def _take(replica: Replica, key: bytes) -> _Found:
-    """Read storage: which entry its state is of, what it has under a key, and all its keys."""
+    """Read the applied index, the value of a key, and all keys from storage."""
     pairs, _ = replica.page(COLLECTION, None, _UNLIMITED, _UNLIMITED)
     index = load_state(replica.storage, replica.group).applied_index
     return index, replica.get(COLLECTION, key), [uuid for uuid, _ in pairs]

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from robustness.simulation.process import Process
 
 _THREAD_US = 300
-"""What a step on a thread takes, about."""
+"""The approximate duration of a step on a thread."""
 
 
 class SimulatedExecutor:
@@ -82,7 +82,7 @@ def make_transfers(process: Process) -> SnapshotTransfers:
         deliver=deliver,
         wanted=lambda group: group in process.replicas,
     )
-    # The server's own are threads of the machine that this runs on.
+    # The server's own executors would start real threads.
     for name in ("_reading", "_receiving", "_reclaiming"):
         setattr(transfers, name, SimulatedExecutor(process))
     return transfers

@@ -43,7 +43,7 @@ _RELEASE_BEFORE = "0.1"
 
 
 class World:
-    """A cluster, its clients, and all that befalls them."""
+    """A simulated cluster with its clients and faults."""
 
     def __init__(self, plan: Plan) -> None:
         self.plan = plan
@@ -113,14 +113,14 @@ class World:
 
     # -- nodes --------------------------------------------------------------------------------------------------
     def join(self, topology: Topology) -> None:
-        """Let a further node start, which was admitted with `topology`."""
+        """Start a new node that was admitted with `topology`."""
         number = len(self.nodes) + 1
         node = self.nodes[number] = SimulatedNode(self, number, self._random(f"node {number}"))
         node.first_topology = topology
         node.start()
 
     def one_shot(self, leader: int, group: int = 0, read: str = "") -> None:
-        """Let a further client do one write, or one read of a kind, at the node that it takes for the leader.
+        """Start an extra client for one write or read, at the node that it believes to be the leader.
 
         Args:
             leader: the node that is asked first.
@@ -133,14 +133,14 @@ class World:
         client.act_once(leader, group, read)
 
     def streams_up(self, number: int) -> None:
-        """Tell nodes that see each other that there are streams between them."""
+        """Notify mutually reachable nodes that their streams are connected."""
         for other, node in self.nodes.items():
             if other != number and node.up:
                 self.after(self.network.latency_us(), self._stream, number, other, True)
                 self.after(self.network.latency_us(), self._stream, other, number, True)
 
     def streams_down(self, number: int) -> None:
-        """Tell everybody that the streams of a node broke."""
+        """Notify all nodes that the streams of one have broken."""
         for other in self.nodes:
             if other != number:
                 self.after(self.network.latency_us(), self._stream, other, number, False)

@@ -1,8 +1,8 @@
 """Mutation testing: bugs injected into the replication code to verify that the simulation detects them.
 
-A simulator that has never caught a fault may be one that cannot. `faults.yaml` lists functions of the server, a piece
+This shows that the invariants can fail. `faults.yaml` lists functions of the server, a piece
 of the source of each and what replaces it; `planting.py` puts a fault into the running process, and the tests demand
-that a bounded number of seeds finds it, after the unharmed code has passed the same seeds.
+that a bounded number of seeds finds it, after the unmodified code has passed the same seeds.
 
     python -m robustness.simulation.mutants            which fault was caught by what, after how many seeds
 """

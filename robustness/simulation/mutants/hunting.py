@@ -16,7 +16,7 @@ from robustness.simulation.run import Outcome, run
 
 @dataclass(frozen=True)
 class Detection:
-    """What came of a hunt."""
+    """The result of testing one mutant."""
 
     mutant: Mutant
     seeds: int
@@ -30,7 +30,7 @@ class Detection:
 def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
     """Run seeds with the fault planted until one fails, as many as the mutant allows, and that one without the fault.
 
-    Passed over are the seeds in which nothing happens that the fault needs.
+    Seeds that lack the fault's prerequisites are skipped.
     """
     seed, outcome = max(first_seed, mutant.seed_min) - 1, None
     # Transactions and moves would only slow down the hunt for a fault that does not need them.
@@ -52,13 +52,13 @@ def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
 
 
 def hardest_first(mutants: Iterable[Mutant]) -> list[Mutant]:
-    """Return mutants in the order in which their hunts begin."""
+    """Return mutants in the order in which they are tested."""
     return sorted(mutants, key=lambda mutant: -mutant.seeds)
 
 
 @contextmanager
 def hunted(mutants: Iterable[Mutant], first_seed: int = 1) -> Iterator[dict[str, Future[Detection]]]:
-    """Hunt many mutants on all cores; yield what comes of each, by its name. Those that take longest begin first."""
+    """Test mutants on all cores, the slowest first; yield each result with its name."""
     with ProcessPoolExecutor(os.cpu_count() or 1) as pool:
         try:
             yield {mutant.name: pool.submit(hunt, mutant, first_seed) for mutant in hardest_first(mutants)}

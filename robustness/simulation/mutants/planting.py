@@ -47,7 +47,7 @@ class Mutant(msgspec.Struct, frozen=True):
 
 
 class PlantingError(Exception):
-    """The source is not what the mutant expects: the code has changed, and the mutant must follow."""
+    """The source no longer matches the mutant, which must be updated."""
 
 
 def load() -> tuple[Mutant, ...]:

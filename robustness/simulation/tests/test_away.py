@@ -56,7 +56,7 @@ def test_it_is_told_where_the_leader_is_and_follows_the_topology_again() -> None
     led: list[bool] = []
     world.at(12 * _S - 1, lambda: led.append(leads_metadata(world, NEWCOMER)))
     try:
-        world.run()  # at its end whoever is down comes back, and the cluster must become whole
+        world.run()  # at its end all nodes restart, and the cluster must recover
 
         assert led == [True]
         assert leads_metadata(world, NEWCOMER)

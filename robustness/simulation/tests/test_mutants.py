@@ -1,4 +1,4 @@
-"""Every planted fault is caught, by an invariant that its paragraph names, within its seeds."""
+"""Every mutant is caught within its seeds, by an invariant that it names."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ MUTANTS = load()
 
 @pytest.fixture(scope="module")
 def catches() -> Iterator[dict[str, Future[Detection]]]:
-    """Hunt all of them at once."""
+    """Test all mutants in parallel."""
     with hunted(sample(MUTANTS)) as found:
         yield found
 
 
-# In the order of the hunts, so that a test waits for its own alone.
+# In execution order, so that each test waits only for its own mutant.
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("mutant", hardest_first(sample(MUTANTS)), ids=lambda mutant: mutant.name.replace(" ", "-"))
 def test_a_planted_fault_is_caught_and_nothing_else(mutant: Mutant, catches: dict[str, Future[Detection]]) -> None:

@@ -1,4 +1,4 @@
-"""The parts of the simulated world, each by itself."""
+"""Unit tests of the simulator's components."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The simulation itself: it repeats, it says what broke, and a few seeds of it hold."""
+"""The simulation is deterministic, reports violations, and passes a few seeds."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.timeout(600)
 
 @pytest.fixture(scope="module")
 def tally() -> RunStatistics:
-    """Run a few seeds; every one must hold."""
+    """Run a few seeds, all of which must pass."""
     tally = RunStatistics()
     for outcome in run_many(1, SEEDS, 1):
         assert not outcome.broken, f"seed {outcome.seed}: {outcome.broken}: {outcome.detail}"
