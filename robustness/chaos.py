@@ -188,13 +188,13 @@ async def _moves(options: argparse.Namespace, cluster: Cluster, undo: Undo, cove
     suite = _SUITES.get(options.suite) or partial(
         moves.MoveSuite, nodes=nodes, coverage=coverage, model=model, crashes=crashes
     )
-    stage = FaultContext(cluster, undo, random.Random(seed))
+    context = FaultContext(cluster, undo, random.Random(seed))
     timing = rounds.RoundTiming(warm_s=0.5, recover_s=0)
     if options.suite == "moves":
         timing = replace(timing, pause_s=moves.PAUSE_S)
     with Recorder(_new_history(options.out)) as recorder:
         cluster.wait_settled()
-        done = await _round(1, 1, fault, stage, recorder, timeline, timing, suite)
+        done = await _round(1, 1, fault, context, recorder, timeline, timing, suite)
         done.counts.update(fault.counts)
         found = Report(len(cluster.nodes), seed, time.monotonic() - begun_s, [done], {}, [], reports.machine())
         reports.write(found, timeline, recorder.entries, options.out)
@@ -216,7 +216,7 @@ def _cluster(
     if options.data is not None:
         running = Cluster(state.load(options.data.absolute()), undo)
         yield running
-        running.let_go()
+        running.detach()
         return
     tree.CACHE.mkdir(exist_ok=True)
     directory = Path(tempfile.mkdtemp(prefix="chaos-", dir=tree.CACHE))
@@ -261,7 +261,7 @@ async def _chaos(options: argparse.Namespace, cluster: Cluster, undo: Undo) -> R
     seed = options.seed or int(time.time())
     chosen, skipped = choose(all_faults(), options.faults, cluster)
     each_s = options.minutes * 60 / max(len(chosen), 1) if options.minutes else _ROUND_S
-    stage = FaultContext(cluster, undo, random.Random(seed))
+    context = FaultContext(cluster, undo, random.Random(seed))
     timing, suite = rounds.RoundTiming.within(each_s), _SUITES[options.suite]
     history = _new_history(options.out)
     timeline = Timeline(now())
@@ -269,19 +269,19 @@ async def _chaos(options: argparse.Namespace, cluster: Cluster, undo: Undo) -> R
     with Recorder(history) as recorder:
         cluster.wait_settled()  # Use this thread: existing threads would not enter the network namespace.
         if any(Requirement.NETWORK in fault.needs or Requirement.PROXIES in fault.needs for fault in chosen):
-            network_setup.enter_namespaces(stage)
+            network_setup.enter_namespaces(context)
         watcher = asyncio.create_task(watch(cluster, timeline))
         try:
             for number, fault in enumerate(chosen, start=1):
-                if Requirement.PROXIES in fault.needs and not stage.proxies:
-                    await asyncio.to_thread(network_setup.insert_proxies, stage)
-                elif Requirement.PROXIES not in fault.needs and stage.proxies:
-                    await asyncio.to_thread(network_setup.remove_proxies, stage)
-                done.append(await _round(number, len(chosen), fault, stage, recorder, timeline, timing, suite))
+                if Requirement.PROXIES in fault.needs and not context.proxies:
+                    await asyncio.to_thread(network_setup.insert_proxies, context)
+                elif Requirement.PROXIES not in fault.needs and context.proxies:
+                    await asyncio.to_thread(network_setup.remove_proxies, context)
+                done.append(await _round(number, len(chosen), fault, context, recorder, timeline, timing, suite))
         finally:
             watcher.cancel()
             await asyncio.wait([watcher])
-            await asyncio.to_thread(network_setup.remove_proxies, stage)
+            await asyncio.to_thread(network_setup.remove_proxies, context)
         overall = [] if options.no_porcupine or options.suite != "keys" else [_second_opinion(history, recorder)]
         found = Report(len(cluster.nodes), seed, time.monotonic() - begun_s, done, skipped, overall, reports.machine())
         reports.write(found, timeline, recorder.entries, options.out)
@@ -307,14 +307,14 @@ async def _round(
     number: int,
     total: int,
     fault: Fault,
-    stage: FaultContext,
+    context: FaultContext,
     recorder: Recorder,
     timeline: Timeline,
     timing: rounds.RoundTiming,
     suite: Callable[[RoundSetup], Suite],
 ) -> rounds.Round:
     step = Step(fault.name, number=number, total=total)
-    done = await rounds.run(fault, stage, recorder, timeline, timing, f"{number}-{fault.name}", step.tick, suite)
+    done = await rounds.run(fault, context, recorder, timeline, timing, f"{number}-{fault.name}", step.tick, suite)
     notes = "; ".join(done.notes)[:80]
     if done.result == "pass":
         step.done(notes)

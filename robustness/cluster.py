@@ -38,7 +38,7 @@ class StartOverrides:
     environment: Mapping[str, str] = field(default_factory=dict)
     settings: Mapping[str, str] = field(default_factory=dict)
 
-    def and_also(self, other: StartOverrides) -> StartOverrides:
+    def combined_with(self, other: StartOverrides) -> StartOverrides:
         """Combine two sets of overrides, with this one's wrapper outermost."""
         return StartOverrides(
             (*self.wrapper, *other.wrapper),
@@ -136,7 +136,7 @@ class Node:
 
     def spawn(self, extra: StartOverrides = PLAIN) -> None:
         """Start it, and do not wait for it."""
-        added = self.always.and_also(extra)
+        added = self.always.combined_with(extra)
         usual = (self.state.wrapper, self.state.environment, self.state.settings)
         self._log_from = self.log_size
         try:
@@ -160,9 +160,9 @@ class Node:
         while not self.ready():
             if not self.running:
                 self._forget()
-                raise StartFailed(f"{self.id} exited: {self.said()[-_LOG_TAIL:]}")
+                raise StartFailed(f"{self.id} exited: {self.read_log()[-_LOG_TAIL:]}")
             if time.monotonic() > deadline_s:
-                raise StartFailed(f"{self.id} is not ready after {timeout_s:g} s: {self.said()[-_LOG_TAIL:]}")
+                raise StartFailed(f"{self.id} is not ready after {timeout_s:g} s: {self.read_log()[-_LOG_TAIL:]}")
             time.sleep(_POLL_S)
 
     def ready(self) -> bool:
@@ -174,7 +174,7 @@ class Node:
         """How much it has logged so far, in bytes."""
         return self.log.stat().st_size if self.log.exists() else 0
 
-    def said(self, since: int | None = None) -> str:
+    def read_log(self, since: int | None = None) -> str:
         """Return its log from an offset, or since its last start."""
         if not self.log.exists():
             return ""
@@ -182,7 +182,7 @@ class Node:
             stream.seek(self._log_from if since is None else since)
             return stream.read().decode(errors="replace")
 
-    def let_go(self) -> None:
+    def detach(self) -> None:
         """Detach the node, so that it outlives this program."""
         self._undo.drop(self._kill_ticket)
 
@@ -343,9 +343,9 @@ class Cluster:
             node.always = PLAIN
         self.start_all()
 
-    def let_go(self) -> None:
+    def detach(self) -> None:
         """Detach the nodes, so that they outlive this program on the host's network."""
         self.move_out()
         for node in self.nodes.values():
-            node.let_go()
+            node.detach()
         self.save()

@@ -31,7 +31,7 @@ def insert_proxies(context: FaultContext) -> None:
     for node in cluster.nodes.values():
         behind = node.peer_port + _PORT_SHIFT
         settings = {"peer.port": str(behind), "peer.advertise": node.state.peer}
-        node.always = node.always.and_also(StartOverrides(settings=settings))
+        node.always = node.always.combined_with(StartOverrides(settings=settings))
         control = Path(tempfile.gettempdir()) / f"themis-proxy-{os.getpid()}-{node.id}"
         proxy = LinkProxy(node.state.peer, f"{node.host}:{behind}", control, context.undo)
         proxy.start(context.network.command(node.id, ()) if context.network is not None else ())

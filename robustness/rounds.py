@@ -151,7 +151,7 @@ async def run(
     finally:
         await work.close()
         cluster.save()
-    said = {node.id: node.said(logged[node.id]) for node in cluster.nodes.values()}
+    log_texts = {node.id: node.read_log(logged[node.id]) for node in cluster.nodes.values()}
     recovery = Verdict(RECOVERY, "fail" if problems else "pass", tuple(problems), 1)
     operations = findings.entries
     return Round(
@@ -163,7 +163,7 @@ async def run(
             Counter(each.code for each in operations if each.display_outcome in ("refused", "unknown")).most_common(12)
         ),
         dict(findings.gaps_s),
-        [recovery, *findings.verdicts, logs.check(said, fault.expected_errors)],
+        [recovery, *findings.verdicts, logs.check(log_texts, fault.expected_errors)],
         [note for note in context.notes if note],
         dict(findings.counts),
     )

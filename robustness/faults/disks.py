@@ -66,7 +66,7 @@ class DiskFull:
             return
         _ballast(node.data).unlink(missing_ok=True)
         if not node.running:
-            context.note(f"{node.id} had exited: {node.said()[-200:]}")
+            context.note(f"{node.id} had exited: {node.read_log()[-200:]}")
         await blocking(node.stop)
         await blocking(self._move_out, context, node)
         await blocking(node.start)

@@ -147,7 +147,7 @@ def _logs_a_commit(logged: Mapping[Node, int]) -> bool:
     """Wait until a node logs that a range has changed its owner, after the given place in its log."""
     deadline_s = time.monotonic() + _COMMIT_TIMEOUT_S
     while time.monotonic() < deadline_s:
-        if any(_COMMIT.search(node.said(since)) for node, since in logged.items()):
+        if any(_COMMIT.search(node.read_log(since)) for node, since in logged.items()):
             return True
         time.sleep(_AIMING_POLL_S)
     return False

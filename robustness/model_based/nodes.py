@@ -86,7 +86,7 @@ class Nodes:
 
     def logs(self) -> dict[str, str]:
         """Return all that each node has logged."""
-        return {node.id: node.said(0) for node in self.all}
+        return {node.id: node.read_log(0) for node in self.all}
 
 
 class SharedNodes(Nodes):

@@ -151,7 +151,7 @@ func history(asked []operation) []porcupine.Operation {
 		if each.Outcome == "unknown" {
 			end = math.MaxInt64
 		}
-		// Porcupine assumes one operation per client at a time, which an unknown outcome would violate.
+		// Each operation gets its own client id, because one of unknown outcome overlaps its client's later ones.
 		found = append(found, porcupine.Operation{ClientId: number, Input: each, Call: each.Invoked, Return: end})
 	}
 	return found

@@ -75,7 +75,7 @@ def _cluster(program: str, report: AvailabilityReport, out: Path) -> Iterator[Fa
                 db.create_collection(_COLLECTION, "document")
             yield context
         finally:
-            report.verdicts.append(logs.check({name: node.said(0) for name, node in cluster.nodes.items()}, ()))
+            report.verdicts.append(logs.check({name: node.read_log(0) for name, node in cluster.nodes.items()}, ()))
             for node in cluster.nodes.values():
                 node.kill()
                 shutil.copyfile(node.log, out / f"availability-{node.log.name}")

@@ -117,7 +117,7 @@ async def _lose_volume(context: FaultContext) -> float:
     await blocking(shutil.rmtree, lost.data)
     lost_s = time.monotonic()
     await blocking(lost.spawn)
-    await blocking(wait_for, lambda: "node.waiting" in lost.said(), f"{lost.id} to wait", _RECOVERY_S_MAX)
+    await blocking(wait_for, lambda: "node.waiting" in lost.read_log(), f"{lost.id} to wait", _RECOVERY_S_MAX)
     await blocking(_admin, survivor, "replace-node", lost.id, "--wait", f"--timeout={_RECOVERY_S_MAX}")
     await blocking(lost.wait_ready)
     return await _recovery_s(context, lost_s)

@@ -95,7 +95,7 @@ def _run(scratch: Path, rate_per_s: float, out: Path, report: SoakReport) -> Non
             with access.enforced(state), ThemisClient(cluster.endpoints) as db:
                 _load(cluster, SoakWorkload(db, report.seed), backups, rate_per_s, out, report)
         finally:
-            report.verdicts.append(logs.check({name: node.said(0) for name, node in cluster.nodes.items()}, ()))
+            report.verdicts.append(logs.check({name: node.read_log(0) for name, node in cluster.nodes.items()}, ()))
             for node in cluster.nodes.values():
                 node.kill()
                 shutil.copyfile(node.log, out / node.log.name)

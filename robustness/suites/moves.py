@@ -84,7 +84,7 @@ class MoveSuite(TransactionSuite):
             **{f"model: {what}": count for what, count in session.counts.items() if not what.startswith("write ")},
             **{f"model: times reached {path.name}": 0 for path in self._coverage.missing()},
             "model: requests": session.requests,
-            **_held([node.said(0) for node in self._nodes.all]),
+            **_held([node.read_log(0) for node in self._nodes.all]),
         }
         return replace(found, verdicts=verdicts, counts=counts)
 
