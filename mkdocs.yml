@@ -170,7 +170,9 @@ nav:
       - reference/documents.md
       - reference/schemas.md
       - reference/indexes.md
+      - reference/files.md
       - reference/quotas.md
+      - reference/backups.md
       - Optimizer rules: reference/optimizer-rules.md
       - HTTP API: reference/http-api.md
       - Errors: reference/errors.md
