@@ -64,6 +64,7 @@ def _run(script: str, programs: Path, folder: Path) -> str:
     return transcript.read_text()
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(900)
 def test_the_tutorial_works_as_written(tmp_path: Path) -> None:
     programs = environment_with(tmp_path / "venv", the("themis_server-*.whl"), the("themis_python-*.whl"))
