@@ -22,10 +22,11 @@ _EXIT_FAILURE: Final = 1
 _CREATED: Final = """\
 Wrote a new key to {file}. Keep a copy elsewhere: nobody can read an encrypted node without its key.
 
-As a master key:    themis-server start --encryption-key-file {file}
-As a backup key:    themis-admin backup create DESTINATION --backup-key-file {file}
-As a recovery key:  move the file off this machine, and set
-                    encryption.recovery_public_key = "{public_key}"
+As a master key:     themis-server start --encryption-key-file {file}
+As a backup key:     themis-admin backup create DESTINATION --backup-key-file {file}
+As a cluster secret: copy it to every node, and set cluster.secret_file
+As a recovery key:   move the file off this machine, and set
+                     encryption.recovery_public_key = "{public_key}"
 """
 
 
