@@ -1,4 +1,4 @@
-"""The model-based tester passes on correct nodes, and detects faulty ones."""
+"""The model-based tester on real nodes: they agree with the model, and nodes that are wrong are found out."""
 
 from __future__ import annotations
 
