@@ -624,8 +624,8 @@
 - name: idempotency records stay behind
   about: A retry at the new owner is applied a second time.
   changes:
-    - function: themis_server.statemachine.data:DataMachine._import_record
-      old: "self._records.import_moved(digest, stored, version.to_unix_ms(proposed), overlay)"
+    - function: themis_server.statemachine.data:DataMachine._import_records
+      old: "self._records.import_moved(records, version.to_unix_ms(proposed), overlay)"
       new: "pass"
   caught_by: [commands match the model, a transaction is applied once, a reported failure has no effect, a repeated request gets the same answer]
   needs: [moves]

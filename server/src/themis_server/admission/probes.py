@@ -55,13 +55,14 @@ class LoopProbe:
 @contextmanager
 def probing(probes: Sequence[LoopProbe]) -> Iterator[Callable[[], list[QueueLoad]]]:
     """Send probes during the block; yields the function that collects the loads."""
-    stopped = threading.Event()
+    running = threading.Lock()  # unlike an event, it waits without running Python
+    running.acquire()
 
     def send() -> None:
         while True:
             for probe in probes:
                 due_s = perf_counter() + (interval_s := random.expovariate(_PROBES_PER_S))
-                if stopped.wait(interval_s):
+                if running.acquire(timeout=interval_s):
                     return
                 probe.send(due_s)
 
@@ -73,4 +74,4 @@ def probing(probes: Sequence[LoopProbe]) -> Iterator[Callable[[], list[QueueLoad
     try:
         yield collect
     finally:
-        stopped.set()
+        running.release()

@@ -22,8 +22,10 @@ def memberships(topology: Topology) -> dict[int, Membership]:
     raft_ids = {node.node_id: node.raft_id for node in topology.nodes}
 
     def members(replicas: Iterable[ReplicaPlacement], epoch: int) -> Membership:
-        of = {role: frozenset(raft_ids[p.node_id] for p in replicas if p.role == role) for role in ("voter", "learner")}
-        return Membership(of["voter"], of["learner"], epoch)
+        voters, learners = set[int](), set[int]()
+        for replica in replicas:
+            (voters if replica.role == "voter" else learners).add(raft_ids[replica.node_id])
+        return Membership(frozenset(voters), frozenset(learners), epoch)
 
     desired = {shard.group: members(shard.replicas, shard.since) for shard in topology.shards}
     if topology.metadata:

@@ -12,7 +12,7 @@ from bisect import bisect_left
 from collections import deque
 from collections.abc import Container, Iterator
 from functools import lru_cache
-from itertools import count, groupby, takewhile
+from itertools import groupby
 from typing import Final, TypeAlias
 
 from xxhash import xxh64_hexdigest
@@ -113,11 +113,12 @@ class _Members:
 def _ring_parameters(tokens: Container[str]) -> tuple[int, int]:
     """Infer the shards and virtual nodes of the ring that a table began as; topologies do not record them."""
 
-    def has(shard: int, index: int) -> bool:
-        return xxh64_hexdigest(f"{shard_name(shard)}#{index}".encode()) in tokens
-
-    shards = sum(1 for _ in takewhile(lambda shard: has(shard, 0), count(1)))
-    return shards, sum(1 for _ in takewhile(lambda index: has(1, index), count()))
+    shards, virtual_nodes, first = 0, 0, shard_name(1)
+    while xxh64_hexdigest(f"{shard_name(shards + 1)}#0".encode()) in tokens:
+        shards += 1
+    while xxh64_hexdigest(f"{first}#{virtual_nodes}".encode()) in tokens:
+        virtual_nodes += 1
+    return shards, virtual_nodes
 
 
 def _fields(tokens: Tokens) -> Iterator[bytes]:

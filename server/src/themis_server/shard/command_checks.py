@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import struct
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from typing import Final, TypeVar
 
 import msgspec
@@ -130,7 +130,8 @@ def check_move(command: bytes, bytes_max: int) -> MoveCommand:
             case BeginMove():
                 is_valid = bool(HashRanges(step.ranges))
             case ImportRows():
-                is_valid = 0 <= step.source_version <= VERSION_MAX and all([_is_valid_row(*row) for row in step.rows])
+                is_valid = all([_are_valid_rows(prefix[:1], rows) for prefix, rows in move_rows.grouped(step.rows)])
+                is_valid &= 0 <= step.source_version <= VERSION_MAX
             case ChecksumRows() | PurgeRows():
                 is_valid = step.limit > 0
             case ChecksumKeys() | ExtendManifest():
@@ -155,23 +156,33 @@ def check_move(command: bytes, bytes_max: int) -> MoveCommand:
     return step
 
 
+def _are_valid_rows(kind: bytes, rows: Sequence[tuple[bytes, bytes | None]]) -> bool:
+    """Whether imported rows of one kind can be applied; raises the errors of decoding them."""
+    if kind not in (move_rows.ENTITY, move_rows.RECORD):
+        return all([_is_valid_row(*row) for row in rows])
+    if {len(key) for key, _ in rows} != {_KEY_BYTES[kind]}:
+        return False
+    present = [(key, value) for key, value in rows if value is not None]
+    if kind == move_rows.RECORD:
+        return idempotency.are_valid([value for _, value in present])
+    for _, _, document in values.unpack_all(present):
+        if not is_ordinary_document(document, _SAFE_DEPTH):
+            _check_document(document)
+    return True
+
+
 def _is_valid_row(key: bytes, value: bytes | None) -> bool:
-    """Whether an imported row can be applied; raises the errors of decoding it."""
     kind = key[:1] if key[:1] in move_rows.ALL else key[:2]
     if kind not in move_rows.ALL or len(key) != _KEY_BYTES.get(kind, 5):
         return False
     if value is None:
         return True
-    if kind == move_rows.ENTITY:
-        _check_document(value[values.parse_header(value)[2] :])
-    elif kind == move_rows.POINTS and key[move_rows.SERIES] == point_rows.MULTI_SERIES:
+    if kind == move_rows.POINTS and key[move_rows.SERIES] == point_rows.MULTI_SERIES:
         point_rows.check(value)
     elif kind == move_rows.INDEXES:
         layouts.decode(value)
     elif kind == move_rows.DEPENDENCIES:
         decode_vector(value)
-    elif kind == move_rows.RECORD:
-        return idempotency.is_valid(value)
     return kind not in (move_rows.SCHEMA, move_rows.FENCE) or len(value) == _REVISION_BYTES
 
 

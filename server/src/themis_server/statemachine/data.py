@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
@@ -140,7 +140,7 @@ class DataMachine:
             self._owned,
             self._dropped,
             self._drop,
-            self._import_record,
+            self._import_records,
         )
         self._moves = MoveParticipant(shard, reader, parts)
         self._ingestion = IngestParticipant(shard, reader, parts, self._moves, lambda: self.intents)
@@ -387,8 +387,8 @@ class DataMachine:
         self._records.store(command.digest, record, command.pool, command.records_max, now_ms, overlay)
         return MutateResult(outcomes)
 
-    def _import_record(self, digest: bytes, stored: bytes, proposed: int, overlay: Overlay) -> None:
-        self._records.import_moved(digest, stored, version.to_unix_ms(proposed), overlay)
+    def _import_records(self, records: Sequence[tuple[bytes, bytes]], proposed: int, overlay: Overlay) -> None:
+        self._records.import_moved(records, version.to_unix_ms(proposed), overlay)
 
     def _apply_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         outcomes = tuple(self._entities.write(command, proposed, overlay))

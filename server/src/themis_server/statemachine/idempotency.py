@@ -10,8 +10,10 @@ two shards have of one batch can be merged.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from hashlib import blake2b
-from itertools import compress
+from itertools import chain, compress, islice
+from struct import Struct
 
 import msgspec
 
@@ -25,6 +27,7 @@ from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.placement import PlacementKey, placement_hashes
 
 _UUID_BYTES = 16
+_UUID = Struct("16s")
 
 
 class Record(msgspec.Struct, array_like=True, frozen=True):
@@ -67,28 +70,34 @@ def load_record(overlay: Overlay, shard: int, digest: bytes, now_ms: int) -> Rec
     return record if record.expires_ms > now_ms else None
 
 
-def placements_of(stored: bytes) -> list[PlacementKey]:
-    """Return the placement keys of the entities that a stored record refers to."""
-    return _split(_decoder.decode(stored).uuids)
+def hashes_of(stored: bytes) -> list[int]:
+    """Return the placement hashes of the entities that a stored record refers to."""
+    return placement_hashes(_decoder.decode(stored).uuids)
 
 
-def is_valid(stored: bytes) -> bool:
-    """Whether a record from another shard can be stored; raises if it cannot be decoded."""
-    return len(_decoder.decode(stored).pool) in (0, POOL_ID_BYTES)
+def are_valid(stored: Iterable[bytes]) -> bool:
+    """Whether records from another shard can be stored; raises if one cannot be decoded."""
+    records = map(_decoder.decode, stored)
+    return all([len(one.pool) in (0, POOL_ID_BYTES) and not len(one.uuids) % _UUID_BYTES for one in records])
 
 
-def part_within(ranges: HashRanges, stored: bytes) -> bytes | None:
-    """Return what the owner of some ranges needs of a stored record: of a batch, only the items in them."""
-    record = _decoder.decode(stored)
-    wanted = ranges.contains_each(placement_hashes(record.uuids))
-    if not any(wanted):
-        return None
-    if not record.batch or all(wanted):
-        return stored
-    starts = compress(range(0, len(record.uuids), _UUID_BYTES), wanted)
-    uuids = b"".join([record.uuids[at : at + _UUID_BYTES] for at in starts])
-    outcomes, positions = tuple(compress(record.outcomes, wanted)), tuple(compress(record.positions, wanted))
-    return _encode(Record(b"", record.expires_ms, outcomes, uuids, b"", record.batch, positions, record.pool))
+def parts_within(ranges: HashRanges, rows: Sequence[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
+    """Return what the owner of some ranges needs of stored records: of a batch, only the items in them."""
+    records = [_decoder.decode(stored) for _, stored in rows]
+    within = iter(ranges.contains_each(placement_hashes(b"".join([record.uuids for record in records]))))
+    parts = []
+    for (key, stored), record in zip(rows, records, strict=True):
+        wanted = list(islice(within, len(record.uuids) // _UUID_BYTES))
+        if not any(wanted):
+            continue
+        if not record.batch or all(wanted):
+            parts.append((key, stored))
+            continue
+        uuids = b"".join(chain.from_iterable(compress(_UUID.iter_unpack(record.uuids), wanted)))
+        outcomes, positions = tuple(compress(record.outcomes, wanted)), tuple(compress(record.positions, wanted))
+        part = Record(b"", record.expires_ms, outcomes, uuids, b"", record.batch, positions, record.pool)
+        parts.append((key, _encode(part)))
+    return parts
 
 
 def _split(uuids: bytes) -> list[PlacementKey]:
@@ -132,6 +141,7 @@ class RecordWriter:
 
     def __init__(self, shard: int, reader: Reader, state: MachineState) -> None:
         self._shard = shard
+        self._prefix = keys.idempotency(shard, b"")
         self._state = state
         self._pools = RecordPools(shard, reader)
         self._unpooled = ExpiryQueue(*keys.idempotency_expiry_range(shard))
@@ -144,34 +154,38 @@ class RecordWriter:
         self, digest: bytes, record: Record, pool: Pool | None, unpooled_max: int, now_ms: int, overlay: Overlay
     ) -> None:
         """Store a request's outcomes, and evict a few records that are due."""
+        replaced = overlay.get(self._prefix + digest)
         if pool is None or self._state.rules < rules.RECORD_POOLS:
-            self._put(digest, record, overlay)
+            self._put(digest, record, replaced, overlay)
             self._evict_unpooled(now_ms, unpooled_max, overlay)
             return
         expires_ms = pool.expiry(record.expires_ms, now_ms)
-        self._put(digest, msgspec.structs.replace(record, expires_ms=expires_ms, pool=pool.id), overlay)
+        self._put(digest, msgspec.structs.replace(record, expires_ms=expires_ms, pool=pool.id), replaced, overlay)
         self._pools.evict(pool, now_ms, overlay)
         if self._state.records:  # any record from before the upgrade may be a caller's, so they only expire
             self._evict_unpooled(now_ms, self._state.records, overlay)
 
-    def import_moved(self, digest: bytes, stored: bytes, now_ms: int, overlay: Overlay) -> None:
-        """Store a record that comes with a moved range, merged with the shard's own, even if its pool is full."""
-        record = _decoder.decode(stored)
-        if (own := load_record(overlay, self._shard, digest, now_ms)) is not None:
-            both = msgspec.structs.replace(merged(own, record), pool=own.pool or record.pool)
-            record = both if record.expires_ms > now_ms else own
-        self._put(digest, record, overlay)
-        self._state.oldest_expiry_ms = min(self._state.oldest_expiry_ms, record.expires_ms)
+    def import_moved(self, moved: Sequence[tuple[bytes, bytes]], now_ms: int, overlay: Overlay) -> None:
+        """Store the records of a moved range by digest, merged with the shard's own, even if their pools are full."""
+        own_records = overlay.get_each([self._prefix + digest for digest, _ in moved])
+        for (digest, stored), stored_own in zip(moved, own_records, strict=True):
+            record = _decoder.decode(stored)
+            if stored_own is not None and (own := _decoder.decode(stored_own)).expires_ms > now_ms:
+                both = msgspec.structs.replace(merged(own, record), pool=own.pool or record.pool)
+                record = both if record.expires_ms > now_ms else own
+            self._put(digest, record, stored_own, overlay)
+            self._state.oldest_expiry_ms = min(self._state.oldest_expiry_ms, record.expires_ms)
 
-    def _put(self, digest: bytes, record: Record, overlay: Overlay) -> None:
-        key = keys.idempotency(self._shard, digest)
-        if (stored := overlay.get(key)) is not None:
-            old = _decoder.decode(stored)
+    def _put(self, digest: bytes, record: Record, replaced: bytes | None, overlay: Overlay) -> None:
+        overlay.pending[self._prefix + digest] = _encode(record, self._state.rules)
+        if replaced is not None:
+            old = _decoder.decode(replaced)
+            if (old.pool, old.expires_ms) == (record.pool, record.expires_ms):
+                return
             if old.pool:
                 self._pools.remove(old.pool, digest, old.expires_ms, overlay)
             else:
                 self._remove_unpooled(keys.idempotency_expiry(self._shard, old.expires_ms, digest), overlay)
-        overlay.put(key, _encode(record, self._state.rules))
         if record.pool:
             self._pools.add(record.pool, digest, record.expires_ms, overlay)
         else:

@@ -12,7 +12,9 @@ Events, write intents and transaction records stay where they are.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import groupby
+from operator import itemgetter
 from typing import Final, NamedTuple
 
 import msgspec
@@ -118,20 +120,20 @@ def part_in(ranges: HashRanges, key: bytes, value: bytes | None) -> bytes | None
         return None
     if key.startswith((INDEXES, SCHEMA, FENCE)) and not ranges.may_hold(collection_of(key)):
         return None
-    if kind == RECORD and not any(placed in ranges for placed in idempotency.placements_of(value)):
+    if kind == RECORD and not any(ranges.contains_each(idempotency.hashes_of(value))):
         return None
     return value
 
 
 def stored_parts(
-    reader: Reader, shard: int, ranges: HashRanges, wanted: Iterable[bytes], bytes_max: int
+    overlay: Overlay, shard: int, ranges: HashRanges, wanted: Sequence[bytes], bytes_max: int
 ) -> tuple[list[Row], bytes | None]:
     """Read the rows of a manifest; return what travels of them, and the first key that was left out for its size."""
     rows: list[Row] = []
-    for key in wanted:
+    for key, value in zip(wanted, overlay.get_each(keys.each_with_shard(wanted, shard)), strict=True):
         if bytes_max <= 0:
             return rows, key
-        if (value := reader.get(keys.with_shard(key, shard))) is not None:
+        if value is not None:
             rows.append((key, value if key.startswith(ENTITY) else part_in(ranges, key, value)))
             bytes_max -= len(value)
     return rows, None
@@ -153,6 +155,13 @@ def _series_within(key: bytes, row: bytes, ranges: HashRanges) -> frozenset[byte
 def select(ranges: HashRanges, rows: Iterable[tuple[bytes, bytes]]) -> list[Row]:
     """Return what travels of some rows."""
     return [(key, part) for key, value in rows if (part := part_in(ranges, key, value)) is not None]
+
+
+def grouped(rows: Iterable[Row]) -> Iterator[tuple[bytes, list[Row]]]:
+    """Yield consecutive rows with their common prefix: the kind, and for entities and points also the collection."""
+    prefixed = [(row[0][:5] if row[0].startswith(DATA) else row[0][:1], row) for row in rows]
+    for prefix, run in groupby(prefixed, itemgetter(0)):
+        yield prefix, [row for _, row in run]
 
 
 def size_of(rows: Iterable[Row]) -> int:

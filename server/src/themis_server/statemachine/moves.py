@@ -8,8 +8,9 @@ The tallies of both must be equal before the move commits. They then correct the
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Sequence
 from itertools import groupby
+from operator import itemgetter
 from typing import Final, NamedTuple
 
 import msgspec
@@ -61,6 +62,7 @@ SOURCE_PHASES: Final = (Phase.EXPORTING, Phase.DRAINING, Phase.SEALED)
 _COLLECTION_PREFIX_BYTES: Final = 5
 _SLICE_BYTES: Final = 4 << 20
 """A step that reads stored rows ends early at this size."""
+_prefix_of: Final = itemgetter(slice(_COLLECTION_PREFIX_BYTES))
 
 
 class ShardParts(NamedTuple):
@@ -77,8 +79,8 @@ class ShardParts(NamedTuple):
     dropped: Collection[int]
     drop: Callable[[int, int, Overlay], object]
     """Drops a collection, given the leader's clock reading."""
-    import_record: Callable[[bytes, bytes, int, Overlay], None]
-    """Stores another shard's idempotency record under its digest, given the leader's clock reading."""
+    import_records: Callable[[Sequence[tuple[bytes, bytes]], int, Overlay], None]
+    """Stores another shard's idempotency records under their digests, given the leader's clock reading."""
 
 
 class MoveParticipant:
@@ -256,12 +258,14 @@ class MoveParticipant:
         # Later writes here must get greater versions than the imported rows have.
         self._parts.state.last_version = max(self._parts.state.last_version, command.source_version)
         tallies: dict[int, Tally] = {}
-        for prefix, run in groupby(command.rows, lambda row: row[0][:_COLLECTION_PREFIX_BYTES]):
-            rows = list(run)
-            if not prefix.startswith(move_rows.DATA):
+        for prefix, rows in move_rows.grouped(command.rows):
+            if prefix == move_rows.RECORD:
+                records = [(key[1:], value) for key, value in rows if value is not None]
+                self._parts.import_records(records, proposed, overlay)
+            elif not prefix.startswith(move_rows.DATA):
                 for key, value in rows:
-                    if value is not None:
-                        self._import_other(key, value, proposed, overlay)
+                    if value is not None and not self._is_dropped(collection := move_rows.collection_of(key)):
+                        self._import_catalog(key, collection, value, proposed, overlay)
             elif not self._is_dropped(move_rows.collection_of(prefix)):
                 move_rows.count(tallies, self._replace_parts(prefix, rows, overlay), -1)
                 move_rows.count(tallies, rows)
@@ -285,12 +289,6 @@ class MoveParticipant:
         self._high_water = max(key, self._high_water or b"")
         overlay.put(keys.move_high_water(self._shard), self._high_water)
 
-    def _import_other(self, key: bytes, value: bytes, proposed: int, overlay: Overlay) -> None:
-        if key.startswith(move_rows.RECORD):
-            self._parts.import_record(key[1:], value, proposed, overlay)
-        elif not self._is_dropped(collection := move_rows.collection_of(key)):
-            self._import_catalog(key, collection, value, proposed, overlay)
-
     def _import_catalog(self, key: bytes, collection: int, value: bytes, proposed: int, overlay: Overlay) -> None:
         parts = self._parts
         if key.startswith(move_rows.DROPPED):
@@ -312,13 +310,21 @@ class MoveParticipant:
 
     def _replace_parts(self, prefix: bytes, rows: list[Row], overlay: Overlay) -> list[Row]:
         """Like `_replace_part`, for rows of one kind and collection."""
-        if not self._is_self_contained(prefix):
+        if not prefix.startswith(move_rows.ENTITY):
             return [(key, self._replace_part(key, part, overlay)) for key, part in rows]
-        stored_prefix, replaced = keys.with_shard(prefix, self._shard), list[Row]()
-        for key, value in rows:
-            stored_key = stored_prefix + key[_COLLECTION_PREFIX_BYTES:]
-            replaced.append((key, overlay.get(stored_key)))
-            overlay.pending[stored_key] = value
+        row_keys = [key for key, _ in rows]
+        stored_keys = keys.each_with_shard(row_keys, self._shard)
+        is_new = self._high_water is not None and min(row_keys) >= self._high_water
+        stored = map(overlay.pending.get, stored_keys) if is_new else overlay.get_each(stored_keys)
+        collection, has_indexes = move_rows.collection_of(prefix), not self._is_self_contained(prefix)
+        replaced, changes = list[Row](), list[EntityChange]()
+        for (key, after), stored_key, before in zip(rows, stored_keys, stored, strict=True):
+            replaced.append((key, before))
+            overlay.pending[stored_key] = after
+            if has_indexes and before != after:
+                write = Write(WriteOp.PUT, collection, key[move_rows.UUID], b"")
+                changes.append(EntityChange(write, stored_key, before, after, 0))
+        self._parts.indexes.on_changes(changes, overlay)
         return replaced
 
     def _replace_part(self, key: bytes, part: bytes | None, overlay: Overlay) -> bytes | None:
@@ -405,13 +411,32 @@ class MoveParticipant:
 
     def _purge_listed(self, start: bytes, limit: int, overlay: Overlay) -> bytes | None:
         listed, room = move_manifest.next_keys(overlay, self._shard, start, limit), _SLICE_BYTES
-        for prefix, run in groupby(listed, lambda key: key[:_COLLECTION_PREFIX_BYTES]):
+        for prefix, run in groupby(listed, _prefix_of):
             if self._is_self_contained(prefix):
-                stored_prefix = keys.with_shard(prefix, self._shard)
-                overlay.pending.update({stored_prefix + key[_COLLECTION_PREFIX_BYTES:]: None for key in run})
-                continue
-            for key in run:
-                if room <= 0:
-                    return key
-                room -= len(self._replace_part(key, None, overlay) or b"")
+                overlay.pending.update(dict.fromkeys(keys.each_with_shard(run, self._shard)))
+            elif prefix.startswith(move_rows.ENTITY):
+                room, cursor = self._purge_indexed(list(run), room, overlay)
+                if cursor is not None:
+                    return cursor
+            else:
+                for key in run:
+                    if room <= 0:
+                        return key
+                    room -= len(self._replace_part(key, None, overlay) or b"")
         return listed[-1] + b"\0" if len(listed) == limit else None
+
+    def _purge_indexed(self, listed: list[bytes], room: int, overlay: Overlay) -> tuple[int, bytes | None]:
+        """Delete entities of one collection until `room` bytes are read; return the room and the first key left."""
+        collection, stored_keys = move_rows.collection_of(listed[0]), keys.each_with_shard(listed, self._shard)
+        changes, cursor = list[EntityChange](), None
+        for key, stored_key, before in zip(listed, stored_keys, overlay.get_each(stored_keys), strict=True):
+            if room <= 0:
+                cursor = key
+                break
+            overlay.pending[stored_key] = None
+            if before is not None:
+                write = Write(WriteOp.PUT, collection, key[move_rows.UUID], b"")
+                changes.append(EntityChange(write, stored_key, before, None, 0))
+                room -= len(before)
+        self._parts.indexes.on_changes(changes, overlay)
+        return room, cursor

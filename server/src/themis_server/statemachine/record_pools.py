@@ -107,7 +107,8 @@ class RecordPools:
         state.expiries.discard(key)
         state.records -= 1
         if state.records:
-            state.oldest_ms = expiry_of(state.expiries.first(overlay, 1)[0])
+            if expires_ms == state.oldest_ms:
+                state.oldest_ms = expiry_of(state.expiries.first(overlay, 1)[0])
             overlay.put(state.key, _SUMMARY.pack(state.records, state.oldest_ms))
         else:
             overlay.delete(state.key)

@@ -308,6 +308,16 @@ def with_shard(key: bytes, shard: int) -> bytes:
     return _GROUP.pack(key[:1], shard) + key[1:]
 
 
+def each_with_shard(row_keys: Iterable[bytes], shard: int) -> list[bytes]:
+    """Like `with_shard`, for many keys."""
+    return [_GROUP.pack(key[:1], shard) + key[1:] for key in row_keys]
+
+
+def rows_without_shard(rows: Iterable[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
+    """Like `without_shard`, for the keys of many rows."""
+    return [(key[:1] + key[_GROUP.size :], value) for key, value in rows]
+
+
 def idempotency(shard: int, digest: bytes) -> bytes:
     """Key of the record of an idempotent write."""
     return _GROUP.pack(b"I", shard) + digest

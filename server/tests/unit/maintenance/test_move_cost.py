@@ -102,7 +102,7 @@ async def test_the_record_of_a_batch_brings_only_the_items_that_move():
         await node.move(1, 2, EIGHTH)
 
         ((_, record),) = node.state.scan(b"I\0\2", b"I\0\3")
-        assert len(idempotency.placements_of(record)) == entities(node)[2]
+        assert len(idempotency.hashes_of(record)) == entities(node)[2]
         await node.move(2, 3, HALF)
         await node.move(3, 1)
         assert await write_batch(node, "key") == versions

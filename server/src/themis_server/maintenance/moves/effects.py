@@ -74,6 +74,8 @@ class StepSize(NamedTuple):
     rows: int
     size_bytes: int
     run: RunSize | None = None
+    pages: int = 1
+    """How many pages of entities a read on the event loop may examine, if few of them move."""
 
     def halved(self) -> tuple[int, int]:
         """Return the rows and bytes of a step that reads on the event loop."""

@@ -228,7 +228,7 @@ class _Mover:
     ) -> Steps[tuple[list[Row], bytes | None]]:
         rows, size = list[Row](), 0
         for _ in range(_SLICES_PER_IMPORT):
-            found = self._scan.read(source.reader, move_rows.ALL, cursor, *self._size.halved())
+            found = self._scan.read(source.reader, move_rows.ALL, cursor, *self._size.halved(), self._size.pages)
             rows += found.rows
             size += found.weight_bytes
             if found.cursor is None or len(rows) >= self._size.rows or size >= self._size.size_bytes:

@@ -51,8 +51,13 @@ class RangeScan:
                 return key
         return None
 
-    def read(self, view: ReadView, kinds: tuple[bytes, ...], cursor: bytes, limit: int, bytes_max: int) -> RangeSlice:
-        """Examine up to `limit` rows or `bytes_max` bytes from a cursor on; the first cursor is empty."""
+    def read(
+        self, view: ReadView, kinds: tuple[bytes, ...], cursor: bytes, limit: int, bytes_max: int, pages: int = 1
+    ) -> RangeSlice:
+        """Examine a page of up to `limit` rows or `bytes_max` bytes from a cursor on; the first cursor is empty.
+
+        Of entities it examines up to `pages`, while those that travel are within the same limits.
+        """
         first = next((at for at, kind in enumerate(kinds) if cursor.startswith(kind)), 0)
         for kind in kinds[first:]:
             if kind == move_rows.ENTITY and not cursor.startswith(kind):
@@ -69,15 +74,19 @@ class RangeScan:
                 end = keys.with_shard(self._filter.end_of_run(keys.without_shard(key)), self._shard)
             weight = _RECORD_WEIGHT if kind == move_rows.RECORD else 1
             page += view.page(key + b"\0", end, limit - 1, bytes_max // weight - len(page[0][1]))
-            rows = self._select(kind, page)
-            return RangeSlice(rows, keys.without_shard(page[-1][0]) + b"\0", weight * move_rows.size_of(rows))
+            rows, after = self._select(kind, page), page[-1][0] + b"\0"
+            for _ in range(pages - 1 if kind == move_rows.ENTITY else 0):
+                room = limit - len(rows), bytes_max - move_rows.size_of(rows)
+                if min(room) <= 0 or not (page := view.page(after, end, *room)):
+                    break
+                rows, after = rows + self._select(kind, page), page[-1][0] + b"\0"
+            return RangeSlice(rows, keys.without_shard(after), weight * move_rows.size_of(rows))
         return RangeSlice([], None)
 
     def _select(self, kind: bytes, page: list[tuple[bytes, bytes]]) -> list[Row]:
         if kind == move_rows.RECORD:
-            parts = [(key, idempotency.part_within(self._ranges, value)) for key, value in page]
-            return [(keys.without_shard(key), part) for key, part in parts if part is not None]
+            return [*keys.rows_without_shard(idempotency.parts_within(self._ranges, page))]
         if kind != move_rows.ENTITY:
-            return move_rows.select(self._ranges, [(keys.without_shard(key), value) for key, value in page])
+            return move_rows.select(self._ranges, keys.rows_without_shard(page))
         wanted = self._ranges.contains_each(row_hashes([key for key, _ in page]))
-        return [(keys.without_shard(key), value) for key, value in compress(page, wanted)]
+        return [*keys.rows_without_shard(compress(page, wanted))]
