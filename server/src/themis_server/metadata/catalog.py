@@ -309,11 +309,11 @@ class Catalog:
             self._cache_collection(collection.with_indexes(self.indexes.get(collection.id)))
 
     def _apply_schema(self, collection_id: int, data: bytes | None, revision: int) -> None:
-        if data is None:
-            self.schemas.pop(collection_id, None)
-        else:
-            self.schemas[collection_id] = decode(data, revision)
-        collection = self.by_id.get(collection_id)
+        old, collection = self.schemas.pop(collection_id, None), self.by_id.get(collection_id)
+        if data is not None:
+            schema = self.schemas[collection_id] = decode(data, revision)
+            if old is not None and collection is not None:
+                schema.succeed(old, lambda name: self.dropped_at.peek((collection.namespace, name)) == revision)
         if collection is not None:
             self._cache_collection(collection._replace(schema=self.schemas.get(collection_id)))
 

@@ -9,7 +9,7 @@ the revision, and the record stays for the lifetime of its collection.
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
 from itertools import islice
 from typing import Any, Final, NamedTuple
@@ -44,6 +44,7 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 SCHEMAS: Final = "/catalog/schemas/"
 PRIMARY_KEY: Final = "primary_key"
 """The name of the constraint that a document's key matches its primary key values."""
+_RENAMES_MAX: Final = 64
 _COMPILE_US_MAX: Final = 150_000
 
 
@@ -133,6 +134,10 @@ class Schema:
         """Whether the collection holds edges, whose endpoints need not be declared. Set by the catalog before use."""
         self.revision = revision
         """Sent with each write and compared by the shard."""
+        self.validates_since = revision
+        """All revisions from this one on accept the same documents, apart from foreign keys, as far as the node saw."""
+        self.renamed_revisions: tuple[int, ...] = ()
+        """The revisions before this one that differ only by renames of its parents, likewise."""
         self.may_have_orphans = bool(record.foreign_keys)
         """False once the shards have reported that every document has its parents."""
         self.all_conform = False
@@ -146,6 +151,23 @@ class Schema:
         self._typed_key_fields = tuple(
             [one._replace(is_integer=_is_integer(record.schema, one.path)) for one in self._key_fields]
         )
+
+    def succeed(self, old: Schema, was_renamed: Callable[[str], bool]) -> None:
+        """Note which validations of the revision just before this one still hold."""
+        replace, keys, old_keys = msgspec.structs.replace, self.record.foreign_keys, old.record.foreign_keys
+        if keys == old_keys:
+            return
+        rest = replace(
+            old.record, foreign_keys=keys, is_fenced=self.record.is_fenced, created_ms=self.record.created_ms
+        )
+        if msgspec.json.encode(rest) != self.encoded:  # as values, true would equal 1
+            return
+        self.validates_since = old.validates_since
+        if len(keys) == len(old_keys) and all(
+            key == (replace(before, references=key.references) if was_renamed(before.references) else before)
+            for key, before in zip(keys, old_keys, strict=True)
+        ):
+            self.renamed_revisions = (*old.renamed_revisions, old.revision)[-_RENAMES_MAX:]
 
     def key_fields(self, *, all_conform: bool) -> tuple[KeyField, ...]:
         """Return the attributes of the primary key and the foreign keys. Their types hold if all documents conform."""

@@ -90,6 +90,7 @@ class SchemaScanner:
         for replica, collection in wanted:
             number, schema = collection.id, collection.schema
             assert schema is not None
+            self._carry_over(replica, number, schema)
             with suppress(ThemisServerError):
                 if replica.schema(number) < schema.revision:
                     await replica.propose(encode_command(SetSchema(number, schema.revision)))
@@ -107,6 +108,14 @@ class SchemaScanner:
         ended = [self._steps.pop(name) for name, step in list(self._steps.items()) if step.done()]
         return any([has_more, *[step.result() for step in ended]])
 
+    def _carry_over(self, replica: Replica, number: int, schema: Schema) -> None:
+        """Keep the progress and the result of earlier revisions that accept the same documents."""
+        reports, earlier = replica.reports, range(schema.validates_since, schema.revision)
+        if (scan := self._scans.get((replica.group, number, reports.epoch))) is not None and scan.revision in earlier:
+            scan.revision = schema.revision
+        if (report := reports.schemas.get(number)) is not None and report.revision in earlier:
+            reports.schemas[number] = msgspec.structs.replace(report, revision=schema.revision)
+
     async def _step(self, namespace: str, due: list[tuple[Replica, int, Schema]], now_s: float) -> bool:
         has_more = False
         for replica, number, schema in due:
@@ -117,6 +126,8 @@ class SchemaScanner:
 
     async def _check(self, namespace: str, replica: Replica, number: int, schema: Schema, now_s: float) -> bool:
         """Validate the next batch of documents; return whether there may be more."""
+        if self._catalog.schemas.get(number) is not schema:
+            return True
         reports = replica.reports
         scan_key = replica.group, number, reports.epoch
         scan = self._scans.get(scan_key)
@@ -151,7 +162,7 @@ class SchemaScanner:
             return True
         reports.scanned.get(number, {}).pop(0, None)
         scan.ended_s = now_s
-        reports.schemas[number] = SchemaReport(schema.revision, scan.violations, scan.first)
+        reports.schemas[number] = SchemaReport(scan.revision, scan.violations, scan.first)
         return False
 
 

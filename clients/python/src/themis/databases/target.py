@@ -99,7 +99,7 @@ class Target:
         wanted = {table.name: replace(table.definition, options=CollectionOptionsChange()) for table in tables}
         self._raise_sequences()
         if staged := {name: one.name for name, one in self.collections.items() if one.name != name}:
-            # The constraints are in force before the names appear. A rename restarts their validation, so that follows.
+            # The constraints are in force before the names appear. Their validation goes on meanwhile.
             wanted = _renamed(wanted, staged)
             refused = add_constraints(client, wanted, self._report_step, validate=False)
             database.omissions += map(self._with_final_names, refused)

@@ -19,6 +19,8 @@ Report: TypeAlias = Callable[[str], None]
 
 _PAUSE_S_MIN: Final = 0.02
 _PAUSE_S_MAX: Final = 0.5
+_PAUSE_GROWTH: Final = 1.15
+"""The last pause then adds only a small part to the whole wait."""
 _REPORT_INTERVAL_S: Final = 10
 _EXAMPLES_MAX: Final = 3
 
@@ -50,7 +52,7 @@ def _poll(pending_work: Callable[[], str | None], report: Report) -> None:
             reported = time.monotonic()
             report(work)
         time.sleep(pause_s)
-        pause_s = min(2 * pause_s, _PAUSE_S_MAX)
+        pause_s = min(_PAUSE_GROWTH * pause_s, _PAUSE_S_MAX)
 
 
 def _check_index(client: ThemisClient, collection: str, name: str) -> str | None:

@@ -8,11 +8,13 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import product
 from typing import Any, Final, NamedTuple
 
 import orjson
+from msgspec.structs import replace
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
@@ -27,7 +29,7 @@ from themis_server.gateway.transactions.unique.claims import IndexClaims
 from themis_server.indexes.secondary.routes import holder_of
 from themis_server.metadata import schema_calls
 from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
+from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, InvalidReference, Reference
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.shard.read_guard import STRONG
@@ -44,6 +46,8 @@ _PAGE_BYTES: Final = 256 << 10
 _READ_BYTES_MAX: Final = 64 << 20
 _RESCAN_S: Final = 5.0
 """Children with violations are scanned again after this long, if they or their parents have been written to."""
+_PROVEN_BYTES_MAX: Final = 16 << 20
+_PROVEN_ENTRY_BYTES: Final = 100
 _INDEX_POLLS: Final = 40
 _POLL_INTERVAL_S: Final = 0.05
 
@@ -95,6 +99,9 @@ class ReferenceValidator:
         self._fenced: set[_Definition] = set()
         self._scans: dict[tuple[int, int, _Definition], _Scan] = {}
         """By group, the epoch of the shard's ranges, and definition."""
+        self._proven: dict[ForeignKey, set[str]] = {}
+        """The values, as text, whose parents the running scans have found. No write can orphan their children."""
+        self._proven_bytes = 0
         self.is_paused: Callable[[Collection], bool] = lambda _: False
 
     # For catalog changes
@@ -150,7 +157,8 @@ class ReferenceValidator:
     async def run_once(self) -> bool:
         """Run one step of each unfinished scan in the shards led here; return whether work remains."""
         if self._keys is not self._catalog.foreign_keys:
-            self._keys = self._catalog.foreign_keys
+            earlier, self._keys = self._keys, self._catalog.foreign_keys
+            self._follow_renames(earlier)
             self._forget_all_but(self._keys.definitions())
         wanted: list[tuple[Replica, _Definition]] = []
         for replica, child in self._worklist.due():
@@ -168,7 +176,30 @@ class ReferenceValidator:
                 has_more |= await self._step(replica, definition)
             except ThemisServerError as error:  # the next run tries again
                 _log.warning("foreign_keys.validation.failed", why=describe_error(error))
+            await asyncio.sleep(0)  # a step whose parents are all known has not waited for anything
+        if not has_more:
+            self._forget_proven()
         return has_more
+
+    def _forget_proven(self) -> None:
+        self._proven, self._proven_bytes = {}, 0
+
+    def _follow_renames(self, earlier: ForeignKeys) -> None:
+        """Keep the progress and the results of foreign keys whose parents have only been renamed."""
+        for old in earlier.definitions() - self._keys.definitions():
+            (number, revision), schema = old, self._catalog.schemas.get(old[0])
+            if schema is None or revision not in schema.renamed_revisions:
+                continue
+            keys, old_keys = self._keys.defined_at(schema.revision, [number]), earlier.defined_at(revision, [number])
+            if any([key.graph for key in keys + old_keys]) or _parents(keys) != _parents(old_keys):
+                continue
+            new = number, schema.revision
+            for replica in self._shards.routing.replicas.by_shard.values():
+                reports = replica.reports
+                if (report := reports.references.get(old)) is not None:
+                    reports.references[new] = replace(report, revision=schema.revision)
+                if (scan := self._scans.get((replica.group, reports.epoch, old))) is not None:
+                    self._scans[replica.group, reports.epoch, new] = scan
 
     def _forget_all_but(self, definitions: set[_Definition]) -> None:
         self._fenced &= definitions
@@ -229,17 +260,9 @@ class ReferenceValidator:
         """Return the children, as (uuid, stored form), that violate foreign keys, with the names of those."""
         documents = {uuid: orjson.loads(values.document_of(stored)) for uuid, stored in pairs}
         suspects: dict[bytes, list[ForeignKey]] = {}
-        references: dict[bytes, list[tuple[bytes, ForeignKey, Reference]]] = {}
-        for (uuid, document), key in product(documents.items(), keys):
-            try:
-                if (reference := key.reference(document)) is not None:
-                    references.setdefault(reference.parent, []).append((uuid, key, reference))
-            except InvalidReference:
+        for key in keys:
+            for uuid in await self._orphans(key, documents):
                 suspects.setdefault(uuid, []).append(key)
-        async for parent_key, parent in self._read(references):
-            for uuid, key, reference in references[parent_key]:
-                if parent is None or not key.matches(reference, values.name_of(parent), values.document_of(parent)):
-                    suspects.setdefault(uuid, []).append(key)
         async for uuid, key in self._duplicates(child, keys, documents):
             suspects.setdefault(uuid, []).append(key)
         # Since the page was read, a child may have been deleted or moved, and then its parent deleted.
@@ -250,6 +273,29 @@ class ReferenceValidator:
                 if names := {key.name for key in suspects[uuid] if key.values(current) == key.values(documents[uuid])}:
                     violations[uuid, stored] = names
         return dict(sorted(violations.items()))
+
+    async def _orphans(self, key: ForeignKey, documents: Mapping[bytes, dict[str, Any]]) -> list[bytes]:
+        """Return the children whose parents are not found. Each value is looked up once, as far as memory allows."""
+        if self._proven_bytes > _PROVEN_BYTES_MAX:
+            self._forget_proven()
+        proven, children = self._proven.setdefault(key, set()), dict[str, list[bytes]]()
+        for uuid, document in documents.items():
+            if (text := repr(key.values(document))) not in proven:  # as values, true and 1.0 would equal 1
+                children.setdefault(text, []).append(uuid)
+        references: dict[bytes, list[tuple[str, Reference]]] = {}
+        for text, (uuid, *_) in list(children.items()):
+            with suppress(InvalidReference):  # they stay among the orphans
+                if (reference := key.reference(documents[uuid])) is None:
+                    del children[text]
+                else:
+                    references.setdefault(reference.parent, []).append((text, reference))
+        async for parent_key, parent in self._read(references):
+            for text, reference in references[parent_key]:
+                if parent is not None and key.matches(reference, values.name_of(parent), values.document_of(parent)):
+                    del children[text]
+                    proven.add(text)
+                    self._proven_bytes += _PROVEN_ENTRY_BYTES + len(text)
+        return [uuid for uuids in children.values() for uuid in uuids]
 
     async def _duplicates(
         self, child: Collection, keys: Sequence[ForeignKey], documents: Mapping[bytes, dict[str, Any]]
