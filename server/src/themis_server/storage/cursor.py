@@ -23,6 +23,14 @@ def cursor_options(binding: Binding, skipped_max: int = _TOMBSTONES_MAX) -> Read
     return options
 
 
+def bounded_options(binding: Binding, end: bytes) -> ReadOptions:
+    """Return the options for an iterator that looks at no key from `end` on, not even a deleted one."""
+    options: ReadOptions = binding.api.ReadOptions()
+    options.set_iterate_upper_bound(end)
+    options.set_total_order_seek(True)
+    return options
+
+
 class RocksCursor:
     """A `storage.engine.Cursor`. Each page begins with a seek, so scans may be interleaved. Not thread-safe."""
 

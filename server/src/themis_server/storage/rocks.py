@@ -15,14 +15,14 @@ import time
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
-from itertools import count
+from itertools import chain, count, islice
 from pathlib import Path
 from typing import NamedTuple
 
 from themis_server.storage import bulk_loads, file_swap, opening, rocks_ingestion
 from themis_server.storage.binding import PLAINTEXT, Binding, Options, RdictIter, ReadOptions
 from themis_server.storage.bulk_loads import LoadDirectory
-from themis_server.storage.cursor import RocksCursor, cursor_options
+from themis_server.storage.cursor import RocksCursor, bounded_options, cursor_options
 from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError, Overlay
 from themis_server.storage.garbage import GarbageLedger
@@ -109,8 +109,6 @@ class RocksEngine:
         self._reopening = threading.Lock()
         self.watches = WriteWatches()
         self._closed = False
-        self._in_total_order = self._api.ReadOptions()
-        self._in_total_order.set_total_order_seek(True)
         self._short_reads = cursor_options(binding)
         self.truncated_bytes = 0
         """Bytes of torn write-ahead log that were truncated on open, after a power failure."""
@@ -182,9 +180,7 @@ class RocksEngine:
 
     def read_slice(self, start: bytes, end: bytes) -> list[tuple[bytes, bytes]]:
         """Return the first pairs of a range, about a millisecond's worth, without filling the block cache."""
-        options = self._api.ReadOptions()
-        options.set_iterate_upper_bound(end)
-        options.set_total_order_seek(True)
+        options = bounded_options(self.binding, end)
         options.fill_cache(False)
         cursor, pairs, room = self._cursor(options), list[tuple[bytes, bytes]](), _SLICE_BYTES
         cursor.seek(start)
@@ -223,7 +219,7 @@ class RocksEngine:
 
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
         """Return the keys of some ranges, range after range, `limit` at most."""
-        cursor = self._cursor(self._in_total_order)
+        cursor = self._cursor(self._short_reads)
         seek, current_key, advance = cursor.seek, cursor.key, cursor.next
         found: list[bytes] = []
         for start, end in ranges:
@@ -232,10 +228,23 @@ class RocksEngine:
                 found.append(key)
                 advance()
             if key is None:  # the next seek would forget an error
-                self._check(cursor)
+                try:
+                    self._check(cursor)
+                except CorruptionError:
+                    raise
+                except EngineError:  # too many deleted keys in a row, which may be beyond the range
+                    return self._keys_within_bounds(ranges, limit)
             if len(found) == limit:
                 break
         return found
+
+    def _keys_within_bounds(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
+        options = [bounded_options(self.binding, end) for _, end in ranges]
+        with self._reopening:  # no write begins meanwhile, and none can take the GIL, so all have the same view
+            iterators = list(map(self._db.iter, options))
+        cursors = [RocksCursor(iterator, self._check) for iterator in iterators]
+        pages = chain.from_iterable([cursor.scan_keys(*span) for cursor, span in zip(cursors, ranges, strict=True)])
+        return list(islice(chain.from_iterable(pages), limit))
 
     def write(self, overlay: Overlay) -> None:
         """Apply what `overlay` collected in one atomic batch: visible at once, durable after `sync()`."""

@@ -19,6 +19,7 @@ from themis_server.query.parts.staging import KEY_BYTES, StagingArea, decode_doc
 from themis_server.query.planner.source_rows import IndivisibleError
 from themis_server.query.store import CommitResult, CommitStatus, Refusal
 from themis_server.query.transactions.reads import StatementReads
+from themis_server.query.writes.large_documents import REPLACED_BYTES_MAX
 from themis_server.query.writes.missed_searches import validate_part
 from themis_server.query.writes.retries import back_off
 from themis_server.query.writes.write_set import entity_keys
@@ -82,14 +83,15 @@ class Committer:
     def _parts(self, units: Iterable[Unit]) -> Iterator[list[Unit]]:
         limits = self._staged.limits
         documents_max, bytes_max = min(PART_WRITES_MAX, limits.writes_max), min(PART_BYTES_MAX, limits.bytes_max)
-        part, documents, size = list[Unit](), 0, 0
+        part, documents, size, replaced = list[Unit](), 0, 0, 0
         for unit in units:
             is_full = max(documents + unit.documents, len(part)) > documents_max or size + unit.size > bytes_max
+            is_full |= replaced + unit.replaced_size > REPLACED_BYTES_MAX
             if part and (is_full or unit.is_large or part[-1].is_large):
                 yield part
-                part, documents, size = [], 0, 0
+                part, documents, size, replaced = [], 0, 0, 0
             part.append(unit)
-            documents, size = documents + unit.documents, size + unit.size
+            documents, size, replaced = documents + unit.documents, size + unit.size, replaced + unit.replaced_size
         if part:
             yield part
 

@@ -30,6 +30,8 @@ class Unit(NamedTuple):
     size: int
     is_large: bool
     """Whether it has a removal whose cascades exceed one transaction."""
+    replaced_size: int
+    """The bytes of the stored documents that they replace or remove, without cascades."""
 
 
 class Schedule:
@@ -105,7 +107,8 @@ class Schedule:
             if write not in replaced:
                 documents += 1 + dependencies.cascaded_writes[write]
                 size += staged.size[write] + dependencies.cascaded_bytes[write]
-        return Unit(sources, writes, documents, size, not dependencies.large.isdisjoint(writes))
+        replaced_size = sum(map(staged.replaced_size.__getitem__, writes))
+        return Unit(sources, writes, documents, size, not dependencies.large.isdisjoint(writes), replaced_size)
 
     def cascades(self, units: Sequence[Unit]) -> int:
         """Return to how many documents the removals of units are expected to cascade."""

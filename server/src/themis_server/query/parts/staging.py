@@ -137,6 +137,7 @@ class StagingArea(BufferedWrites):
         self.previous = Vector(context.spill)
         """The write before it to the same document, or `ABSENT`."""
         self.size = Vector(context.spill)
+        self.replaced_size = Vector(context.spill)
         self.revision_holders, self.held_revisions = Vector(context.spill), Vector(context.spill)
         """Pairs of writes, of which the first stores the revision of the second."""
         self.stores_revisions = False
@@ -217,6 +218,7 @@ class StagingArea(BufferedWrites):
             self.collection.append(target.position)
             self.previous.append(previous)
             self.size.append(len(write.document))
+            self.replaced_size.append(len(pending.stored or b"") if previous == ABSENT else 0)
             if not self._is_dry_run and (self.prefix in write.document or self.prefix in write.name.encode()):
                 self._store_revisions(number, self._held_revisions(target, write))
         self.context.on_progress(number + 1)

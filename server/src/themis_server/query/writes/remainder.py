@@ -13,6 +13,7 @@ from typing import Final
 
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.run import Run
+from themis_server.query.writes.large_documents import LargeDocuments
 from themis_server.query.writes.pending_write import PendingWrite
 
 _UUID_BYTES: Final = 16
@@ -35,6 +36,7 @@ class Remainder:
         """Whether any documents are postponed."""
         self.conflicts = 0
         """The number of evaluations that postponed documents."""
+        self.large_documents = LargeDocuments()
         self.rows = 0
         """The number of input rows over all finished evaluations."""
         self.output = RowBuffer(run, (False,))

@@ -78,7 +78,11 @@ class StreamedWrites(WriteSet):
     ) -> Sequence[WriteOutcome]:
         """Commit the records that an earlier evaluation has not."""
         if target.search_validator is None or not any([pending.search for pending in batch]):
-            return self._send(collection, batch, options)
+            remainder = self._remainder_of(collection.name)
+            if remainder is None or self._log.unreplayed(collection.name):  # a replay takes a short batch for the last
+                return self._send(collection, batch, options)
+            sent = [self._send(collection, part, options) for part in remainder.large_documents.split(batch)]
+            return [outcome for outcomes in sent for outcome in outcomes]
         # These are transactions. Each conflict halves them, so that a hot document soon holds up no other.
         assert self._query.limits is not None
         largest = max([len(pending.record.document) for pending in batch if pending.record])

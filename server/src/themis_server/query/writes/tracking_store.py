@@ -167,6 +167,8 @@ class TrackingStore:
                     page = [pair for pair in page if pair[0] not in remainder.done]
                 if self._is_tracking:
                     seen.record_reads([uuid for uuid, _ in page], [values.version_of(stored) for _, stored in page])
+            if remainder is not None:
+                remainder.large_documents.record(page)
             if page:
                 yield page
 
