@@ -81,6 +81,8 @@ class IndexVerifier:
 
     async def _verify_locally(self, command: VerifyIndex) -> IndexReport:
         """Verify an index in all local replicas; one verification runs at a time."""
+        if not self._data.gateway.routing.replicas.by_shard:
+            return IndexReport(0, 0, 0, 0, 0)
         request = QueryRequest(
             text="",
             params=b"{}",
@@ -107,6 +109,8 @@ class IndexVerifier:
             self._workers.release(worker)
         if isinstance(outcome, IndexReport):
             return outcome
+        if isinstance(outcome, RequestFailure) and outcome.code == ErrorCode.NOT_READY:
+            raise not_ready(f"cannot verify the index: {outcome.detail}")
         reason = (
             outcome.detail if isinstance(outcome, RequestFailure) else f"the worker reported {type(outcome).__name__}"
         )

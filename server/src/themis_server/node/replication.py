@@ -187,6 +187,7 @@ class ReplicationService:
             address=lambda node: self.address(node),
             topology=lambda: self.topology(),
             executor=ThreadPoolExecutor(2, "run-files"),
+            throttle=None if self.snapshots is None else self.snapshots.throttle,
             flush_ahead=self._flush_ahead,
             has_room=lambda: not self._stores.space.is_low(),
         )

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from themis_server.node.services import Components
 
 _SCAN_PAUSE_MIN_S: Final = 0.002
-"""A scan that waits for a transaction must not spin. Admission control decides on longer pauses."""
+"""Admission control decides on longer pauses."""
 _EVERY_S: Final = 0.2
 _PAUSE_MAX_S: Final = 0.085
 """A step takes about 5 ms of CPU time. Under heavy writes it spends much longer in the queue, which is no work."""

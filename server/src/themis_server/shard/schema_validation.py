@@ -36,6 +36,7 @@ _BYTES: Final = 256 << 10
 _RESCAN_S: Final = 5.0
 """A collection with violations is rescanned after this long, if it has been written to."""
 _STEP_WAIT_S: Final = 0.1
+_INTENT_POLL_S: Final = 0.01
 _UUID_BYTES: Final = 16
 
 
@@ -139,6 +140,7 @@ class SchemaScanner:
         if scan.ended_s is not None:
             return False
         if any(one.version <= scan.shard_version and number in one.collections for one in replica.view.intents):
+            await asyncio.sleep(_INTENT_POLL_S)
             return True
         start, end = keys.entity_range(replica.group, number)
         page, size = [], 0

@@ -11,6 +11,7 @@ import os
 import pickle
 import shutil
 import socket
+import struct
 import subprocess
 import sys
 import threading
@@ -39,13 +40,25 @@ TASKS_MAX: Final = min(max((os.cpu_count() or 1) // 2, 2), 8)
 _REPLAYED_BYTES_MAX: Final = 16 << 20
 """Each view replays the write-ahead log into its own memory, so a longer one is flushed first."""
 _POLL_S: Final = 0.1
+_CALL_TIMEOUT_S: Final = 300.0
+"""A call has a bounded input, and takes seconds."""
+_TIMEVAL: Final = struct.Struct("ll")
+
+
+@dataclass
+class _CallTimeout:
+    """How long the workers of a pool may be silent. It doubles after each expiry, so that a slow task still ends."""
+
+    seconds: float
 
 
 class _Worker:
     """The node's end of one process."""
 
-    def __init__(self, state: RocksEngine) -> None:
+    def __init__(self, state: RocksEngine, timeout: _CallTimeout) -> None:
         self._state = state
+        self._timeout = timeout
+        self._timeout_s = 0.0
         self._calling = threading.Lock()
         self._socket, theirs = socket.socketpair()
         self.keys = _data_keys(state)
@@ -77,9 +90,17 @@ class _Worker:
         request = pickle.dumps(function)
         with self._calling:
             try:
+                if self._timeout_s != self._timeout.seconds:
+                    self._set_timeout(self._timeout.seconds)
                 send(self._socket, request)
                 while isinstance(outcome := pickle.loads(receive(self._socket)), str):
                     send(self._socket, outcome_of(partial(self._answer, outcome)))
+            except BlockingIOError:
+                self.is_retired = True
+                self.process.kill()
+                self._socket.close()  # the next call of a session must not take a late answer for its own
+                self._timeout.seconds = max(self._timeout.seconds, 2 * self._timeout_s)
+                raise WorkerLost(f"a bulk worker did not respond for {self._timeout_s:g} s, and was killed") from None
             except OSError:
                 self.process.kill()
                 raise WorkerLost(f"a bulk worker exited with status {self.process.wait()}") from None
@@ -88,6 +109,12 @@ class _Worker:
         elif outcome[1] is not None and self.keys != _data_keys(self._state):
             raise WorkerLost("a bulk worker failed during a key rotation, without the new key") from outcome[1]
         return cast(T, result_of(outcome))
+
+    def _set_timeout(self, timeout_s: float) -> None:
+        """Python's own timeout would make the socket non-blocking, and take the GIL for each piece of a message."""
+        self._timeout_s = timeout_s
+        for option in (socket.SO_RCVTIMEO, socket.SO_SNDTIMEO):
+            self._socket.setsockopt(socket.SOL_SOCKET, option, _TIMEVAL.pack(*divmod(round(timeout_s * 1e6), 10**6)))
 
     def _answer(self, question: str) -> int:
         if question == "table_bytes":
@@ -148,7 +175,10 @@ class _Attempt:
 class BulkPool:
     """`BulkTasks` in worker processes. Any thread."""
 
-    def __init__(self, state: RocksEngine, idle_timeout_s: float = IDLE_TIMEOUT_S) -> None:
+    def __init__(
+        self, state: RocksEngine, idle_timeout_s: float = IDLE_TIMEOUT_S, call_timeout_s: float = _CALL_TIMEOUT_S
+    ) -> None:
+        self._call_timeout = _CallTimeout(call_timeout_s)
         self._state = state
         self._idle_timeout_s = idle_timeout_s
         self._lock = threading.Lock()
@@ -243,7 +273,7 @@ class BulkPool:
 
     def _start(self) -> _Worker:
         try:
-            self._workers.append(self._parent.submit(_Worker, self._state).result())
+            self._workers.append(self._parent.submit(_Worker, self._state, self._call_timeout).result())
         except OSError as error:
             raise WorkerLost(f"the node cannot start a bulk worker: {error}") from error
         return self._workers[-1]

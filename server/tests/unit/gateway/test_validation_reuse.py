@@ -37,7 +37,8 @@ async def violations(shop):
     await shop.validate()
     while not (status := await shop.node.gateway.schemas.status(await shop.collection("orders"))).is_checked:
         await shop.scanner.run_once(0)
-    assert (references := await shop.status("orders")).is_checked
+    references = await shop.status("orders")
+    assert references.is_checked
     return status.violations, references.violations
 
 

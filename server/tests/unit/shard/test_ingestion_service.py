@@ -1,5 +1,6 @@
 """Three nodes ingest a run although one of them cannot stage it."""
 
+import asyncio
 import errno
 from unittest.mock import Mock
 
@@ -80,3 +81,14 @@ async def test_a_replica_catches_up_after_a_shortage_of_files_or_memory(cluster,
         await cluster.until(lambda: failing.call_count >= 2)  # for the leader, and then for the held entry
 
     await cluster.until(lambda: short.state.get(KEY) is not None)
+
+
+async def test_a_run_is_stored_only_when_the_rate_limit_of_its_sender_allows(cluster, monkeypatch):
+    submitter, _ = cluster.others(cluster.leader(GROUP))
+    submitter.ingestion._context.throttle = throttle = Mock(**{"take.return_value": 0.0123})
+    monkeypatch.setattr(asyncio, "sleep", sleep := Mock(wraps=asyncio.sleep))
+
+    assert await ingest(submitter)
+
+    assert throttle.take.call_args.args[0] > len(VALUE)
+    sleep.assert_any_call(0.0123)

@@ -102,3 +102,13 @@ async def test_a_view_is_refused_rather_than_lacking_the_rows_of_a_truncated_tab
     os.truncate(table, table.stat().st_size - 1)
     with pytest.raises(ViewLost):
         await pool.run(bulk_tasks.export)
+
+
+@plaintext
+async def test_a_hung_worker_is_killed_and_the_next_gets_more_time(state, monkeypatch):
+    monkeypatch.setenv("PYTHONPATH", str(tree.ROOT), prepend=os.pathsep)
+    with closing(BulkPool(state, call_timeout_s=0.1)) as impatient:
+        for seconds in (0.1, 0.2):
+            with pytest.raises(WorkerLost, match=f"did not respond for {seconds} s"):
+                await impatient.run(bulk_tasks.hang)
+            assert impatient.pids == []

@@ -151,7 +151,7 @@ class SnapshotTransfers:
             bulk=bulk,
         )
         self._clock = clock
-        self._throttle = Throttle(limits.bytes_per_s, clock)
+        self.throttle = Throttle(limits.bytes_per_s, clock)
         self._slots = asyncio.Semaphore(limits.snapshots_max)
         self._reading = ThreadPoolExecutor(1, "snapshot-read")
         self._receiving = ThreadPoolExecutor(1, "snapshot-receive")
@@ -320,7 +320,7 @@ class SnapshotTransfers:
         progress, give_up_s = 0, self._clock.monotonic_s() + self._limits.stall_s
         while True:
             verb, payload = await self._loop.run_in_executor(self._reading, sender.request)
-            await asyncio.sleep(self._throttle.take(len(payload)))
+            await asyncio.sleep(self.throttle.take(len(payload)))
             why = await self._call(sender, to, verb, payload)
             if sender.ended:
                 return sender.failure

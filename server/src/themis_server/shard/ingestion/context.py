@@ -15,6 +15,7 @@ from themis_server.metadata.topology import Topology, shard_id
 from themis_server.observability.log import get_logger
 from themis_server.peer.errors import PeerFailed, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
+from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.replication.snapshot.transfer import Calls
 from themis_server.replication.views import GroupView
 from themis_server.shard.replicas import Replicas
@@ -46,6 +47,8 @@ class Pages(msgspec.Struct, array_like=True, frozen=True):
 
     pages: list[bytes]
     position: int | None
+    pause_s: float = 0.0
+    """What the sender's rate limit demands. The receiver waits, so that a low limit cannot make a call time out."""
 
 
 @dataclass(frozen=True)
@@ -80,6 +83,8 @@ class IngestionContext:
     has_room: Callable[[], bool] = lambda: True
     flush_ahead: Callable[[], None] | None = None
     """Flushes a large memtable, which a group would otherwise wait for during its ingestion. It blocks."""
+    throttle: Throttle | None = None
+    """The rate limit that the runs which a node sends share with its snapshots."""
     limits: IngestionLimits = field(default_factory=IngestionLimits)
     on_failure: Callable[[BaseException], None] = lambda error: _log.error("ingestion.failed", exc=error)
     background: set[asyncio.Task[Any]] = field(default_factory=set)

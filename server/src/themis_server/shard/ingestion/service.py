@@ -199,7 +199,9 @@ class IngestionService:
         return await self._context.poll(self._stager.stage(ticket), False)
 
     async def _read(self, _sender: int, request: tuple[str, int]) -> Pages:
-        return Pages(*await self._context.in_thread(self.runs.read_pages, *request))
+        pages, position = await self._context.in_thread(self.runs.read_pages, *request)
+        throttle = self._context.throttle
+        return Pages(pages, position, 0.0 if throttle is None else throttle.take(sum(map(len, pages))))
 
     async def _closed_through(self, _sender: int, group: int) -> int:
         return self._sweeper.closed_through(group)

@@ -98,6 +98,8 @@ class Stager:
         with await context.in_thread(self._runs.create, ticket.file_name) as writer:
             while position is not None:
                 received = await context.call(node, READ, (name, position), Pages)
+                if received.pause_s:
+                    await asyncio.sleep(received.pause_s)
                 for page in received.pages:
                     await context.in_thread(writer.add_page, page)
                 position = received.position
