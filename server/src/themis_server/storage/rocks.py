@@ -181,7 +181,7 @@ class RocksEngine:
     def read_slice(self, start: bytes, end: bytes) -> list[tuple[bytes, bytes]]:
         """Return the first pairs of a range, about a millisecond's worth, without filling the block cache."""
         options = bounded_options(self.binding, end)
-        options.fill_cache(False)
+        options.fill_cache(False)  # type: ignore[call-arg]
         cursor, pairs, room = self._cursor(options), list[tuple[bytes, bytes]](), _SLICE_BYTES
         cursor.seek(start)
         while room > 0 and len(pairs) < _SLICE_PAIRS and (key := cursor.key()) is not None:
