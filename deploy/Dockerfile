@@ -27,12 +27,13 @@ RUN /opt/themis/bin/pip install --no-cache-dir --no-index --find-links /src \
     'themis-server[encryption,etcd,files,s3]' 'themis-python[shell]'
 
 FROM runtime
-RUN groupadd --gid 10001 themis && useradd --uid 10001 --gid 10001 --create-home --home-dir /var/lib/themis themis
+# The volumes of all releases belong to this id.
+RUN groupadd --system --gid 999 themis && useradd --system --uid 999 --gid 999 --create-home --home-dir /var/lib/themis themis
 COPY --from=build /opt/themis /opt/themis
 # Docker allows ten seconds for a stop. If you raise the drain timeout, raise --stop-timeout too.
 ENV PATH=/opt/themis/bin:/usr/local/bin:/usr/bin:/bin CONFIGURATION_DIRECTORY=/etc/themis THEMIS_LIMITS_DRAIN_TIMEOUT_S=5
 # Kubernetes can verify runAsNonRoot only for a numeric user.
-USER 10001:10001
+USER 999:999
 VOLUME /var/lib/themis
 WORKDIR /var/lib/themis
 HEALTHCHECK --interval=30s --timeout=10s --start-period=60s CMD ["themis-server", "health"]
