@@ -72,3 +72,30 @@ def test_several_columns_become_the_primary_key(copy: Copy, db: ThemisClient) ->
     for name, *options in (["open"], ["closed", "--table"]):
         copy(file, "-c", name, "--primary-key", "a", "b", *options)
         assert (list(stored(db, name)), db.get_schema(name).primary_key) == (["1,7"], ["a", "b"])
+
+
+def test_a_further_file_does_not_change_rows_that_are_stored(copy: Copy, db: ThemisClient) -> None:
+    first = save("a.csv", "zip,gone,day\n10115,f,31.01.2024\n")
+    second = save("b.csv", "zip,gone,day\n01067,t,soon\n")
+    copy(first, "-c", "t")
+    copy(second, "-c", "t")
+    before = stored(db, "t")
+    said = copy(first, second, "-c", "t")
+    assert stored(db, "t") == before
+    assert "--type zip=text" in said
+
+
+def test_files_that_were_made_to_agree_can_be_imported_again(copy: Copy, db: ThemisClient) -> None:
+    files = save("a.csv", "zip,gone,day\n10115,f,31.01.2024\n"), save("b.csv", "zip,gone,day\n01067,t,soon\n")
+    for name, *options in (["open"], ["closed", "--table"]) * 2:
+        copy(*files, "-c", name, *options)
+        rows = sorted((row["zip"], row["gone"]) for row in stored(db, name).values())
+        assert rows == [("01067", True), ("10115", False)]
+
+
+def test_a_file_that_violates_the_schema_does_not_spoil_the_others(copy: Copy, db: ThemisClient) -> None:
+    db.create_namespace(db.namespace)
+    db.create_collection("t", "relational")
+    db.set_schema("t", {"properties": {"n": {"type": "integer"}}})
+    copy(save("a.csv", "id,n\n1,5\n"), save("b.csv", "id,n\n2,many\n"), "-c", "t", "--key", "id", status=1)
+    assert stored(db, "t") == {"1": {"id": 1, "n": 5}}

@@ -3,18 +3,38 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
+from typing import Final
 
+from themis import NotFound, ThemisClient
 from themis.files.cells import boolean_mapping
 from themis.files.columns import NULL_KINDS
 from themis.files.reader import RowReader
 from themis.files.table import TableReader
 
-__all__ = ["unify_types"]
+__all__ = ["holds_other_type", "unify_types"]
+
+_OTHER_TYPE: Final = 'FOR d IN @@collection FILTER TYPENAME(d[@column]) NOT IN ["null", @type] LIMIT 1 RETURN 1'
+_TYPE_NAMES: Final = {"text": "string", "boolean": "bool"}
 
 
-def unify_types(readers: Iterable[RowReader]) -> None:
-    """Make a column boolean if the files together show that, and text if they disagree."""
+def holds_other_type(client: ThemisClient, collection: str, column: str, type_: str) -> bool:
+    """Whether a stored value of a column is not of a type, which is `text` or `boolean`."""
+    try:
+        client.get_collection(collection)
+    except NotFound:
+        return False
+    return bool(client.query(_OTHER_TYPE, {"@collection": collection, "column": column, "type": _TYPE_NAMES[type_]}))
+
+
+def unify_types(
+    readers: Iterable[RowReader], is_stored_otherwise: Callable[[str, str], bool], *, for_table: bool
+) -> None:
+    """Make a column boolean if the files together show that, and text if they disagree.
+
+    A column that `is_stored_otherwise` keeps each file's type. The file may have been imported before, and its changed
+    rows would be rejected or stored twice.
+    """
     types: defaultdict[str, dict[TableReader, str]] = defaultdict(dict)
     for reader in readers:
         if isinstance(reader, TableReader):
@@ -30,8 +50,18 @@ def unify_types(readers: Iterable[RowReader]) -> None:
             common = "boolean"
         else:
             common = inferred.pop() if len(inferred) == 1 else "text"
-        for table, type_ in by_table.items():
-            if type_ != common:
-                table.retype(
-                    name, common, (f"it is read as {common}, as the other files require",) if values[table] else ()
-                )
+        if any(table.schema_type(name) not in (None, common) for table in by_table):
+            continue
+        differing = [table for table, type_ in by_table.items() if type_ != common]
+        # Dates are strings too, so only the schema of a table tells them, or an empty column, from text.
+        changed = [table for table in differing if values[table] and by_table[table] != "date"]
+        if changed and is_stored_otherwise(name, common):
+            changed[0].notes.append(
+                f"{name}: it is read as {by_table[changed[0]]}, because the collection has values that are not "
+                f"{common}; --type {name}={common} gives all files the same type"
+            )
+            continue
+        for table in differing if for_table else changed:
+            table.retype(
+                name, common, (f"it is read as {common}, as the other files require",) if values[table] else ()
+            )

@@ -21,7 +21,7 @@ from themis.files import report
 from themis.files.arangodump import DumpReader, read_dump_collections
 from themis.files.batch_writer import BatchWriter
 from themis.files.checkpoint import Checkpoint
-from themis.files.common_types import unify_types
+from themis.files.common_types import holds_other_type, unify_types
 from themis.files.declared_types import declared_types, fetch_declared_types
 from themis.files.deferred_keys import without_foreign_keys
 from themis.files.definition import Sidecar, read_sidecar
@@ -101,7 +101,11 @@ class FileImporter:
         sources = [resources.enter_context(_open_input(name)) for name in names]
         declared = cache(lambda: self.ask_server(lambda client: fetch_declared_types(client, collection)))
         jobs = [self._analyze(source, collection, declared) for source in sources]
-        unify_types(job.rows for job in jobs)
+
+        def is_stored_otherwise(column: str, type_: str) -> bool:
+            return bool(self.ask_server(lambda client: holds_other_type(client, collection, column, type_)))
+
+        unify_types([job.rows for job in jobs], is_stored_otherwise, for_table=self._options.table)
         return jobs
 
     def run(self, job: FileJob) -> None:

@@ -92,6 +92,10 @@ class TableReader:
         given = {find_column(one, list(self._profiles)) for one in self._options.types}
         return name in given or name in self._options.schema_types()
 
+    def schema_type(self, name: str) -> str | None:
+        """Return the type that the collection's schema gives a column."""
+        return self._options.schema_types().get(name)
+
     def retype(self, name: str, type_: str, notes: tuple[str, ...]) -> None:
         """Give a column another type than the inferred one."""
 
