@@ -105,6 +105,16 @@ test("a batch that may have been carried out is not repeated", async (t) => {
   assert.deepEqual([(await a).status, (await b).status], [504, 504]);
 });
 
+test("calls go alone if a proxy has no backend for a batch", async (t) => {
+  const { call, next } = await start(t);
+  const calls = [call("a"), call("b")];
+  (await next()).response.writeHead(503).end();
+  await Promise.all(calls);
+  call("a");
+  call("b");
+  assert.match((await next()).names, /^[ab]$/);
+});
+
 test("a malformed response fails its calls", async (t) => {
   for (const body of ["", "<html>".repeat(10), frame(2, 200, ""), "0 200 9 999999999\n"]) {
     const { call, next } = await start(t);

@@ -230,3 +230,31 @@ def test_batches_stay_within_the_limits_and_take_any_pieces(body: bytes, sizes: 
             batch.feed(bytes([byte]))
 
     assert outcomes == [Response(200, {"etag": '"7"'}, b"1 200 0 0\n")] * sum(sizes)
+
+
+async def test_calls_go_alone_if_a_proxy_has_no_backend_for_a_batch(node: Node) -> None:
+    calls = [node.call("a"), node.call("b")]
+    (await node.requests.get()).respond(503, head=b"")
+    assert [(await call).status for call in calls] == [503, 503]
+    node.call("a")
+    node.call("b")
+
+    assert await node.names(2) == [["a"], ["b"]]
+
+
+@pytest.mark.parametrize("node", ["sync"], indirect=True)
+async def test_threads_beyond_the_pool_size_need_connections_of_their_own(node: Node) -> None:
+    node.together = POOL_SIZE
+    calls = [node.call(name) for name in "abcd"]
+    batch = await node.requests.get()
+    node.together = 2
+    node.call("e")
+    node.call("f")
+    for _ in range(2):
+        assert await node.names(1) in ([["e"]], [["f"]])
+    batch.respond(body=b"".join(frame(index, 200, b"") for index in range(POOL_SIZE)))
+    await asyncio.gather(*calls)
+    node.call("g")
+    node.call("h")
+
+    assert await node.names(1) == [["g", "h"]]

@@ -182,7 +182,8 @@ class NodeQueue {
 
   #onRefused(batch: Batch, response: TransportResponse): void {
     const { status } = response;
-    if (!TRANSIENT_STATUSES.has(status)) {
+    // A proxy that has no backend for this path answers 502 or 503 every time.
+    if (!TRANSIENT_STATUSES.has(status) || response.headers["themis-multiplex"] === undefined) {
       this.#pausedUntil = performance.now() + PAUSE_MS;
     }
     if (status < 300) {

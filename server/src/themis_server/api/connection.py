@@ -22,7 +22,8 @@ from aiohttp.web_protocol import RequestHandler
 
 from themis_server._generated.errors import ErrorCode
 from themis_server.admission.background import in_background
-from themis_server.api.request import Origin, Request
+from themis_server.api.proxies import is_forwarded
+from themis_server.api.request import LAST_HEADERS_FOR_PROXY, Origin, Request
 from themis_server.api.response import Stream
 from themis_server.errors import ThemisServerError
 from themis_server.observability.log import get_logger
@@ -145,6 +146,7 @@ class Connection(RequestHandler):
 
     async def start(self) -> None:
         """Serve requests in order until either side closes."""
+        origin, is_first = self._origin, True
         try:
             while not (self._close or self._force_close):
                 message, content = await self._next_message()
@@ -153,7 +155,11 @@ class Connection(RequestHandler):
                         self._edge.reject_malformed(_head_error(message.exc, message.message)).encode_standalone()
                     )
                     break
-                if not await self._respond(Request(message, content, self.transport, self._origin)):
+                if is_first:
+                    is_first = False
+                    if is_forwarded(message.headers):
+                        origin.last_headers = LAST_HEADERS_FOR_PROXY
+                if not await self._respond(Request(message, content, self.transport, origin)):
                     break
                 if self._messages:
                     await asyncio.sleep(0)  # do not let a pipelining client starve the others

@@ -16,8 +16,8 @@ from aiohttp.http import HttpVersion11
 from themis_server.api.call import Call
 from themis_server.api.codec import check_count, decode_body
 from themis_server.api.overload import OverloadGuard
-from themis_server.api.request import Request
-from themis_server.api.response import PARTS_MAX, Response
+from themis_server.api.request import PARTS_MAX, Request
+from themis_server.api.response import Response
 
 if TYPE_CHECKING:
     from multidict import CIMultiDict

@@ -15,10 +15,16 @@ from typing import TYPE_CHECKING, Final
 if TYPE_CHECKING:
     from multidict import CIMultiDictProxy
 
+_PROXY_HEADERS: Final = ("X-Forwarded-For", "Forwarded", "X-Real-IP", "Via")
 _HOPS_MAX: Final = 32
 _HOP_CHARS_MAX: Final = 100
 _FOR: Final = re.compile(r'(?:^|;)\s*for="?([^";]*)', re.IGNORECASE)
 _WITH_PORT: Final = re.compile(r"\[(.+)\](?::[\w.-]+)?|([0-9.]+):[\w.-]+")
+
+
+def is_forwarded(headers: CIMultiDictProxy[str]) -> bool:
+    """Whether a request says that it has passed a proxy."""
+    return any(map(headers.__contains__, _PROXY_HEADERS))
 
 
 class TrustedProxies:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from aiohttp.helpers import set_exception
 from aiohttp.http import HttpVersion11
@@ -17,6 +17,12 @@ if TYPE_CHECKING:
     from aiohttp import StreamReader
     from aiohttp.http import HttpVersion, RawRequestMessage
     from multidict import CIMultiDictProxy
+
+PARTS_MAX: Final = 64
+"""The limit of a multiplexed request. Responses announce it, so that an SDK need not probe for the operation."""
+LAST_HEADERS: Final = f"\r\nThemis-Multiplex: {PARTS_MAX}\r\nServer: themis\r\n\r\n"
+LAST_HEADERS_FOR_PROXY: Final = "\r\nServer: themis\r\n\r\n"
+"""Multiplexing would hide the methods and paths by which a proxy routes, authorizes and logs."""
 
 
 @dataclass(slots=True)
@@ -30,6 +36,8 @@ class Origin:
     """For a child process of the node: on whose behalf it runs."""
     certified: Principal = NOBODY
     """The user of its client certificate, once a request has looked that up."""
+    last_headers: str = LAST_HEADERS
+    """They end the head of each response to it."""
 
 
 class Request:

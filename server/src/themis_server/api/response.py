@@ -14,18 +14,15 @@ import msgspec
 from aiohttp.helpers import rfc822_formatted_time
 from aiohttp.http import HttpVersion11
 
-from themis_server.api.request import Request
+from themis_server.api.request import LAST_HEADERS, Request
 
 JSON: Final = "application/json"
 PROBLEM_JSON: Final = "application/problem+json"
-PARTS_MAX: Final = 64
-"""The limit of a multiplexed request. Every response announces it, so that an SDK need not probe for the operation."""
 
 Stream: TypeAlias = Callable[[Callable[[bytes], Awaitable[None]]], Awaitable[bool]]
 """Sends a body in pieces through the given callback, and returns whether the body was complete."""
 
 _LARGE_BYTES: Final = 256 << 10
-_LAST_HEADERS: Final = f"\r\nThemis-Multiplex: {PARTS_MAX}\r\nServer: themis\r\n\r\n"
 _STATUS_LINES: Final = {status.value: f"HTTP/1.1 {status.value} {status.phrase}\r\n" for status in HTTPStatus}
 
 
@@ -52,9 +49,11 @@ class Response(msgspec.Struct, eq=False):
     def encode_pieces(self, request: Request) -> tuple[bytes, ...]:
         """Serialize the response to a request. A large body is a piece of its own, so that it is not copied."""
         if self.closes or not request.keep_alive:
-            head = self._head("Connection: close\r\n")
+            head = self._head("Connection: close\r\n", request.origin.last_headers)
         else:
-            head = self._head("Connection: keep-alive\r\n" if request.version < HttpVersion11 else "")
+            head = self._head(
+                "Connection: keep-alive\r\n" if request.version < HttpVersion11 else "", request.origin.last_headers
+            )
         if request.method == "HEAD" or self.status in (304, 204):
             return (head,)
         return (head + self.body,) if len(self.body) < _LARGE_BYTES else (head, self.body)
@@ -63,7 +62,7 @@ class Response(msgspec.Struct, eq=False):
         """Serialize the response for a connection that has no valid request and is about to be closed."""
         return self._head("Connection: close\r\n") + self.body
 
-    def _head(self, connection: str) -> bytes:
+    def _head(self, connection: str, last: str = LAST_HEADERS) -> bytes:
         entity = ""
         if self.stream is not None:
             entity = f"Content-Type: {self.media_type}\r\nTransfer-Encoding: chunked\r\n"
@@ -71,5 +70,6 @@ class Response(msgspec.Struct, eq=False):
             entity = f"Content-Type: {self.media_type}\r\nContent-Length: {len(self.body)}\r\n"
         # Without this, a cache may store a 404 heuristically (RFC 9111, section 4.2.2).
         cache = "" if "Cache-Control: " in self.head else "Cache-Control: no-store\r\n"
-        line, date = _STATUS_LINES[self.status], rfc822_formatted_time()
-        return f"{line}{self.head}{cache}{entity}{connection}Date: {date}{_LAST_HEADERS}".encode("latin-1")
+        return (
+            f"{_STATUS_LINES[self.status]}{self.head}{cache}{entity}{connection}Date: {rfc822_formatted_time()}{last}"
+        ).encode("latin-1")

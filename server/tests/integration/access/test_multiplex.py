@@ -105,3 +105,10 @@ def test_an_invalid_request_carries_out_no_part(tenants: Tenants, others: list[d
 
     assert outcome(response) == "invalid_body"
     assert outcome(writer("GET", f"/entity/{urn('shop', 200)}")) == "entity_not_found"
+
+
+@pytest.mark.parametrize("header", ["X-Forwarded-For", "Forwarded", "X-Real-IP", "Via", "X-Other"])
+def test_it_is_not_announced_through_a_proxy(tenants: Tenants, header: str) -> None:
+    response = httpx.get(tenants["reader"]("GET", "/health/live").url, headers={header: "unknown"})
+
+    assert ("Themis-Multiplex" in response.headers) == (header == "X-Other")

@@ -24,10 +24,14 @@ __all__ = ["CoalescingSocketTransport", "CoalescingStreamTransport"]
 
 
 class CoalescingSocketTransport(SocketTransport):
-    """The `Transport` of `ThemisClient`. A thread of its own runs each batch, so that any caller can leave early."""
+    """The `Transport` of `ThemisClient`. A thread of its own runs each batch, so that any caller can leave early.
+
+    At most `pool_size` calls are in shared requests to a node. Further ones wait for connections of their own.
+    """
 
     def __init__(self, *, tls: TlsOptions | None, pool_size: int, connect_timeout_s: float) -> None:
         super().__init__(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout_s)
+        self._sharing_max = pool_size
         self._reset()
 
     def _reset(self) -> None:
@@ -61,8 +65,11 @@ class CoalescingSocketTransport(SocketTransport):
         try:
             try:
                 with self._queues_lock:
+                    if queue.sharing >= self._sharing_max:
+                        return None
                     is_first = not queue.batches
                     part = queue.add(request, timeout, outcomes.put)
+                    queue.sharing += part is not None
                 if part is None:
                     return None
                 if is_first:
@@ -78,6 +85,8 @@ class CoalescingSocketTransport(SocketTransport):
         finally:
             if part is not None:
                 part.batch.withdraw(part)
+                with self._queues_lock:
+                    queue.sharing -= 1
 
     def _flush(self, queue: NodeQueue) -> None:
         with self._queues_lock:

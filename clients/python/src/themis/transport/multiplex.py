@@ -75,6 +75,8 @@ class NodeQueue:
         self._paused_until = 0.0
         self.in_flight = 0
         """The calls that `may_share`, queued or sent."""
+        self.sharing = 0
+        """The threads among them that are in batches."""
         self.has_shared = False
         """Whether calls went together last time. The first of them to come back then probably has company again."""
         self.batches: list[Batch] = []
@@ -207,7 +209,8 @@ class Batch:
         if response.status < 300:
             self.settle_rest(self._malformed())
             return
-        if response.status not in _TRANSIENT_STATUSES:
+        # A proxy that has no backend for this path answers 502 or 503 every time.
+        if response.status not in _TRANSIENT_STATUSES or "themis-multiplex" not in response.headers:
             self._on_refused()
         # After a 5xx the parts may have been carried out, and a 429 asks for a pause: the retry loop decides.
         self.settle_rest(response if response.status >= 500 or response.status == 429 else None)

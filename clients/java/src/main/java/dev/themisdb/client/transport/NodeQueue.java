@@ -161,7 +161,8 @@ final class NodeQueue {
 
   private void onRefused(Batch batch, Response response) {
     int status = response.status();
-    if (!TRANSIENT_STATUSES.contains(status)) {
+    // A proxy that has no backend for this path answers 502 or 503 every time.
+    if (!TRANSIENT_STATUSES.contains(status) || response.header("themis-multiplex") == null) {
       pausedUntil = System.nanoTime() + PAUSE.toNanos();
     }
     if (status < 300) {

@@ -123,6 +123,16 @@ class CoalescingTransportTest {
   }
 
   @Test
+  void callsGoAloneIfAProxyHasNoBackendForABatch() throws Exception {
+    var calls = call("a", "b");
+    next().write("HTTP/1.1 503 X\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
+    assertEquals(503, calls.get(0).get().status());
+    assertEquals(503, calls.get(1).get().status());
+    call("a", "b");
+    assertEquals(1, next().names().size());
+  }
+
+  @Test
   void aSlowPartHoldsUpNeitherItsBatchNorLaterCalls() throws Exception {
     var calls = call("slow", "fast");
     Received batch = next();
