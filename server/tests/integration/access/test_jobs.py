@@ -83,6 +83,9 @@ def test_only_an_admin_stages_an_import(tenants: Tenants) -> None:
     for role, namespace, status in (("writer", "shop", 403), ("admin", "uncreated", 404), ("admin", "shop", 202)):
         caller = tenants.root.new_user(f"{role} {namespace}")
         body = {"namespace": namespace, "collection": "staged", "options": {"staged": True}}
-        path = "/imports/" + caller.ok("POST", "/imports", {"file_name": "empty.json", "size": 0, "allow_empty": True})["import_id"]
+        path = (
+            "/imports/"
+            + caller.ok("POST", "/imports", {"file_name": "empty.json", "size": 0, "allow_empty": True})["import_id"]
+        )
         assert caller("POST", f"{path}/start", body).status_code == status
         caller.ok("DELETE", path)
