@@ -124,9 +124,11 @@ class Deployment:
             for _ in range(20):
                 self._insert(db, 1)
         self.kill()
-        # What an upgrade leaves, and a kill during a start or a snapshot transfer.
+        # What an upgrade leaves, and a kill during a start, a snapshot transfer or a sort.
         shutil.copytree(self.older[0] / "data", data / "snapshots" / "orphan")
         shutil.copytree(self.older[0] / "data", data / "dry-run" / "data")
+        (data / "runs").mkdir(exist_ok=True)
+        shutil.copyfile(max((data / "data").glob("*.sst")), data / "runs" / "tmp-orphan")
         if self.authority:
             shutil.copytree(self.older[0], data / "before-0.5", ignore=shutil.ignore_patterns("queries", "spool"))
 

@@ -47,6 +47,7 @@ from themis_server.query.store import (
     WriteStatus,
 )
 from themis_server.query.values.relevance import RelevanceFormula
+from themis_server.query.writing_store import Changes
 from themis_server.schema.keys import KeyField
 from themis_server.storage import values
 from themis_server.storage.keys import entity_prefix
@@ -325,6 +326,10 @@ class MemoryStore:
     def lock_documents(self, keys: Sequence[bytes], evaluation_s: float, *reserved: object) -> None:
         """Record the locks; a test's concurrent writers may respect them."""
         self.locked = {key[4:] for key in keys}
+
+    def changes(self, collection: Collection, position: bytes) -> Changes:
+        """There is no feed, so the caller must scan."""
+        return Changes(b"", None)
 
     def last_write(self, collection: Collection) -> int:
         """Return a digest of the whole collection."""
