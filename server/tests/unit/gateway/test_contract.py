@@ -355,7 +355,10 @@ async def cluster(request, monkeypatch):
             await colocate(started.nodes["node-1"], 1)
         for group in GROUPS:
             await started.move(group, started.nodes["node-1"])
-        await prepare(started, read, 1)
+        with monkeypatch.context() as setup:  # the short wait is for the tests' partitions; a busy host exceeds it
+            for node in started.nodes.values():
+                setup.setattr(node.metadata, "_patience_s", 30)
+            await prepare(started, read, 1)
         yield started
 
 
