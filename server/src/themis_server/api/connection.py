@@ -157,7 +157,7 @@ class Connection(RequestHandler):
                     break
                 if is_first:
                     is_first = False
-                    if is_forwarded(message.headers):
+                    if is_forwarded(message.headers) or message.should_close:  # SDKs keep their connections
                         origin.last_headers = LAST_HEADERS_FOR_PROXY
                 if not await self._respond(Request(message, content, self.transport, origin)):
                     break

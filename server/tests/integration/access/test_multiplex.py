@@ -107,8 +107,8 @@ def test_an_invalid_request_carries_out_no_part(tenants: Tenants, others: list[d
     assert outcome(writer("GET", f"/entity/{urn('shop', 200)}")) == "entity_not_found"
 
 
-@pytest.mark.parametrize("header", ["X-Forwarded-For", "Forwarded", "X-Real-IP", "Via", "X-Other"])
+@pytest.mark.parametrize("header", ["X-Forwarded-For", "Forwarded", "X-Real-IP", "Via", "Connection", "X-Other"])
 def test_it_is_not_announced_through_a_proxy(tenants: Tenants, header: str) -> None:
-    response = httpx.get(tenants["reader"]("GET", "/health/live").url, headers={header: "unknown"})
+    response = httpx.get(tenants["reader"]("GET", "/health/live").url, headers={header: "close"})
 
     assert ("Themis-Multiplex" in response.headers) == (header == "X-Other")
