@@ -8,7 +8,7 @@ import sys
 from collections.abc import Sequence
 from importlib import import_module
 from pathlib import Path
-from typing import Final
+from typing import Final, NoReturn
 
 from themis import __version__
 
@@ -26,10 +26,18 @@ _COMMANDS: Final = {
 """For each subcommand, the module that defines DESCRIPTION, add_flags and run, and its help line."""
 
 
+class _Parser(argparse.ArgumentParser):
+    def error(self, message: str) -> NoReturn:
+        """Leave out stray URLs, which may have passwords."""
+        if message.startswith("unrecognized arguments"):
+            message = "".join(message.partition("://")[:2])
+        super().error(message)
+
+
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run a subcommand. Returns the exit status: 0 success, 1 failure, 2 usage or ambiguous input, 130 interrupted."""
     arguments = sys.argv[1:] if arguments is None else arguments
-    parser = argparse.ArgumentParser(prog="themis", description="Command-line client for ThemisDB.")
+    parser = _Parser(prog="themis", description="Command-line client for ThemisDB.")
     parser.add_argument("--version", action="version", version=_version())
     subparsers = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
     for name, (module, help_text) in _COMMANDS.items():
@@ -39,9 +47,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
             subparser.description = program.DESCRIPTION
             program.add_flags(subparser)
             subparser.set_defaults(run=program.run)
-    options, unknown = parser.parse_known_args(arguments)
-    if unknown:  # a URL may have a password
-        parser.error(f"unrecognized arguments: {' '.join(''.join(one.partition('://')[:2]) for one in unknown)}")
+    options = parser.parse_args(arguments)
     try:
         status: int = options.run(options)
         sys.stdout.flush()
