@@ -1252,3 +1252,19 @@
   replace: "pass"
   cases:
   - integration/access/test_query_tokens.py::test_a_get_request_never_writes
+
+- name: query-token-expiry-unchecked
+  about: "An expired query token identifies its user."
+  file: themis_server/api/authentication.py
+  find: 'principal is None or not self._access.is_valid(principal)'
+  replace: "principal is None"
+  cases:
+  - integration/access/test_query_tokens.py::test_an_expired_one_names_its_remedy
+
+- name: saved-query-outlives-right
+  about: "A request for a saved query is not checked again while it runs."
+  file: themis_server/api/handlers/saved_query_rows.py
+  find: "call.while_permitted("
+  replace: "("
+  cases:
+  - integration/access/test_query_tokens.py::test_a_revocation_ends_a_request_that_is_running

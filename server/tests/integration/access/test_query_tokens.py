@@ -6,6 +6,7 @@ import base64
 import csv
 import io
 import re
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 from urllib.parse import urlencode
 
@@ -92,6 +93,27 @@ def test_it_ends_with_the_rights_of_its_user(tenants: Tenants, revoked: str) -> 
     tenants.root.ok("DELETE", REVOCATIONS[revoked](holder))
 
     assert holder("GET", ROWS).status_code == (403 if revoked == "grant" else 401)
+
+
+def test_an_expired_one_names_its_remedy(tenants: Tenants) -> None:
+    save(tenants, "RETURN 1")
+    holder = issue(tenants["reader"], ttl_s=1)
+
+    wait_for(lambda: holder("GET", ROWS).status_code == 401, "the expiry")
+
+    assert "create a new one for the saved query" in holder("GET", ROWS).text
+
+
+def test_a_revocation_ends_a_request_that_is_running(tenants: Tenants) -> None:
+    save(tenants, "RETURN SLEEP(20)")
+    holder = issue(tenants["reader"])
+    with ThreadPoolExecutor() as pool:
+        running = pool.submit(holder, "GET", ROWS)
+        wait_for(lambda: "SLEEP" in tenants.root("GET", "/query/running").text, "the query")
+
+        tenants.root.ok("DELETE", f"/access/tokens/{holder.token_id}")
+
+        assert outcome(running.result()) == "unauthenticated"
 
 
 def test_a_url_takes_no_other_token(tenants: Tenants) -> None:
