@@ -114,7 +114,11 @@ class ChunkLoader:
 
     async def load(self, key: str, number: int, data: bytes) -> None:
         """Take the chunk with a number, counted from 0; raises `BackupError` or `ThemisServerError`."""
-        progress, revision = await self._progress(key)
+        try:
+            progress, revision = await self._progress(key)
+        except ThemisServerError:
+            await asyncio.to_thread(decode_chunk, data)  # a malformed chunk takes precedence
+            raise
         if progress.batching is not None:
             # A batch may take longer than its sender waits, who then repeats the request.
             if error := await asyncio.shield(self._gateway.ingestion.spawn(self._take(key, number, data))):
