@@ -270,7 +270,8 @@ def _with_moves(plan: Plan, share: float = _MOVES_SHARE) -> Plan:
         return plan
     faults = tuple(kind for kind in MOVE_FAULTS if random.random() < _MOVE_FAULT_SHARE)
     run_faults = tuple(kind for kind in RUN_FAULTS if random.random() < _MOVE_FAULT_SHARE)
-    return replace(plan, moves=True, move_faults=faults, run_faults=run_faults)
+    # A move by sorted runs has many steps, so few would finish in the usual time.
+    return replace(plan, moves=True, move_faults=faults, run_faults=run_faults, fault_us=2 * plan.fault_us)
 
 
 def random_share(random: Random) -> float:

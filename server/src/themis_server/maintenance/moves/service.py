@@ -107,11 +107,12 @@ class MoveService:
         topology, running = self.shards.routing.topology, dict[int, asyncio.Task[None]]()
         async with asyncio.TaskGroup() as tasks:
             while True:
-                running = {move_id: task for move_id, task in running.items() if not task.done()}
+                # By source: a mover can outlast its move, and would discard the run of the next one.
+                running = {source: task for source, task in running.items() if not task.done()}
                 active = [move for move in topology.current.moves if move.is_active]
                 for move in active:
-                    if move.id not in running and self.led_source(move) is not None:
-                        running[move.id] = tasks.create_task(self._drive(move.id), name=f"move-{move.id}")
+                    if move.source not in running and self.led_source(move) is not None:
+                        running[move.source] = tasks.create_task(self._drive(move.id), name=f"move-{move.id}")
                 with suppress(TimeoutError):
                     async with asyncio.timeout(_POLL_S if active else None):
                         await topology.newer(topology.epoch)
