@@ -6,6 +6,8 @@ from typing import Annotated, Final, NamedTuple
 
 from msgspec import Meta, Struct
 
+from themis_server.portability import machine_memory_bytes as machine_memory_bytes  # released here
+
 _MIB: Final = 1 << 20
 _GIB: Final = 1 << 30
 

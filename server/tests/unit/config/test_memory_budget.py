@@ -9,8 +9,7 @@ from pathlib import Path
 import pytest
 
 from themis_server.config import Config, ConfigError, load, load_with_origins, render_toml
-from themis_server.config.memory import SHARES
-from themis_server.portability import machine_memory_bytes
+from themis_server.config.memory import SHARES, machine_memory_bytes
 
 MIB, GIB = 1 << 20, 1 << 30
 
