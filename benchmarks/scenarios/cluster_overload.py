@@ -54,7 +54,9 @@ def run(bench: Bench) -> list[Figure]:
     """Find the capacity in a closed loop, then offer multiples of it in an open loop."""
     duration_s, per_address = bench.effort.rounds * bench.effort.round_s, str(2 * _CONNECTIONS_MAX)
     bench.say("starting three nodes")
-    with clusters.running(bench.scratch / "cluster", limits__connections_per_address_max=per_address) as cluster:
+    with clusters.running(
+        bench.scratch / "cluster", limits__connections_per_address_max=per_address, limits__waiting_requests_max="128"
+    ) as cluster:
         busy, quiet = _tenant(bench, cluster, _BUSY), _tenant(bench, cluster, _QUIET)
         terms = clusters.terms(cluster.state)
         wrk.run_spread(busy, len(busy), bench.effort.warm_up_s, 0)

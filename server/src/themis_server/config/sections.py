@@ -329,7 +329,7 @@ class Limits(Struct, frozen=True, cache_hash=True, kw_only=True, forbid_unknown_
     waiting_requests_max: Annotated[
         int,
         Meta(ge=64, le=1_000_000, description="Requests that may wait on an overloaded node before it refuses more."),
-    ] = 128
+    ] = 1_000_000
     proposals_max: Annotated[
         int,
         Meta(
