@@ -6,6 +6,7 @@ import shutil
 from pathlib import Path
 
 from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError
+from themis_server.storage.tuning import compaction_bytes
 
 
 def translate_error(error: Exception, what: str) -> EngineError:
@@ -27,6 +28,10 @@ def translate_error(error: Exception, what: str) -> EngineError:
 
 def compaction_error(path: Path, input_bytes: int) -> EngineError:
     """Return the error for a compaction whose cause of failure the binding does not report."""
-    if (free_bytes := shutil.disk_usage(path).free) < input_bytes:
-        return DiskFull(f"a compaction of {input_bytes} bytes in {path} failed with {free_bytes} bytes free; make room")
+    # RocksDB adds the files that overlap the inputs, and the error may be that of an automatic compaction.
+    needed_bytes = input_bytes + compaction_bytes(path)
+    if (free_bytes := shutil.disk_usage(path).free) < needed_bytes:
+        return DiskFull(
+            f"a compaction in {path} needs up to {needed_bytes} bytes, and {free_bytes} are free; make room"
+        )
     return EngineError(f"a compaction in {path} failed; RocksDB's LOG file there has the cause")

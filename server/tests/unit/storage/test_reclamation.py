@@ -14,6 +14,7 @@ from themis_server.storage import keys, reclamation
 from themis_server.storage.databases import open_databases
 from themis_server.storage.engine import DiskFull, EngineError, Overlay
 from themis_server.storage.garbage import GarbageLedger, GarbageRange
+from themis_server.storage.rocks_errors import compaction_error
 from themis_server.storage.space import DiskSpace
 from themis_server.storage.table_files import TableFile, TableFiles
 
@@ -186,3 +187,11 @@ async def test_a_compaction_without_room_fails_and_succeeds_later(small_disk, bi
 
         assert store.size() < 11_000_000
         assert store.state.multi_get(list(written)[1::2]) == list(written.values())[1::2]
+
+
+def test_a_failed_compaction_is_blamed_on_a_disk_with_room_for_its_range_alone(small_disk):
+    assert not isinstance(compaction_error(small_disk, 4 * MIB), DiskFull)
+
+    (small_disk / "filler").write_bytes(bytes(shutil.disk_usage(small_disk).free - 5 * MIB))
+
+    assert isinstance(compaction_error(small_disk, 4 * MIB), DiskFull)
