@@ -9,7 +9,7 @@ from themis_server.peer.frames import HEADER_BYTES, PING, header
 
 __all__ = ["CHUNK_BYTES", "Outbox"]
 
-CHUNK_BYTES: Final = 64 << 10
+CHUNK_BYTES: Final = 256 << 10
 """The size of one write: smaller frames are coalesced up to it, larger ones are split."""
 
 
