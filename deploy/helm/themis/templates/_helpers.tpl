@@ -88,7 +88,7 @@ backup.destination: {{ .Values.backup.s3 | default "/var/backups/themis" | quote
 {{/* All settings as variables, so that `kubectl exec` sees them, and a change restarts the pods. */}}
 {{- define "themis.settings" -}}
 {{- $fixed := include "themis.fixedSettings" . | fromYaml }}
-{{- $settings := dict "http.host" "0.0.0.0" "peer.host" "0.0.0.0" "node.rack" "zone-$(ZONE)" "limits.drain_timeout_s" 20 }}
+{{- $settings := dict "http.host" "0.0.0.0" "peer.host" "0.0.0.0" "node.rack" "zone-$(ZONE)" "limits.drain_timeout_s" 20 "limits.waiting_requests_max" 128 }}
 {{- range $section, $values := .Values.settings }}
 {{- range $key, $value := $values }}
 {{- $name := printf "%s.%s" $section $key }}
