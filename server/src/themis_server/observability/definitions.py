@@ -35,6 +35,11 @@ HTTP_REQUEST_DURATION: Final = MetricSpec(
     ("operation",),
     _REQUEST_SECONDS,
 )
+HTTP_MULTIPLEXED: Final = MetricSpec(
+    "themis_http_multiplexed_requests_total",
+    Kind.COUNTER,
+    "Accepted HTTP requests that carried several calls. The other request metrics count the calls instead.",
+)
 HTTP_IN_FLIGHT: Final = MetricSpec("themis_http_requests_in_flight", Kind.GAUGE, "Requests in progress.")
 HTTP_WAITING: Final = MetricSpec(
     "themis_http_requests_waiting", Kind.GAUGE, "Requests that wait for their turn because the node is overloaded."

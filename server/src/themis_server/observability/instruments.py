@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Callable
+from http import HTTPStatus
 from typing import Final
 
 from themis_server.errors import ERRORS
@@ -23,6 +24,7 @@ __all__ = ["Instruments", "OperationMetrics"]
 
 _log = get_logger(__name__).limited(burst=1, interval_s=60.0)
 
+_MULTIPLEX: Final = "multiplex"
 _FIRST_SERVER_ERROR: Final = 500
 _SERVER_ERRORS: Final = sorted({error.status for error in ERRORS.values() if error.status >= _FIRST_SERVER_ERROR})
 
@@ -71,6 +73,27 @@ class OperationMetrics:
         return self._duration.snapshot()
 
 
+class _MultiplexMetrics(OperationMetrics):
+    """The parts count as requests, so the one that carries them does only if it is refused and none has started."""
+
+    __slots__ = ("_accepted",)
+
+    def __init__(self, requests: Family[Counter], duration: Histogram, in_flight: Gauge, accepted: Counter) -> None:
+        super().__init__(_MULTIPLEX, requests, duration, in_flight)
+        self._accepted = accepted
+
+    def begin(self) -> None:
+        """Count nothing yet."""
+
+    def end(self, status: int, seconds: float) -> None:
+        """Count the request as accepted, or as completed with an error."""
+        if status == HTTPStatus.OK:
+            self._accepted.inc()
+        else:
+            super().begin()
+            super().end(status, seconds)
+
+
 class Instruments:
     """Every metric of a node. A metric with labels is a family; one without is the object itself."""
 
@@ -79,6 +102,7 @@ class Instruments:
         counter, gauge, histogram = self.registry.counter, self.registry.gauge, self.registry.histogram
         self._http_requests = counter(definitions.HTTP_REQUESTS)
         self._http_duration = histogram(definitions.HTTP_REQUEST_DURATION)
+        self._http_multiplexed = counter(definitions.HTTP_MULTIPLEXED).labels()
         self._operations: dict[str, OperationMetrics] = {}
         self.http_in_flight: Final = gauge(definitions.HTTP_IN_FLIGHT).labels()
         self.http_waiting: Final = gauge(definitions.HTTP_WAITING).labels()
@@ -154,9 +178,12 @@ class Instruments:
         """Return the metrics of an operationId; the same object at every call."""
         found = self._operations.get(operation)
         if found is None:
-            found = self._operations[operation] = OperationMetrics(
-                operation, self._http_requests, self._http_duration.labels(operation), self.http_in_flight
-            )
+            duration = self._http_duration.labels(operation)
+            if operation == _MULTIPLEX:
+                found = _MultiplexMetrics(self._http_requests, duration, self.http_in_flight, self._http_multiplexed)
+            else:
+                found = OperationMetrics(operation, self._http_requests, duration, self.http_in_flight)
+            self._operations[operation] = found
         return found
 
     def operations(self) -> tuple[OperationMetrics, ...]:

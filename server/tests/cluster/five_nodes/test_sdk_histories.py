@@ -62,7 +62,7 @@ def test_histories_are_linearizable(cluster: Cluster, sdk: str, kills: bool, tmp
         victim = cluster.leader_of(str(db.put("document", "registers", _KEYS[0], {}).urn))
         db.delete("document", "registers", _KEYS[0])
     survivors = [node for node in cluster.nodes if node is not victim]
-    batches = 'themis_http_requests_total{operation="multiplex",status="200"'
+    batches = "themis_http_multiplexed_requests_total"
     before, history = _total(cluster, survivors, batches), []
 
     with subprocess.Popen([*_command(sdk, tmp_path), *urls], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as program:

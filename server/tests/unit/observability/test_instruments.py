@@ -116,3 +116,18 @@ def test_a_failing_metric_is_counted_and_logged(stream: io.StringIO) -> None:
     assert instruments.metric_failures.value == 1
     assert '"event":"metric.failed"' in stream.getvalue()
     assert "ZeroDivisionError" in stream.getvalue()
+
+
+def test_a_multiplexed_request_counts_as_its_parts_unless_it_is_refused() -> None:
+    instruments = Instruments("0.1.0")
+    carrier, part = instruments.operation("multiplex"), instruments.operation("getEntity")
+
+    for operation in (carrier, carrier, part, part):
+        operation.begin()
+    assert instruments.http_in_flight.value == 2
+    for operation, status in ((part, 200), (part, 404), (carrier, 200), (carrier, 503)):
+        operation.end(status, 0.01)
+
+    assert (part.requests, carrier.requests, carrier.errors) == (2, 1, 1)
+    assert (instruments.all_durations().count, instruments.http_in_flight.value) == (3, 0)
+    assert scraped(instruments)["themis_http_multiplexed_requests_total", frozenset()] == 1
