@@ -58,6 +58,8 @@ class Enrollment:
         self._external = external
         self._why_not_ready = why_not_ready
         self._is_waiting = is_new and bool(config.cluster.seeds)
+        self._is_in_store = False
+        """Whether the last `init` found a cluster in the external store."""
         self._founding = Founding(config.node.id, config.cluster, calls, self._knows_cluster)
         self._port = WaitingPort(self._reason, self._founding.init)
         self.handlers: Mapping[str, Handler] = {JOIN: self._handle_join, **self._founding.handlers}
@@ -88,7 +90,8 @@ class Enrollment:
     async def _knows_cluster(self) -> bool:
         if not self._is_waiting or self._authorizer.is_dialed_by_members:
             return True
-        return self._external is not None and await self._external.get(KEY) is not None
+        self._is_in_store = self._external is not None and await self._external.get(KEY) is not None
+        return self._is_in_store
 
     def _reason(self) -> str:
         name = self._config.node.id
@@ -98,5 +101,10 @@ class Enrollment:
             return (
                 f"{name} has an empty data directory, but its cluster exists. If the directory is lost for good, "
                 f"run `themis-admin replace-node {name}`"
+            )
+        if self._is_in_store:
+            return (
+                f"etcd holds the cluster {self._config.node.cluster}, but no seed has admitted {name} yet. If all its "
+                "nodes are lost, found a new one under another metadata.etcd_prefix"
             )
         return f"no seed has admitted {name} yet, and its log says why. To found a new cluster, run `themis-admin init`"
