@@ -38,6 +38,8 @@ def describe_arangodump(folder: Path, options: SourceOptions) -> SourceDatabase:
         for at, name in database.select([one.name for one in dumped], options.collection).items():
             if name != dumped[at].name:  # edges would still have the old name
                 raise FileError(f"{dumped[at].name} is no valid collection name: rename it to {name}, and dump again")
+            if not dumped[at].files:
+                database.notes.append(f"{name} has no data file in the dump, so it brings no documents")
             definition = _define(dumped[at], database.omissions)
             database.tables.append(SourceTable(name, definition, partial(_rows, dumped[at].files)))
         if options.collection is None:

@@ -116,12 +116,24 @@ class Target:
 
     def _swap(self) -> None:
         replaced = self.replaced()
+        if replaced:  # said beforehand, because a killed command says nothing
+            self._report(f"The new rows are complete. Dropping and replacing, one by one: {', '.join(replaced)}.")
         for graph in self._client.list_graphs() if self._replaces else ():
             if graph.name in self._database.graphs:
                 self._client.drop_graph(graph.name)
-        self._drop(replaced)
         for name, collection in self.collections.items():
-            self._client.rename_collection(collection.name, name)
+            try:
+                if name in replaced:
+                    self._drop([name])
+                self._client.rename_collection(collection.name, name)
+            except BaseException:
+                if replaced:
+                    self._report(
+                        f"The replacement stopped at {name}: the collections before it have the new rows, and those "
+                        f"after it the old ones. Foreign keys and graphs may be missing. If {name} is missing, its "
+                        f"new rows are in {collection.name}, which the next run drops."
+                    )
+                raise
 
     def _raise_sequences(self) -> None:
         """Never set one back: other collections may have its numbers."""

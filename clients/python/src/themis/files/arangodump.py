@@ -22,6 +22,10 @@ __all__ = ["DumpCollection", "DumpReader", "read_dump_collections"]
 
 _EDGES: Final = 3
 _REMOVAL: Final = 2302
+_NOT_APPLIED: Final = (
+    "the record is a deletion marker, not a document, and is not applied: "
+    "restore the dump into ArangoDB 3.7 or later, and dump it again"
+)
 _DATA: Final = re.compile(r".*\.data\.(?:json|vpack)(?:\.gz)?")
 _UTF_8: Final = Encoding("utf-8", "UTF-8")
 
@@ -120,5 +124,5 @@ def _unwrap(chunk: RowChunk) -> RowChunk:
             found.rows.append(row)
             found.documents.append(document)
         else:
-            found.rejects.append(RejectedRow(row, "the record is a deletion marker, not a document", envelope))
+            found.rejects.append(RejectedRow(row, _NOT_APPLIED, envelope))
     return found

@@ -12,10 +12,10 @@ from themis.files.columns import NULL_KINDS
 from themis.files.reader import RowReader
 from themis.files.table import TableReader
 
-__all__ = ["holds_other_type", "unify_types"]
+__all__ = ["TYPE_NAMES", "holds_other_type", "unify_types"]
 
 _OTHER_TYPE: Final = 'FOR d IN @@collection FILTER TYPENAME(d[@column]) NOT IN ["null", @type] LIMIT 1 RETURN 1'
-_TYPE_NAMES: Final = {"text": "string", "boolean": "bool"}
+TYPE_NAMES: Final = {"text": "string", "boolean": "bool"}
 
 
 def holds_other_type(client: ThemisClient, collection: str, column: str, type_: str) -> bool:
@@ -24,7 +24,7 @@ def holds_other_type(client: ThemisClient, collection: str, column: str, type_: 
         client.get_collection(collection)
     except NotFound:
         return False
-    return bool(client.query(_OTHER_TYPE, {"@collection": collection, "column": column, "type": _TYPE_NAMES[type_]}))
+    return bool(client.query(_OTHER_TYPE, {"@collection": collection, "column": column, "type": TYPE_NAMES[type_]}))
 
 
 def unify_types(
@@ -52,9 +52,11 @@ def unify_types(
             common = inferred.pop() if len(inferred) == 1 else "text"
         if any(table.schema_type(name) not in (None, common) for table in by_table):
             continue
-        differing = [table for table, type_ in by_table.items() if type_ != common]
-        # Dates are strings too, so only the schema of a table tells them, or an empty column, from text.
-        changed = [table for table in differing if values[table] and by_table[table] != "date"]
+        # Dates are strings too, and the type of an empty column matters only to the schema of a table.
+        differing = [table for table, type_ in by_table.items() if type_ not in (common, "date")]
+        changed = [table for table in differing if values[table]]
+        if any(table.is_declared(name) for table in changed):  # by the answer to a prompt
+            continue
         if changed and is_stored_otherwise(name, common):
             changed[0].notes.append(
                 f"{name}: it is read as {by_table[changed[0]]}, because the collection has values that are not "

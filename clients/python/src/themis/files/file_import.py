@@ -11,9 +11,9 @@ from collections import Counter
 from collections.abc import Callable, Generator, Sequence
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from dataclasses import replace
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
-from typing import Final, NamedTuple, TypeVar
+from typing import Any, Final, NamedTuple, TypeVar
 
 from themis import ThemisClient, ThemisError
 from themis._generated.models import Model
@@ -22,6 +22,7 @@ from themis.files.arangodump import DumpReader, read_dump_collections
 from themis.files.batch_writer import BatchWriter
 from themis.files.checkpoint import Checkpoint
 from themis.files.common_types import holds_other_type, unify_types
+from themis.files.constraints import Constraints
 from themis.files.declared_types import declared_types, fetch_declared_types
 from themis.files.deferred_keys import without_foreign_keys
 from themis.files.definition import Sidecar, read_sidecar
@@ -29,10 +30,13 @@ from themis.files.destination import KeyColumns, prepare_destination
 from themis.files.errors import AmbiguityResolver, AmbiguousInputError, Choice, FileError
 from themis.files.formats import open_reader
 from themis.files.import_options import ImportOptions
-from themis.files.loading import ImportCounts, load
-from themis.files.reader import RejectedRow, RowReader
+from themis.files.keys import KeyExtractor
+from themis.files.loading import ImportCounts, build_batch, load
+from themis.files.reader import RejectedRow, RowChunk, RowReader
 from themis.files.records import TypedTableReader
 from themis.files.source import DECOMPRESSION_ERRORS, InputFile, spool
+from themis.files.stored_types import StoredTypes
+from themis.files.table import TableReader
 from themis.files.timestamps import TimestampFormatter
 from themis.flags import create_client
 from themis.schema.errors import reason_of
@@ -101,6 +105,9 @@ class FileImporter:
         sources = [resources.enter_context(_open_input(name)) for name in names]
         declared = cache(lambda: self.ask_server(lambda client: fetch_declared_types(client, collection)))
         jobs = [self._analyze(source, collection, declared) for source in sources]
+        tables = [job.rows for job in jobs if isinstance(job.rows, TableReader)]
+        if tables and declared() is not None:  # a dry run may have no server
+            self.ask_server(lambda client: self._restore_types(client, collection, tables))
 
         def is_stored_otherwise(column: str, type_: str) -> bool:
             return bool(self.ask_server(lambda client: holds_other_type(client, collection, column, type_)))
@@ -164,11 +171,28 @@ class FileImporter:
             rows = open_reader(source, reader_options, _make_resolver(options))
         return FileJob(source, rows, collection, options.model, definition)
 
-    def _load(self, job: FileJob, timestamps: TimestampFormatter) -> ImportCounts:
-        options, source, rows = self._options, job.source, job.rows
-        key_columns = KeyColumns.resolve(
+    def _restore_types(self, client: ThemisClient, collection: str, tables: Sequence[TableReader]) -> None:
+        options, stored = self._options, StoredTypes(client, collection, tables)
+        primary_key = cache(lambda: Constraints.fetch(client, collection).primary_key)
+
+        def keys_of(table: TableReader, documents: list[dict[str, Any]]) -> list[str]:
+            columns, timestamps = self._key_columns(table), TimestampFormatter(table, options.datetimes)
+            [chunk] = timestamps.apply([RowChunk(list(range(len(documents))), documents, [])])
+            keys = KeyExtractor(columns.key, len(documents), primary_key=primary_key())
+            return sorted(build_batch(chunk, keys, columns.edge_builder()).keys)
+
+        for table in tables:
+            stored.restore(table, partial(keys_of, table), overwrites=options.on_duplicate in ("replace", "merge"))
+
+    def _key_columns(self, rows: RowReader) -> KeyColumns:
+        options = self._options
+        return KeyColumns.resolve(
             rows, map(decode_argument, options.key or options.primary_key), map(decode_argument, options.edge or ())
         )._replace(is_primary=bool(options.primary_key))
+
+    def _load(self, job: FileJob, timestamps: TimestampFormatter) -> ImportCounts:
+        options, source, rows = self._options, job.source, job.rows
+        key_columns = self._key_columns(rows)
         notes_shown = len(rows.notes)
         for note in [*rows.notes, *(f"{member.name}: {note}" for member in rows.columns for note in member.notes)]:
             print(escape_controls(f"{source.name}, {note}"), file=sys.stderr)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice, pairwise, zip_longest
 from typing import Any, Final, Protocol, TypeVar
@@ -96,12 +96,16 @@ class TableReader:
         """Return the type that the collection's schema gives a column."""
         return self._options.schema_types().get(name)
 
+    def infer_as(self, name: str, type_: str) -> Column | Ambiguity:
+        """Return a column as it would be read with a type."""
+        conventions = detect_conventions(self._profiles.values(), self._options)
+        return infer_column(self._profiles[name], conventions, replace(self._options, types={name: type_}))
+
     def retype(self, name: str, type_: str, notes: tuple[str, ...]) -> None:
         """Give a column another type than the inferred one."""
 
-        def infer(options: ImportOptions) -> Column:
-            conventions = detect_conventions(self._profiles.values(), options)
-            found = infer_column(self._profiles[name], conventions, replace(options, types={name: type_}))
+        def infer(_: ImportOptions) -> Column:
+            found = self.infer_as(name, type_)
             if isinstance(found, Ambiguity):
                 raise AmbiguousInputError(found)
             return found
@@ -110,17 +114,17 @@ class TableReader:
         self._inferred[at] = replace(column, type=type_, notes=(*column.notes, *notes))
         self.columns[at] = _preview_column(self._inferred[at])
 
-    def chunks(self) -> Iterator[RowChunk]:
-        """See `RowReader`."""
-        names = [column.name for column in self._inferred]
-        has_invalid = any(column.has_invalid for column in self._inferred) or bool(self._long_rows or self._split_rows)
+    def chunks(self, substitutes: Mapping[str, Column] | None = None) -> Iterator[RowChunk]:
+        """See `RowReader`. The `substitutes` are read instead of the inferred columns of their names."""
+        columns = [(substitutes or {}).get(column.name, column) for column in self._inferred]
+        names = [column.name for column in columns]
+        has_invalid = any(column.has_invalid for column in columns) or bool(self._long_rows or self._split_rows)
         for first, rows in self._numbered_chunks():
             rejects: list[RejectedRow] = []
             cells = list(zip_longest(*rows, fillvalue=""))
             blank = ("",) * len(rows)
             values = [
-                map(column.read, cells[column.index] if column.index < len(cells) else blank)
-                for column in self._inferred
+                map(column.read, cells[column.index] if column.index < len(cells) else blank) for column in columns
             ]
             documents: list[dict[str, Any]] = [
                 dict(zip(names, row, strict=True))
