@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 import httpx
+import pytest
 
 from server.tests.cluster import stored_models
 from server.tests.cluster.harness import ADMIN, until
@@ -141,6 +142,7 @@ class Clients:
         assert self._guide.documents(self._collection) == expected
 
 
+@pytest.mark.timeout(900)
 def test_the_guide_leads_from_one_old_node_to_three_with_16_shards_and_back(tmp_path: Path) -> None:
     before = previous.prepare()
     with guide_in(tmp_path, before.program) as guide, ExitStack() as stack:
