@@ -14,6 +14,7 @@ cases:
 
 - name: many-first-calls-load-one-topology
   about: Fifty calls that start concurrently on a new client wait for one load of the topology.
+  server: {nodes: 1}  # in a cluster, a call rightly refreshes it if an earlier one has waited 0.75 s
   steps:
   - {repeat: 50, parallel: true, call: get, args: {model: document, collection: things, uuid: "${uuid.k${i}}"}, value: null}
   wire: {count: {getEntity: 50}, topology_fetches: 1}
