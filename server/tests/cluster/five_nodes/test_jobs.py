@@ -9,6 +9,7 @@ from server.tests.process import wait_for
 from themis import ForeignKeyDefinition, ThemisClient
 
 _ROWS = 10_100
+"""More than one transaction can delete, and enough for an index build to outlast a late request to pause it."""
 
 
 @pytest.mark.slow
@@ -23,7 +24,7 @@ def test_a_paused_cascade_and_index_build_are_adopted_and_finish_when_resumed(cl
             return db.pause_job(wait_for(find, kind, 60)[0]).job_id
 
         db.collection("legs").put_many({f"l{n}": {"up": "a"} for n in range(_ROWS)})
-        db.collection("guides").put_many({f"g{n}": {"n": n} for n in range(3000)})
+        db.collection("guides").put_many({f"g{n}": {"n": n} for n in range(_ROWS)})
         db.put("document", "tours", "a", {})
         db.set_schema(
             "legs", {}, foreign_keys=[ForeignKeyDefinition(fields=["up"], references="tours", on_delete="cascade")]
