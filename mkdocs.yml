@@ -167,12 +167,21 @@ nav:
       - AQL, operations and functions: reference/aql.md
       - reference/aql-writes.md
       - reference/transactions.md
+      - reference/consistency.md
+      - reference/placement.md
+      - reference/collections.md
+      - reference/sdks.md
       - reference/documents.md
       - reference/schemas.md
       - reference/indexes.md
+      - reference/time-series.md
       - reference/files.md
+      - reference/access.md
+      - reference/jobs.md
       - reference/quotas.md
       - reference/backups.md
+      - reference/recovery.md
+      - reference/upgrades.md
       - Optimizer rules: reference/optimizer-rules.md
       - HTTP API: reference/http-api.md
       - Errors: reference/errors.md
