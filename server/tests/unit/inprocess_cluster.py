@@ -1,7 +1,8 @@
 """Several nodes without processes, and the network between them, which a test cuts, delays and lets lose answers.
 
 Time runs fast: a Raft tick is two milliseconds of the loop's time, so an election takes some tens of them. All nodes
-turn on one loop, so however slow the machine is, none of them is slower than the others.
+turn on one loop, so however slow the machine is, none of them is slower than the others. A stall of the process costs
+them no tick, so it does not count for the timers of that loop either.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from types import TracebackType
 from typing import Any, Final, Self
 
 from server.tests.unit.inprocess import SHARDS, VIRTUAL_NODES, InProcess, urn, uuid
+from server.tests.unit.loop_time import without_stalls
 from themis_server import __version__
 from themis_server._generated.urn import split_urn
 from themis_server.clock import SystemClock
@@ -165,12 +167,13 @@ class InProcessCluster:
         await asyncio.gather(self._clockwork, *[node.stop() for node in self.nodes.values()], return_exceptions=True)
 
     async def _tick(self) -> None:
-        while True:
-            for node in self.nodes.values():
-                if not node.held:
-                    node.work.ticks += 1
-                    node.schedule()
-            await asyncio.sleep(self.tick_s)
+        with without_stalls():
+            while True:
+                for node in self.nodes.values():
+                    if not node.held:
+                        node.work.ticks += 1
+                        node.schedule()
+                await asyncio.sleep(self.tick_s)
 
     def connected(self, one: str, other: str) -> bool:
         """Whether two nodes hear each other."""

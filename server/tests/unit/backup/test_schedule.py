@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import threading
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -66,26 +67,31 @@ async def test_a_request_brings_one_backup_forward(tmp_path: Path) -> None:
 
 
 async def test_a_backup_shows_its_progress_while_it_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    may_end, add = threading.Event(), BackupWriter.add
+    at_end, may_end, add = threading.Event(), threading.Event(), BackupWriter.add
 
     def held_add(writer, frame):
-        assert not isinstance(frame, End) or may_end.wait(60)
+        if isinstance(frame, End):
+            at_end.set()
+            assert may_end.wait(60)
         add(writer, frame)
 
     monkeypatch.setattr(BackupWriter, "add", held_add)
     monkeypatch.setattr("themis_server.backup.schedule._RENEW_S", 0.01)
     async with InProcess() as node, asyncio.timeout(60):
         schedule, _ = _schedule(node, tmp_path)
+        monkeypatch.setattr(node.store, "keep_lease", renew := Mock(wraps=node.store.keep_lease))
         for numbers, total in (([1, 2, 3], 3), ([4], None)):
             for number in numbers:
                 await put(node, number)
             await request_backup(node.store)
             assert await is_backup_requested(node.store)
+            at_end.clear()
             may_end.clear()
             attempt = asyncio.create_task(schedule.run_once())
-            while not (progress := await backup_progress(node.store, node.gateway.jobs)) or not progress.entities:
+            assert await asyncio.to_thread(at_end.wait, 60)
+            renew.reset_mock()
+            while not renew.called:  # the size is noted when the lease is renewed
                 await asyncio.sleep(0.01)
-            await asyncio.sleep(0.02)  # the size is noted when the lease is renewed
             progress = await backup_progress(node.store, node.gateway.jobs)
             assert not await is_backup_requested(node.store)
             may_end.set()

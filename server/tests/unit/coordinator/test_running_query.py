@@ -11,6 +11,7 @@ import msgspec
 import pytest
 
 from server.tests.unit.inprocess import refused
+from server.tests.unit.loop_time import without_stalls
 from themis_server._generated import models
 from themis_server.clock import SystemClock
 from themis_server.coordinator import failures
@@ -306,12 +307,13 @@ async def test_an_expired_cursor_releases_its_worker() -> None:
 
 async def test_fetching_the_last_batch_again_renews_the_cursor() -> None:
     stage = Stage(rows(1, more=True), idle_ttl_s=0.2)
-    await stage.query.first()
-    loop = asyncio.get_running_loop()
-    until_s = loop.time() + 0.5
-    while loop.time() < until_s:
-        await stage.query.next(2, 0, None)
-        await asyncio.sleep(0.02)
+    with without_stalls():
+        await stage.query.first()
+        loop = asyncio.get_running_loop()
+        until_s = loop.time() + 0.5
+        while loop.time() < until_s:
+            await stage.query.next(2, 0, None)
+            await asyncio.sleep(0.02)
     assert stage.query.is_active
 
 
