@@ -19,7 +19,6 @@ TABLES: Final[Mapping[str, Callable[[Mapping[str, ScenarioRecord]], str]]] = {
     "missed": tables.missed,
     "cluster": tables.cluster,
     "scale-out": lambda results: tables.grids(results, "scale-out"),
-    "rebalance": lambda results: tables.grids(results, "cluster-rebalance"),
     "move-impact": lambda results: tables.grids(results, "move-impact"),
     "availability": lambda results: tables.grids(results, "availability"),
     "yearly-availability": availability_tables.yearly,
