@@ -129,7 +129,7 @@ def test_a_wrong_marker_is_an_error(page):
 
 @pytest.mark.parametrize(
     ("table", "scenario"),
-    [("headline", "points"), ("rebalance", "cluster-rebalance"), ("capacity", "capacity-9mb-on-1")],
+    [("headline", "points"), ("move-impact", "move-impact"), ("capacity", "capacity-9mb-on-1")],
 )
 def test_quoting_a_figure_that_the_scenario_did_not_produce_is_an_error(table, scenario):
     with pytest.raises(tables.UnknownFigureError, match=scenario):
