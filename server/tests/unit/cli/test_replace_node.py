@@ -29,3 +29,21 @@ def test_slow_and_joining_processes_and_other_machines_are_kept(monkeypatch: pyt
 
     assert main(["replace-node", "a", "--yes"]) == 0
     assert removed == ["a.process-2?force=true"]
+
+
+@pytest.mark.parametrize("counts", [[3, 1, 2, 3], [5, 3, 4, 5], [4, 1, 3], [1, 1]])
+def test_it_waits_until_the_metadata_has_its_voters_again(monkeypatch: pytest.MonkeyPatch, counts: list[int]) -> None:
+    left = counts.copy()
+
+    def request(_client: Client, _method: str, path: str) -> object:
+        if path.endswith("/metadata"):
+            return {"replicas": [{"node_id": f"n{n}", "role": "voter"} for n in range(left.pop(0))]}
+        return DOWN | {"items": [], "replicas": 3}
+
+    monkeypatch.setattr(Client, "request", request)
+    monkeypatch.setattr(waiting, "_POLL_S", 0)
+    for other_wait in ("until_up", "until_safe_to_restart"):
+        monkeypatch.setattr(waiting, other_wait, lambda *_: None)
+
+    assert main(["replace-node", "a", "--yes", "--wait"]) == 0
+    assert left == []

@@ -254,6 +254,7 @@ def _readmit(client: Client, options: argparse.Namespace) -> int:
             f"To remove it anyway, run: themis-admin remove-node {options.lost} --force"
         )
     confirm(options, f"Abandon the data directory of {', '.join(lost)} permanently?", scripts_need_yes=False)
+    voters = waiting.metadata_voters(client) if options.wait else 0
     for name in lost:
         client.request("DELETE", f"{_node_path(name)}?force=true")
     response = {"replaced": lost}
@@ -262,6 +263,7 @@ def _readmit(client: Client, options: argparse.Namespace) -> int:
     for name in lost:
         waiting.until_up(client, options, name)
     waiting.until_replicated(client, options, client.get("/api/admin/status")["replicas"])
+    waiting.until_metadata_voters(client, options, voters)
     waiting.until_safe_to_restart(client, options)
     return _print_result(response, options, f"{options.lost} has rejoined")
 

@@ -109,6 +109,16 @@ def _metadata(client: Client) -> list[Any]:
         return []
 
 
+def metadata_voters(client: Client) -> int:
+    """Return the number of metadata voters, rounded down to the odd one that the placer aims at; 0 with etcd."""
+    return sum((len(_voters(group)) - 1) | 1 for group in _metadata(client))
+
+
+def until_metadata_voters(client: Client, options: argparse.Namespace, count: int) -> None:
+    """Wait until the metadata has `count` voters again."""
+    poll(options, lambda: f"the metadata has fewer than {count} voters" if metadata_voters(client) < count else "")
+
+
 def until_safe_to_restart(client: Client, options: argparse.Namespace) -> None:
     """Wait until a node can be restarted safely: all are healthy, all shards have leaders, no replica lags or moves.
 
