@@ -103,6 +103,10 @@ def test_the_api_server_accepts_an_install_and_an_upgrade(api: httpx.Client, tmp
         jobs = [job["spec"]["template"] for job in api.get("/apis/batch/v1/namespaces/shop/jobs").json()["items"]]
         budget = api.get("/apis/policy/v1/namespaces/shop/poddisruptionbudgets/db").json()["spec"]["selector"]
         services = api.get("/api/v1/namespaces/shop/services").json()["items"]
+        spread = {rule["topologyKey"]: rule for rule in node["spec"]["topologySpreadConstraints"]}
+        zones = spread["topology.kubernetes.io/zone"]
+        assert (zones["maxSkew"], zones["labelSelector"]) == (1, budget)
+        assert zones["whenUnsatisfiable"] == ("DoNotSchedule" if values else "ScheduleAnyway")
         assert len(jobs) == (verb == "install")
         for template in (node, *jobs):
             assert (response := admit(api, template)).is_success, response.text
