@@ -133,7 +133,12 @@ class Process:
         self.transfers = self.loop.inside(lambda: make_transfers(self))
         self.calls.handlers.update(self.transfers.handlers())
         self._ingestions = Ingestions(
-            node.log, node.state, self._machine, self.transfers, lambda *held: self.ingestion.on_hold(*held)
+            node.log,
+            node.state,
+            self._machine,
+            self.transfers,
+            lambda *held: self.ingestion.on_hold(*held),
+            world.plan.retain_bytes,
         )
         self.ingestion: IngestionService = self.loop.inside(lambda: make_ingestion(self, self._ingestions))
         self.calls.handlers.update(self.ingestion.handlers())

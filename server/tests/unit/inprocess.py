@@ -224,6 +224,7 @@ class InProcess:
             lambda group: DataMachine(group, self.state),
             None,
             lambda *held: self._loop.call_soon(lambda: self.ingestion.on_hold(*held)),
+            self._limits.retain_bytes,
         )
         self.driver = Driver(
             log, self.state, groups, clock, _Nothing(), self._limits, self._transport, ingestions=ingestions

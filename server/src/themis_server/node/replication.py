@@ -138,7 +138,12 @@ class ReplicationService:
                 bulk=stores.bulk,
             )
         ingestions = Ingestions(
-            stores.log, stores.coherent, groups.machine, self.snapshots, lambda *held: self.ingestion.on_hold(*held)
+            stores.log,
+            stores.coherent,
+            groups.machine,
+            self.snapshots,
+            lambda *held: self.ingestion.on_hold(*held),
+            raft.log_retain_bytes,
         )
         self.ingestion: IngestionService = self._ingestion_service(ingestions, port)
         driver_limits = DriverLimits(

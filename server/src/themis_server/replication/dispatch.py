@@ -97,6 +97,8 @@ class MessageDispatcher:
             self._leadership(sender, envelope)
 
     def _step(self, group: Group, sender: int, messages: list[bytes]) -> None:
+        if group.held and self._tasks.ingestions.is_backlogged(group):
+            messages = [message for message in messages if kind_of(message) != Kind.APPEND]
         # Raft messages are never forwarded, so the sender in a message must be the sending node.
         address = address_fields(sender, group.node_id)
         admitted, kinds = [], set()

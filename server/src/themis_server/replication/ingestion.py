@@ -18,6 +18,7 @@ from functools import partial
 from themis_server.replication.disk import Disk, Task
 from themis_server.replication.group import Group
 from themis_server.replication.ports import DONATED, SnapshotManager, StagedContent
+from themis_server.replication.retention import SNAPSHOT_RETENTION
 from themis_server.replication.snapshot.install import install_state
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.views import GroupView
@@ -46,6 +47,7 @@ class Ingestions:
         machine: Callable[[int], Machine],
         snapshots: SnapshotManager | None,
         on_hold: Callable[[GroupView, Ticket], None],
+        retain_bytes: int,
     ) -> None:
         """`on_hold` must not block. It has the ticket's bulk load built, and then `begin` called."""
         self._log = log
@@ -53,6 +55,7 @@ class Ingestions:
         self._machine = machine
         self._snapshots = snapshots
         self._on_hold = on_hold
+        self._log_bytes_max = SNAPSHOT_RETENTION * retain_bytes
         self.holds: dict[int, _Hold] = {}
 
     @property
@@ -63,6 +66,13 @@ class Ingestions:
     def is_installing(self, group_id: int) -> bool:
         """Whether a snapshot is replacing the group's state."""
         return group_id in self.holds and self.holds[group_id].is_installing
+
+    def is_backlogged(self, group: Group) -> bool:
+        """Whether a waiting group must drop appends, because it cannot compact its log, which is in memory."""
+        hold = self.holds.get(group.id)
+        if hold is None or (hold.snapshot is not None and not hold.is_installing):  # the log has yet to reach it
+            return False
+        return group.size.bytes > self._log_bytes_max
 
     def hold(self, group: Group, needed: RunNeeded) -> None:
         """Attend to a group that has just held entries back. It has no snapshot from Raft to install."""

@@ -6,6 +6,8 @@ from collections import deque
 from typing import Final
 
 MARK_BYTES: Final = 64 << 10
+SNAPSHOT_RETENTION: Final = 4
+"""By this factor a log may exceed its retention limit while a replica waits for a snapshot or a sorted run."""
 
 
 class LogSize:
@@ -76,6 +78,6 @@ def compact_to(applied: int, slowest: int, snapshots_at: int | None, size: LogSi
     if size.bytes <= retain_bytes:
         return min(applied, slowest)
     forced = size.index_leaving(retain_bytes)
-    if snapshots_at is not None and size.bytes <= 4 * retain_bytes:
+    if snapshots_at is not None and size.bytes <= SNAPSHOT_RETENTION * retain_bytes:
         forced = min(forced, snapshots_at)
     return min(applied, max(slowest, forced))

@@ -18,6 +18,7 @@ from themis_server.peer.hello import VERSION_MAX
 from themis_server.replication.driver import Driver, DriverLimits, Work
 from themis_server.replication.elections import RaftTiming
 from themis_server.replication.group import Completion, Group, Proposal
+from themis_server.replication.ingestion import Ingestions
 from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.replication.ports import SnapshotOffer, StagedContent
 from themis_server.replication.work import ReceivedSnapshot
@@ -157,6 +158,8 @@ class Member:
         groups += [self.replica(group, voters) for group, voters in (genesis or {}).items()]
         self.outbox = Outbox()
         self.snapshots = FakeSnapshotManager(self.log, self.state)
+        retain_bytes = self.network.limits.retain_bytes
+        self.ingestions = Ingestions(self.log, self.state, self.machine, None, lambda *_: None, retain_bytes)
         self.driver = Driver(
             log,
             self.state,
@@ -170,6 +173,7 @@ class Member:
             on_removed=self.removed.append,
             incarnation=self._runs,
             timing=TIMING,
+            ingestions=self.ingestions,
         )
         self.completions += self.driver.start()
 

@@ -11,6 +11,7 @@ import pytest
 
 from server.tests.crash_images import crash_image
 from server.tests.encryption import encrypting_binding
+from server.tests.unit.replication.network import Network, put_command
 from themis_server.clock import ManualClock
 from themis_server.indexes.secondary.entries import Index
 from themis_server.replication import offline
@@ -61,6 +62,18 @@ def puts(documents):
 LATER = puts({bytes(16): b'{"a": "later"}'})
 
 
+def write_run(state):
+    prefix = keys.without_shard(keys.entity_prefix(0, COLLECTION))
+    rows = [(prefix + uuid, values.pack(0, document, "é")) for uuid, document in DOCUMENTS.items()]
+    purpose = NewEntities(sum([len(value) for _, value in rows]), FIRST_EPOCH)
+    return OpenIngest(COLLECTION, state.runs.write("tmp-a", [rows]), purpose)
+
+
+def stage_run(state, ticket):
+    state.runs.link("tmp-a", ticket.file_name)
+    build_load(ticket, LocalWorkspace(state))
+
+
 class Node:
     """Two groups of one voter, with the test in place of the ingestion service."""
 
@@ -68,7 +81,9 @@ class Node:
         self.log, self.state, self.wanted, self.results = log, state, [], []
         recover(log, state)
         groups = [Group(n, 1, [1], DataMachine(n, state), Log(log).recover(n), RaftTiming()) for n in (LOADED, WRITTEN)]
-        self.ingestions = Ingestions(log, state, MagicMock(), None, lambda _, ticket: self.wanted.append(ticket))
+        self.ingestions = Ingestions(
+            log, state, MagicMock(), None, lambda _, ticket: self.wanted.append(ticket), 1 << 20
+        )
         self.driver = Driver(
             Log(log),
             state,
@@ -95,12 +110,8 @@ class Node:
             owned = SetOwnership(Ownership(1, FIRST_EPOCH, ALL_HASHES))
             self.propose(group, ActivateRules(rules.NEWEST), owned, SetIndexes(COLLECTION, PROVISIONAL, "app", INDEXES))
         self.propose(WRITTEN, puts(DOCUMENTS), LATER)
-        prefix = keys.without_shard(keys.entity_prefix(0, COLLECTION))
-        rows = [(prefix + uuid, values.pack(0, document, "é")) for uuid, document in DOCUMENTS.items()]
-        purpose = NewEntities(sum([len(value) for _, value in rows]), FIRST_EPOCH)
-        ((ticket, _),) = self.propose(LOADED, OpenIngest(COLLECTION, self.state.runs.write("tmp-a", [rows]), purpose))
-        self.state.runs.link("tmp-a", ticket.file_name)
-        build_load(ticket, LocalWorkspace(self.state))
+        ((ticket, _),) = self.propose(LOADED, write_run(self.state))
+        stage_run(self.state, ticket)
         return ticket
 
     def hold(self):
@@ -256,3 +267,36 @@ def test_a_recovery_from_quorum_loss_ingests_the_run_or_ends_the_log_before_it(n
     restarted = Node(node.log, node.state)
     assert restarted.contents(LOADED) == (node.contents(WRITTEN) if has_run else (0, 0, []))
     assert restarted.propose(LOADED, LATER)
+
+
+def test_a_follower_without_the_run_bounds_its_log_and_catches_up_later():
+    retain_bytes, document = 10_000, orjson.dumps({"text": "x" * 1000})
+    network = Network((1, 2, 3), {LOADED: (1, 2, 3)}, DriverLimits(retain_bytes=retain_bytes))
+    leader = network.leader(LOADED)
+    prompt, late = [member for member in network.members.values() if member is not leader]
+
+    def commit(command):
+        (handle,) = leader.propose(LOADED, command)
+        network.run(4)
+        return leader.answers.get(handle)
+
+    def supply(member):
+        stage_run(member.state, ticket)
+        member.ingestions.begin(ticket, verify=True)
+        network.until(lambda: not member.ingestions.holds)
+
+    commit(encode_command(ActivateRules(rules.NEWEST)))
+    commit(encode_command(SetOwnership(Ownership(1, FIRST_EPOCH, ALL_HASHES))))
+    request, *_ = [write_run(member.state) for member in (leader, prompt, late)]
+    ticket, _ = commit(encode_command(request))
+    commit(encode_command(IngestRun(ticket.number)))
+    supply(leader)
+    supply(prompt)
+
+    assert all(commit(put_command(number, document)) for number in range(200))
+
+    assert 3 * retain_bytes < sum(len(data) for *_, data in late.driver.groups[LOADED].held) < 5 * retain_bytes
+    supply(late)
+    network.until(lambda: late.content(LOADED) == leader.content(LOADED))
+    assert late.document(LOADED, 199) == document
+    assert network.leader(LOADED) is leader
