@@ -13,8 +13,8 @@ from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.observability.log import get_logger
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.node_guard import INSTALL_BITS, generation
-from themis_server.shard.read_guard import ReadGrant, ReadRequirement, is_state_intact
-from themis_server.shard.replica import BARRIER_WAIT_S, Replica, barrier_timeout_s
+from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement, is_state_intact
+from themis_server.shard.replica import BARRIER_WAIT_S, Replica
 from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.engine import BatchReader, EngineError, Reader
 from themis_server.storage.ownership import FIRST_EPOCH
@@ -76,7 +76,7 @@ class LocalState:
         self._flushing: asyncio.Task[None] | None = None
 
     async def readable(
-        self, wanted: Iterable[tuple[Replica, ReadRequirement]], timeout_s: float
+        self, wanted: Iterable[tuple[Replica, ReadRequirement]], timeout_s: float | None
     ) -> dict[Replica, ServedBy]:
         """Return the replicas that pass the read guard, after read barriers where needed."""
         found: dict[Replica, ServedBy] = {}
@@ -87,7 +87,7 @@ class LocalState:
                 done = replica.read_now(_nothing, need) if proof is None else replica.read_after(proof, _nothing, need)
                 if done is None:
                     # A follower needs its leader for a barrier; if that is slow, its pages go through the dispatcher.
-                    wait_s = None if replica.view.is_leader else BARRIER_WAIT_S
+                    wait_s = None if replica.view.is_leader and need.level == Level.STRONG else BARRIER_WAIT_S
                     waiting.append((replica, need, replica.begin_barrier(need, must_lead=False, timeout_s=wait_s)))
                 else:
                     found[replica] = self._served(replica, done[1])
@@ -98,8 +98,7 @@ class LocalState:
             take(replica, need, None)
         if waiting:
             proven, waiting = waiting, []
-            level = proven[0][1].level
-            await wait_for_barriers([proof for *_, proof in proven], barrier_timeout_s(level, timeout_s))
+            await wait_for_barriers([proof for *_, proof in proven], timeout_s)
             for replica, need, proof in proven:
                 take(replica, need, proof)
         return found
