@@ -81,11 +81,15 @@ class ConcurrencyLimiter:
         """Free a slot in the next iteration of the loop, so that requests that never wait are limited too."""
         asyncio.get_running_loop().call_soon(self._free, slot)
 
+    def release_unused(self, slot: Slot) -> None:
+        """Free a slot without a latency sample, which would raise the limit."""
+        self._slots.remove(slot)
+        self._semaphore.release(slot.flow)
+
     def _free(self, slot: Slot) -> None:
         if slot in self._slots:
-            self._slots.remove(slot)
             self._latencies_s.append(self._now_s() - slot.since_s)
-            self._semaphore.release(slot.flow)
+            self.release_unused(slot)
 
     def adjust(self, *, is_busy: bool) -> None:
         """Set the limit by the requests that have ended since the last call, and take back expired slots."""

@@ -17,6 +17,7 @@ from themis_server.api.call import Call
 from themis_server.api.metering import namespace_in_path
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.observability.instruments import Instruments
 from themis_server.security.rights import Principal
 
@@ -80,13 +81,16 @@ class OverloadGuard:
             self._watcher.cancel()
 
     async def run(self, handler: Handler, call: Call) -> Response:
-        """Execute a call in its turn; raises too_many_requests."""
+        """Execute a call in its turn, unless its client has left and others wait; raises `ThemisServerError`."""
         operation = call.operation.operation_id
         if operation not in LIMITED or call.request.origin.delegate is not None:
             return await handler(call)
         body = await _small_body(call)
         tenant = self._tenant_of(call.principal, namespace_in_path(call) or _namespace_in(body))
         slot = await self._limiter.acquire(Flow(tenant.namespace, operation=operation))
+        if self._limiter.waiting and ((transport := call.request.transport) is None or transport.is_closing()):
+            self._limiter.release_unused(slot)
+            raise ThemisServerError(ErrorCode.REQUEST_TIMEOUT, "the client disconnected")
         try:
             await call.recheck()
             return await handler(call)

@@ -3,7 +3,7 @@
 import asyncio
 import time
 from types import SimpleNamespace
-from unittest.mock import AsyncMock
+from unittest.mock import AsyncMock, Mock
 
 import pytest
 
@@ -121,6 +121,19 @@ async def test_a_caller_who_was_revoked_while_waiting_is_refused():
     call.recheck.side_effect = ThemisServerError(ErrorCode.UNAUTHENTICATED, "revoked")
     with pytest.raises(ThemisServerError, match="revoked"):
         await guard.run(AsyncMock(), call)
+
+
+async def test_requests_whose_clients_have_left_give_way(monkeypatch):
+    monkeypatch.setattr("themis_server.admission.concurrency._LIMIT_MAX", 1)
+    guard, handler = overload.OverloadGuard(128, Instruments("test"), lambda *_: Tenant()), AsyncMock()
+    calls = [query(b"{}") for _ in range(5)]
+    for call, has_left in zip(calls, [False, True, False, True, False], strict=True):
+        call.request.transport = Mock(is_closing=Mock(return_value=has_left))
+
+    results = await asyncio.gather(*[guard.run(handler, call) for call in calls], return_exceptions=True)
+
+    assert [one.args[0] for one in handler.await_args_list] == calls[::2]
+    assert [error.code for error in results[1::2]] == [ErrorCode.REQUEST_TIMEOUT] * 2
 
 
 async def test_the_guard_is_active_only_around_a_stall(monkeypatch):
