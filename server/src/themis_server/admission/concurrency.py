@@ -58,16 +58,20 @@ class ConcurrencyLimiter:
         self.waiting = Counter[Tenant]()
 
     async def acquire(self, flow: Flow) -> Slot:
-        """Wait for a slot; raises too_many_requests at once if the flow has its share of the queue."""
+        """Wait for a slot; raises too_many_requests if newer requests fill the flow's share of the queue.
+
+        With head drop, the wait gets shorter as the load rises. Tail drop would make every served request wait longest.
+        """
         capacity = max(self._waiting_max, 2 * self.limit)
         if flow in self.waiting and not has_room(flow, self.waiting, capacity):
-            raise ThemisServerError(
+            refusal = ThemisServerError(
                 ErrorCode.TOO_MANY_REQUESTS,
                 f"the node is overloaded: {self.waiting.total()} requests are waiting "
                 f"({flow.describe_limit(capacity)}, limits.waiting_requests_max); it was not started, retry later",
                 limit=capacity,
                 retry_after_s=1,
             )
+            self._semaphore.reject_oldest(flow, refusal)
         self.waiting[flow] += 1
         try:
             await self._semaphore.acquire(flow)

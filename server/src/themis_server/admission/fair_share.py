@@ -15,6 +15,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 _HELD_PER_FREE: Final = 3
+_Waiter = tuple[asyncio.Future[None], int | None]
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +58,7 @@ class FairSemaphore:
     def __init__(self, capacity: int) -> None:
         self._capacity = capacity
         self._held = Counter[Tenant]()
-        self._queues: dict[Tenant, deque[tuple[asyncio.Future[None], int | None]]] = {}
+        self._queues: dict[Tenant, deque[_Waiter]] = {}
         """The waiters, each with its `held_max`. The tenant that was served last comes last."""
 
     def is_available(self, tenant: Tenant, held_max: int | None = None) -> bool:
@@ -77,14 +78,23 @@ class FairSemaphore:
         try:
             await asyncio.shield(granted)  # so a queue never holds a canceled future
         except asyncio.CancelledError:
-            if granted.done():
+            if not granted.done():
+                self._dequeue(tenant, (granted, held_max))
+            elif granted.exception() is None:
                 self.release(tenant)
-            else:
-                self._queues[tenant].remove((granted, held_max))
-                if not self._queues[tenant]:
-                    del self._queues[tenant]
-                self._grant()
             raise
+
+    def reject_oldest(self, tenant: Tenant, error: Exception) -> None:
+        """Raise an error in a tenant's first waiter, if it has any."""
+        if queue := self._queues.get(tenant):
+            queue[0][0].set_exception(error)
+            self._dequeue(tenant, queue[0])
+
+    def _dequeue(self, tenant: Tenant, waiter: _Waiter) -> None:
+        self._queues[tenant].remove(waiter)
+        if not self._queues[tenant]:
+            del self._queues[tenant]
+        self._grant()
 
     def release(self, tenant: Tenant) -> None:
         """Return a slot."""

@@ -9,7 +9,7 @@ import pytest
 
 from themis_server._generated.operations import OPERATIONS
 from themis_server.admission.concurrency import LIMIT_MIN, ConcurrencyLimiter, Flow
-from themis_server.admission.fair_share import Tenant
+from themis_server.admission.fair_share import FairSemaphore, Tenant
 from themis_server.api import overload
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.observability.instruments import Instruments
@@ -62,7 +62,9 @@ async def test_three_times_the_capacity_keeps_the_goodput(is_limited):
     in_time = [one for flow in (LOUD, QUIET) for one in node.served[flow] if one < 3]
     assert (len(in_time) >= 0.8 * 180) == is_limited  # the model serves at most 90 a second
     if is_limited:
-        assert set(node.refused) == {(LOUD, 0)}
+        assert {flow for flow, _ in node.refused} == {LOUD}
+        assert max(waited_s for _, waited_s in node.refused) < 0.5
+        assert max(node.served[LOUD]) < 1  # a full queue takes longer than that to serve
         assert max(node.served[QUIET]) < 0.6
         await node.offer(0, 5)
         await node.offer(1, 60)
@@ -91,6 +93,22 @@ async def test_requests_that_never_end_do_not_block_the_queue():
     await node.offer(0, 400)
 
     assert LOUD not in node.limiter.waiting
+
+
+async def test_a_waiter_that_is_rejected_and_canceled_frees_no_slot():
+    semaphore = FairSemaphore(1)
+    await semaphore.acquire(LOUD)
+    oldest, newest = [asyncio.create_task(semaphore.acquire(LOUD)) for _ in range(2)]
+    await asyncio.sleep(0)
+
+    semaphore.reject_oldest(LOUD, ValueError())
+    oldest.cancel()
+
+    for _ in range(10):
+        await asyncio.sleep(0)
+    assert (oldest.cancelled(), newest.done()) == (True, False)
+    semaphore.release(LOUD)
+    await newest
 
 
 def test_the_limited_operations_declare_the_refusal():
