@@ -146,8 +146,8 @@ class IngestionService:
             await asyncio.sleep(self._context.limits.retry_s * min(failures, _BACKOFF_MAX))
 
     async def _request_snapshot(self, view: GroupView) -> None:
-        # Always in the same order, so that a second donor does not supersede a transfer that is under way.
-        for node in sorted(self._context.peers_of(view.group)):
+        # The leader comes first: it may be sending a snapshot already, which another donor's would supersede.
+        for node in self._context.peers_of(view.group):
             with suppress(ThemisServerError):
                 if await self._context.call(node, DONATE, (view.group, view.applied + 1), bool):
                     return
