@@ -76,7 +76,7 @@ class LocalState:
         self._flushing: asyncio.Task[None] | None = None
 
     async def readable(
-        self, wanted: Iterable[tuple[Replica, ReadRequirement]], timeout_s: float | None
+        self, wanted: Iterable[tuple[Replica, ReadRequirement]], timeout_s: float
     ) -> dict[Replica, ServedBy]:
         """Return the replicas that pass the read guard, after read barriers where needed."""
         found: dict[Replica, ServedBy] = {}

@@ -47,7 +47,7 @@ from themis_server.shard.read_guard import (
     blocking_intents,
     requirement_for,
 )
-from themis_server.shard.replica import BARRIER_WAIT_S, Replica, barrier_timeout_s, owned_rows
+from themis_server.shard.replica import BARRIER_WAIT_S, Replica, owned_rows
 from themis_server.shard.snapshot_intents import intent_floors
 from themis_server.shard.wire import LookupPart
 from themis_server.statemachine.intents import Intent
@@ -60,6 +60,8 @@ from themis_server.storage.placement import (
     slot_text,
 )
 
+_SYNCED_WAIT_S: Final = 1.0
+"""For write intents after a barrier. A busy node needs that long, but an unrelated one may be stuck for longer."""
 UUID_BYTES: Final = 16
 _FETCHED_BYTES_MAX: Final = 8 << 20
 _STRONG_READ: Final = ReadRequirement(collections=())
@@ -348,8 +350,11 @@ class ReadSession(msgspec.Struct, eq=False):
             and (replica := routing.replicas.by_group.get(place.group)) is not None
             and not routing.has_moved(place)
         ]
-        # By the query's level: after its barrier, a strong query awaits write intents as an eventual read.
-        found = await local_state.readable(wanted, barrier_timeout_s(self._requested.level, timeout_s))
+        if not self.is_strong:
+            timeout_s = min(timeout_s, BARRIER_WAIT_S)
+        elif self._synced:
+            timeout_s = min(timeout_s, _SYNCED_WAIT_S)
+        found = await local_state.readable(wanted, timeout_s)
         for served in found.values():
             self.observe(served)
             self._awaited_intents.add(served.shard_id)

@@ -12,7 +12,7 @@ from server.tests.unit.coordinator.test_inline import _Node
 from server.tests.unit.inprocess import SHARDS, prefix, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster, leads_all, put
 from themis_server.gateway import local_state, read_session
-from themis_server.shard import replica
+from themis_server.shard.replica import BARRIER_WAIT_S
 
 BY_KEY = "FOR u IN users FILTER u._key == @key RETURN u.n", {"key": uuid(1)}
 SCAN = "FOR u IN users FILTER u.n != null RETURN u.n", {}
@@ -67,14 +67,14 @@ async def test_a_follower_whose_barrier_fails_asks_the_leader(follower, monkeypa
 async def test_slow_write_intents_send_no_query_to_a_worker(follower, monkeypatch):
     _, node = follower
     monkeypatch.setattr(local_state, "BARRIER_WAIT_S", 60)
-    monkeypatch.setattr(replica, "BARRIER_WAIT_S", 0.001)
+    monkeypatch.setattr(read_session, "_SYNCED_WAIT_S", 60)
     driver, unresolved = node.server.gateway.transaction_service.driver, []
     release = driver.start_release
     monkeypatch.setattr(driver, "start_release", unresolved.append)
     assert await node.run("FOR u IN users UPDATE u WITH {n: 2} IN users", {}) == []
 
     reading = asyncio.create_task(node.run(*SCAN))
-    await asyncio.sleep(0.05)
+    await asyncio.sleep(1.5 * BARRIER_WAIT_S)
     release(unresolved[0])
 
     assert await reading == [2] * 40
