@@ -13,7 +13,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final
 
-from themis_server.admission.fair_share import FairSemaphore, Tenant, has_room, release
+from themis_server.admission.fair_share import FairSemaphore, Tenant, has_room
 from themis_server.errors import ErrorCode, ThemisServerError
 
 LIMIT_MIN: Final = 32
@@ -55,28 +55,28 @@ class ConcurrencyLimiter:
         self._latencies_s: list[float] = []
         self._peak = 0
         self.limit = _LIMIT_MAX
-        self.waiting = Counter[Tenant]()
+
+    @property
+    def waiting(self) -> Counter[Tenant]:
+        """The number of queued requests by flow."""
+        return self._semaphore.waiting
 
     async def acquire(self, flow: Flow) -> Slot:
         """Wait for a slot; raises too_many_requests if newer requests fill the flow's share of the queue.
 
         With head drop, the wait gets shorter as the load rises. Tail drop would make every served request wait longest.
         """
-        capacity = max(self._waiting_max, 2 * self.limit)
-        if flow in self.waiting and not has_room(flow, self.waiting, capacity):
+        capacity, waiting = max(self._waiting_max, 2 * self.limit), self.waiting
+        if flow in waiting and not has_room(flow, waiting, capacity):
             refusal = ThemisServerError(
                 ErrorCode.TOO_MANY_REQUESTS,
-                f"the node is overloaded: {self.waiting.total()} requests are waiting "
+                f"the node is overloaded: {waiting.total()} requests are waiting "
                 f"({flow.describe_limit(capacity)}, limits.waiting_requests_max); it was not started, retry later",
                 limit=capacity,
                 retry_after_s=1,
             )
             self._semaphore.reject_oldest(flow, refusal)
-        self.waiting[flow] += 1
-        try:
-            await self._semaphore.acquire(flow)
-        finally:
-            release(self.waiting, flow)
+        await self._semaphore.acquire(flow)
         self._slots.add(slot := Slot(flow, self._now_s()))
         self._peak = max(self._peak, len(self._slots))
         return slot

@@ -61,6 +61,11 @@ class FairSemaphore:
         self._queues: dict[Tenant, deque[_Waiter]] = {}
         """The waiters, each with its `held_max`. The tenant that was served last comes last."""
 
+    @property
+    def waiting(self) -> Counter[Tenant]:
+        """The length of each queue."""
+        return Counter({tenant: len(queue) for tenant, queue in self._queues.items()})
+
     def is_available(self, tenant: Tenant, held_max: int | None = None) -> bool:
         """Whether a slot is free for a tenant that may hold `held_max`."""
         if held_max is not None and self._held[tenant] >= held_max:
@@ -85,10 +90,10 @@ class FairSemaphore:
             raise
 
     def reject_oldest(self, tenant: Tenant, error: Exception) -> None:
-        """Raise an error in a tenant's first waiter, if it has any."""
-        if queue := self._queues.get(tenant):
-            queue[0][0].set_exception(error)
-            self._dequeue(tenant, queue[0])
+        """Raise an error in a tenant's first waiter."""
+        oldest = self._queues[tenant][0]
+        oldest[0].set_exception(error)
+        self._dequeue(tenant, oldest)
 
     def _dequeue(self, tenant: Tenant, waiter: _Waiter) -> None:
         self._queues[tenant].remove(waiter)

@@ -90,7 +90,7 @@ class Multiplexer:
 
 
 class _Exchange:
-    """The parts of one request. They run to their end even if the client leaves, as other requests do."""
+    """The parts of one request. Once started, they run to their end even if the client leaves, as other requests do."""
 
     def __init__(self, edge: Edge, requests: list[_PartRequest], running: set[_Exchange]) -> None:
         self._edge = edge

@@ -111,6 +111,19 @@ async def test_a_waiter_that_is_rejected_and_canceled_frees_no_slot():
     await newest
 
 
+async def test_a_burst_gets_no_request_of_another_tenant_refused(monkeypatch):
+    monkeypatch.setattr("themis_server.admission.concurrency._LIMIT_MAX", 1)
+    limiter = ConcurrencyLimiter(128, time.monotonic)
+
+    async def request(flow):
+        limiter.release(await limiter.acquire(flow))
+
+    *loud, first, second = await asyncio.gather(*map(request, [LOUD] * 300 + [QUIET] * 2), return_exceptions=True)
+
+    assert (first, second) == (None, None)
+    assert [number for number, error in enumerate(loud) if error is None] == [0, *range(300 - 96, 300)]
+
+
 def test_the_limited_operations_declare_the_refusal():
     assert {one.operation_id for one in OPERATIONS if "too_many_requests" in one.error_codes} >= overload.LIMITED
 
