@@ -110,6 +110,8 @@ class SpaceReclaimer:
             freed_bytes = await self._compact_state(for_space)
             self._release_files()
             self._log_rounds = _LOG_ROUNDS
+            # If a point read was in flight as a compaction ended, RocksDB keeps its inputs until the next flush.
+            await self._flush_state()
             _log.info("storage.reclaimed", freed_bytes=freed_bytes, took_s=round(self._now_s() - began_s, 2))
         elif for_scans and not self._is_tight:
             await self._compact_state(for_scans)
@@ -154,8 +156,7 @@ class SpaceReclaimer:
         before = _size_of(state)
         if self._is_tight:
             self._release_files()
-        self._require_room(state, state.unflushed_bytes)
-        await finish_in_thread(state.flush)
+        await self._flush_state()
         room_bytes = min(self._space.measure(), max(self._space.reserve_bytes, self._step_bytes)) * 3 // 4
         pacer = self._admission.pacer("reclamation")
         steps = state.table_files().steps([(one.start, one.end) for one in records.values()], room_bytes // 2)
@@ -168,6 +169,10 @@ class SpaceReclaimer:
             await self._await_room(room_bytes)
         await finish_in_thread(partial(self._ledger.forget, records))
         return max(before - _size_of(state), 0)
+
+    async def _flush_state(self) -> None:
+        self._require_room(self._state, self._state.unflushed_bytes)
+        await finish_in_thread(self._state.flush)
 
     async def _await_room(self, size_bytes: int) -> None:
         """Wait for the readers that keep compacted files open: until they end, compactions only use up space."""

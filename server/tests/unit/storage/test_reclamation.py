@@ -1,12 +1,14 @@
 """The space of deleted rows comes back, at a bounded cost, with both bindings."""
 
+import asyncio
 import os
 import shutil
-from contextlib import closing
+from contextlib import closing, suppress
 from unittest.mock import Mock
 
 import pytest
 
+from server.tests.process import wait_for
 from themis_server.admission.controller import AdmissionController
 from themis_server.clock import ManualClock
 from themis_server.node.space_reclaimer import SpaceReclaimer
@@ -52,7 +54,11 @@ class Store:
             self.clock.advance(10)
 
     def size(self):
-        return sum(file.stat().st_size for file in self.path.rglob("*") if file.suffix in (".sst", ".log"))
+        total = 0
+        for file in self.path.rglob("*"):
+            with suppress(FileNotFoundError):  # RocksDB deletes files in the background
+                total += file.stat().st_size if file.suffix in (".sst", ".log") else 0
+        return total
 
 
 @pytest.fixture
@@ -89,6 +95,22 @@ async def test_the_files_shrink_to_the_rows_that_remain(store, is_drop, restarts
 
     assert store.size() < 250_000
     assert [dict(engine.scan(b"", b"\xff")) for engine in store.databases] == [kept, kept]
+
+
+async def test_concurrent_point_reads_keep_no_compacted_file(store):
+    write(store.state, kept := rows(1, 500, 10))
+    for collection in range(2, 8):
+        write(store.state, rows(collection, 20, 100_000))
+        store.state.flush()
+        write(store.state, ranges=[keys.entity_range(1, collection)])
+
+        reclaiming = asyncio.create_task(store.reclaim())
+        while not reclaiming.done():
+            assert all(map(store.state.get, kept))
+            await asyncio.sleep(0)
+        await reclaiming
+
+        wait_for(lambda: store.size() < MIB, "the deletion of the files")
 
 
 async def test_workers_release_their_files_during_a_long_compaction(store, monkeypatch):
