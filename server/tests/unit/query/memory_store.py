@@ -19,7 +19,7 @@ from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, field_names
 from themis_server.indexes.secondary import range_reads
 from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span
-from themis_server.indexes.secondary.ordered import tie_of
+from themis_server.indexes.secondary.ordered import scalar_prefix, tie_of
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.ranking import Measure, Ranking, nulls, pages
@@ -237,7 +237,8 @@ class MemoryStore:
             for uuid, stored in self.stored[collection.name].items():
                 for entry in reader.stored_entries(uuid, stored):
                     for fixed in [fixed for span, fixed in runs if span.start <= entry + uuid < span.end]:
-                        found.setdefault(tie_of(entry[fixed:], order.descending), {})[uuid] = stored
+                        is_scalar = scalar_prefix(entry[fixed:], len(order.descending)) is not None
+                        found.setdefault((tie_of(entry[fixed:], order.descending)[0], is_scalar), {})[uuid] = stored
         pages = [sorted(found[tie].items())[: 1 if tie[1] and order.ties.skips else None] for tie in sorted(found)]
         if not order.wanted:
             pairs = sorted({pair for page in pages for pair in page})

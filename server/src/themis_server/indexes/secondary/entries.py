@@ -177,7 +177,7 @@ class Ties(IntEnum):
     SPLIT = 1
     """All, lazily in scan order."""
     FIRST = 2
-    """Only the first in scan order."""
+    """Only the first in scan order. Here and in `ANY`, arrays and objects count as lossy."""
     ANY = 3
     """Only one."""
 

@@ -73,6 +73,15 @@ def test_rows_and_their_order_are_those_of_the_plan_without_pushdown(generate, s
             assert Number.WARNING_RAISED not in warnings - warned, (seed, text, options)
 
 
+def test_a_skip_scan_counts_equal_arrays():
+    store, text = ShardedStore(), "FOR t IN tasks COLLECT at = t.at WITH COUNT INTO n RETURN [at, n]"
+    store.create("tasks", [{"_key": f"t{n}", "at": 7 if n >= 20 else [1]} for n in range(150)])
+    store.index("tasks", "at")
+
+    assert "index-only counts" in _explain(text, store.build()).text
+    assert _run(text, store).rows == _run(text, store, scatters=True).rows == [[7, 130], [[1], 20]]
+
+
 def _store(*indexes):
     store, others = ShardedStore(), range(1, 600)
     store.statistics = MemoryStatistics(store)
