@@ -20,6 +20,7 @@ from robustness.simulation.transfers import SimulatedExecutor
 from themis_server.errors import ThemisServerError
 from themis_server.peer.identity import PeerAddress
 from themis_server.replication.driver import Driver
+from themis_server.replication.group import Group
 from themis_server.replication.ingestion import Ingestions
 from themis_server.shard.ingestion.context import IngestionContext, IngestionLimits
 from themis_server.shard.ingestion.service import IngestionService
@@ -108,6 +109,7 @@ class IngestWorkload:
         """The documents of each run, by its digest."""
         self._told: dict[bytes, bool] = {}
         self._revision = 0
+        self._staged: set[tuple[Group, str]] = set()
         self.counts: Counter[str] = Counter()
 
     def happens(self, fault: str, probability: float) -> bool:
@@ -126,6 +128,8 @@ class IngestWorkload:
         running = [node.process for node in world.nodes.values() if node.process is not None and not node.paused]
         if not running:
             return
+        if "damaged_runs" not in world.plan.run_faults:
+            self._check_staged(running)
         group, process, number = random.randint(1, world.plan.shards), random.choice(running), len(self._runs)
         # Now and then it shares a key with the one before.
         uuids = [(4 * number + at).to_bytes(16) for at in range(random.random() > 0.15, 5)]
@@ -134,6 +138,17 @@ class IngestWorkload:
         if random.random() < 0.4:
             world.after(random.randrange(_RACE_US), self._interfere, group, random.choice(uuids))
         self.maybe_crash([one.node for one in running])
+
+    def _check_staged(self, running: list[Process]) -> None:
+        """A replica that has had the run of an open ticket must still have it."""
+        for process in running:
+            state = process.node.state
+            for ticket in filter(None, [load_ticket(state, group) for group in process.driver.groups]):
+                staged = process.driver.groups[ticket.shard], ticket.file_name
+                if ticket.file_name in state.runs.names():
+                    self._staged.add(staged)
+                else:
+                    require(staged not in self._staged, "a run stays while its ticket is open", ticket)
 
     def maybe_crash(self, nodes: list[SimulatedNode]) -> None:
         """Now and then, let one of some nodes lose power at a step of its next ingestion."""

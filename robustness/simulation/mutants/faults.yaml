@@ -592,7 +592,7 @@
       new: "changed += [key] * (after is not None)"
   caught_by: [a copy equals its source, no update is lost, reads return what was written, commands match the model, replicas hold what was written, a scan returns the shard's own rows]
   needs: [moves]
-  seed_min: 12  # in seed 11 the fault first drives a shard's statistics out of range
+  seed_min: 29  # in seed 28 the fault first drives a shard's statistics out of range
 
 - name: import without the step check
   about: An import that arrives again overwrites newer rows.
@@ -764,7 +764,7 @@
     - function: themis_server.shard.ingestion.sweeper:Sweeper.closed_through
       old: version if ticket is None else ticket.number - 1
       new: version
-  caught_by: [a majority has a proposed run, the cluster becomes whole again, no step fails]
+  caught_by: [a run stays while its ticket is open, a majority has a proposed run, the cluster becomes whole again, no step fails]
   needs: [sorted_runs]
 
 - name: no snapshot for a lost run
