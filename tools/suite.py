@@ -70,7 +70,7 @@ PARTS = (
     Part("package", "the release packages: built, installed and run in empty environments", _BOTH, timing=Timing.NONE),
     # It compiles the generated code of these SDKs.
     Part("spec", "the API description, its vectors, its compatibility", _BOTH, timing=Timing.NONE),
-    Part("docs", "the documentation builds without warnings and covers the public API", _BOTH, timing=Timing.NONE),
+    Part("docs", "the documentation builds without warnings and covers the public API", _BOTH),
 )
 
 
