@@ -107,7 +107,7 @@ async def test_concurrent_point_reads_keep_no_compacted_file(store):
         reclaiming = asyncio.create_task(store.reclaim())
         while not reclaiming.done():
             assert all(map(store.state.get, kept))
-            await asyncio.sleep(0)
+            await asyncio.sleep(0.002)  # without a real pause, other threads may never get the GIL
         await reclaiming
 
         wait_for(lambda: store.size() < MIB, "the deletion of the files")
