@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import re
 import sqlite3
 from contextlib import closing
@@ -10,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from clients.python.tests.databases.conftest import Copy, stored
-from themis import ThemisClient
+from themis import ThemisClient, ThemisError
 
 HEADER = "id,zip,gone,sure,size,day,at\n"
 FIRST = "1,10115,f,true,,31.01.2024,2024-03-01 10:00:00\n2,80331,f,false,1.50,30.01.2024,2024-03-01 11:00:00\n"
@@ -31,6 +32,60 @@ def test_one_of_several_files_is_imported_again(options: str, copy: Copy, db: Th
     for file in files:
         copy(file, "-c", "t", *options.split())
         assert stored(db, "t") == before
+
+
+def half_widened(width: int) -> tuple[str, str]:
+    """Two files, of which the second makes every other column text."""
+    header = ",".join(f"c{at}" for at in range(width))
+    first, second = (",".join(pair * (width // 2)) for pair in (["1", "2"], ["03", "4"]))
+    return save("a.csv", f"{header}\n{first}\n{first[1:]}\n"), save("b.csv", f"{header}\n{second}\n")
+
+
+@pytest.mark.parametrize("width", [2, 12])
+def test_an_upload_finds_the_rows_of_the_command(width: int, copy: Copy, db: ThemisClient) -> None:
+    copy(*half_widened(width), "-c", "t")
+    before, content = stored(db, "t"), Path("a.csv").read_bytes()
+    upload = db.create_import("a.csv", len(content))
+    db.send_import_part(upload.import_id, 0, base64.b64encode(content).decode())
+    upload = db.start_import(upload.import_id, "t")
+    while upload.state in ("reading", "loading"):
+        upload = db.get_import(upload.import_id, max_wait_ms=5000)
+    assert upload.state == "done", upload
+    assert stored(db, "t") == before
+
+
+@pytest.mark.parametrize("policy", ["fail", "replace"])
+def test_any_number_of_columns_keep_their_types(policy: str, copy: Copy, db: ThemisClient) -> None:
+    copy(*half_widened(24), "-c", "t")
+    db.put("document", "t", "texts", {f"c{at}": "x" for at in range(24)})
+    before = stored(db, "t")
+    copy("a.csv", "-c", "t", "--on-duplicate", policy)
+    assert stored(db, "t") == before
+
+
+def test_only_wide_keys_need_a_scan_and_its_failure_stores_nothing(
+    copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def fail(*_: object) -> None:
+        raise ThemisError("out of time")
+
+    for name, width, options, status in (
+        ("narrow", 8, [], 0),
+        ("keyed", 12, ["--key", "c2", "--last-row", "2"], 0),
+        ("wide", 12, [], 1),
+    ):
+        copy(*half_widened(width), "-c", name, *options)
+        before = stored(db, name)
+        with monkeypatch.context() as patch:
+            patch.setattr(ThemisClient, "query", fail)
+            said = copy("a.csv", "-c", name, *options, status=status)
+        assert ("declare the types" in said) == bool(status)
+        assert stored(db, name) == before
+
+
+def test_a_row_that_two_files_share_is_stored_once(copy: Copy, db: ThemisClient) -> None:
+    copy(save("a.csv", "id,zip\n1,10115\n"), save("b.csv", "id,zip\n1,10115\n2,01067\n"), "-c", "t")
+    assert sorted(row["zip"] for row in stored(db, "t").values()) == ["01067", "10115"]
 
 
 def test_each_file_keeps_its_types_in_a_mixed_collection(copy: Copy, db: ThemisClient) -> None:

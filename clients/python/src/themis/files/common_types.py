@@ -12,10 +12,10 @@ from themis.files.columns import NULL_KINDS
 from themis.files.reader import RowReader
 from themis.files.table import TableReader
 
-__all__ = ["TYPE_NAMES", "holds_other_type", "unify_types"]
+__all__ = ["holds_other_type", "unify_types"]
 
 _OTHER_TYPE: Final = 'FOR d IN @@collection FILTER TYPENAME(d[@column]) NOT IN ["null", @type] LIMIT 1 RETURN 1'
-TYPE_NAMES: Final = {"text": "string", "boolean": "bool"}
+_TYPE_NAMES: Final = {"text": "string", "boolean": "bool"}
 
 
 def holds_other_type(client: ThemisClient, collection: str, column: str, type_: str) -> bool:
@@ -24,7 +24,7 @@ def holds_other_type(client: ThemisClient, collection: str, column: str, type_: 
         client.get_collection(collection)
     except NotFound:
         return False
-    return bool(client.query(_OTHER_TYPE, {"@collection": collection, "column": column, "type": TYPE_NAMES[type_]}))
+    return bool(client.query(_OTHER_TYPE, {"@collection": collection, "column": column, "type": _TYPE_NAMES[type_]}))
 
 
 def unify_types(

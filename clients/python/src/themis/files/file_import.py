@@ -11,9 +11,9 @@ from collections import Counter
 from collections.abc import Callable, Generator, Sequence
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from dataclasses import replace
-from functools import cache, partial
+from functools import cache
 from pathlib import Path
-from typing import Any, Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple, TypeVar
 
 from themis import ThemisClient, ThemisError
 from themis._generated.models import Model
@@ -22,7 +22,6 @@ from themis.files.arangodump import DumpReader, read_dump_collections
 from themis.files.batch_writer import BatchWriter
 from themis.files.checkpoint import Checkpoint
 from themis.files.common_types import holds_other_type, unify_types
-from themis.files.constraints import Constraints
 from themis.files.declared_types import declared_types, fetch_declared_types
 from themis.files.deferred_keys import without_foreign_keys
 from themis.files.definition import Sidecar, read_sidecar
@@ -30,12 +29,11 @@ from themis.files.destination import KeyColumns, prepare_destination
 from themis.files.errors import AmbiguityResolver, AmbiguousInputError, Choice, FileError
 from themis.files.formats import open_reader
 from themis.files.import_options import ImportOptions
-from themis.files.keys import KeyExtractor
-from themis.files.loading import ImportCounts, build_batch, load
-from themis.files.reader import RejectedRow, RowChunk, RowReader
+from themis.files.loading import ImportCounts, load
+from themis.files.reader import RejectedRow, RowReader
 from themis.files.records import TypedTableReader
 from themis.files.source import DECOMPRESSION_ERRORS, InputFile, spool
-from themis.files.stored_types import StoredTypes
+from themis.files.stored_types import restore_types
 from themis.files.table import TableReader
 from themis.files.timestamps import TimestampFormatter
 from themis.flags import create_client
@@ -172,17 +170,9 @@ class FileImporter:
         return FileJob(source, rows, collection, options.model, definition)
 
     def _restore_types(self, client: ThemisClient, collection: str, tables: Sequence[TableReader]) -> None:
-        options, stored = self._options, StoredTypes(client, collection, tables)
-        primary_key = cache(lambda: Constraints.fetch(client, collection).primary_key)
-
-        def keys_of(table: TableReader, documents: list[dict[str, Any]]) -> list[str]:
-            columns, timestamps = self._key_columns(table), TimestampFormatter(table, options.datetimes)
-            [chunk] = timestamps.apply([RowChunk(list(range(len(documents))), documents, [])])
-            keys = KeyExtractor(columns.key, len(documents), primary_key=primary_key())
-            return sorted(build_batch(chunk, keys, columns.edge_builder()).keys)
-
+        options = self._options
         for table in tables:
-            stored.restore(table, partial(keys_of, table), overwrites=options.on_duplicate in ("replace", "merge"))
+            restore_types(client, collection, table, self._key_columns(table), options.on_duplicate, options.datetimes)
 
     def _key_columns(self, rows: RowReader) -> KeyColumns:
         options = self._options

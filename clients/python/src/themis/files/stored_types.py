@@ -2,85 +2,150 @@
 
 Other files of that command may have changed a column's type, and with it the keys that are derived from the rows. So
 some rows are looked up under the keys of each possible reading. A table whose rows are not found keeps its own types.
+
+Keys are not derived from a file's own types instead, because a row that two files share would then get two keys.
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from itertools import combinations, islice
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import combinations
 from typing import Any, Final, TypeAlias, cast
 
-from themis import InvalidUrn, NotFound, ThemisClient
-from themis._generated.models import Model
+from themis import InvalidUrn, NotFound, ThemisClient, ThemisError
+from themis._generated.models import Collection, Model
+from themis.files.batch_writer import DuplicatePolicy
 from themis.files.columns import NULL_KINDS, Column
-from themis.files.common_types import TYPE_NAMES
+from themis.files.constraints import Constraints
+from themis.files.destination import KeyColumns
+from themis.files.errors import FileError
+from themis.files.keys import KeyExtractor
+from themis.files.loading import build_batch
+from themis.files.reader import RowChunk, RowReader
 from themis.files.table import TableReader
+from themis.files.timestamps import TimestampFormatter
+from themis.formats import DatetimeFormat
+from themis.schema.errors import reason_of
 
-__all__ = ["StoredTypes"]
+__all__ = ["restore_types"]
 
 _Row: TypeAlias = dict[str, Any]
+_Probe: TypeAlias = tuple[_Row, _Row]
+"""A row, and the values that its cells have in the other types."""
 
-_SAMPLE: Final = """FOR d IN @@collection LIMIT 10000
-    FOR name IN @columns FILTER d[name] != null RETURN DISTINCT [name, TYPENAME(d[name])]"""
 _PROBED_ROWS: Final = 20
-_READINGS_MAX: Final = 256
+_SCAN_MAX_S: Final = 3600
+_COMBINED_MAX: Final = 8
+"""Up to so many columns, all combinations of types are looked up. A scan finds those of more."""
+_STORED_COMBINATIONS: Final = """FOR d IN @@collection
+    FILTER VALUES(KEEP(d, @columns)) ANY IN @values
+    FOR p IN @probes
+        FILTER d[p.first] IN [p.row[p.first], p.other[p.first]]
+        FILTER LENGTH(p.names[* FILTER d[CURRENT] NOT IN [p.row[CURRENT], p.other[CURRENT]]]) == 0
+        RETURN DISTINCT [p.at, p.names[* FILTER d[CURRENT] == p.other[CURRENT]]]"""
 
 
-class StoredTypes:
-    """The types that a sample of a collection has in the columns of some tables."""
+def restore_types(
+    client: ThemisClient,
+    target: str,
+    table: RowReader,
+    columns: KeyColumns,
+    duplicates: DuplicatePolicy,
+    datetimes: DatetimeFormat | None = None,
+) -> None:
+    """Retype a column if `target` has more of the table's rows with the other type. Raises FileError."""
+    if not isinstance(table, TableReader) or not (others := _other_columns(table)):
+        return
+    try:
+        collection = client.get_collection(target)
+    except NotFound:
+        return
+    primary_key, timestamps = Constraints.fetch(client, target).primary_key, TimestampFormatter(table, datetimes)
 
-    def __init__(self, client: ThemisClient, collection: str, tables: Sequence[TableReader]) -> None:
-        self._client, self._collection = client, collection
-        self._types: dict[str, set[str]] = {}
-        try:
-            self._model: Model = cast(Model, client.get_collection(collection).model)
-        except NotFound:
-            return
-        if columns := sorted({name for table in tables for name in _other_types(table)}):
-            for name, type_ in client.query(_SAMPLE, {"@collection": collection, "columns": columns}):
-                self._types.setdefault(name, set()).add(type_)
+    def keys_of(probe: _Probe, subsets: Sequence[Sequence[str]]) -> list[str]:
+        rows = [probe[0] | {name: probe[1][name] for name in subset} for subset in subsets]
+        [chunk] = timestamps.apply([RowChunk(list(range(len(rows))), rows, [])])
+        keys = KeyExtractor(
+            columns.key, len(rows), primary_key=primary_key, has_points=collection.model == "timeseries"
+        )
+        return sorted(build_batch(chunk, keys, columns.edge_builder()).keys - {""})
 
-    def restore(self, table: TableReader, keys_of: Callable[[list[_Row]], list[str]], *, overwrites: bool) -> None:
-        """Retype a column if more rows are stored with the other type. `keys_of` returns the distinct keys of rows."""
-        others = {
-            name: column
-            for name, type_ in _other_types(table).items()
-            if TYPE_NAMES[type_] in self._types.get(name, ())
-            and isinstance(column := table.infer_as(name, type_), Column)
-        }
-        votes = Counter[str]()
-        for row, changes in _probes(table, others) if others else ():
-            keys = keys_of(list(islice(_readings(row, changes), _READINGS_MAX)))
-            # Overwriting a row under its only key duplicates nothing, and is how a user corrects a type.
-            if not keys or (overwrites and len(keys) == 1):
-                continue
-            documents = self._fetch(keys)
-            for name, changed in changes.items():
-                values = [document.get(name) for document in documents]
-                votes[name] += (changed in values) - (row.get(name) in values)
-        for name in +votes:
-            type_ = others[name].type
-            table.retype(name, type_, (f"it is read as {type_}, because rows of this file are stored that way",))
-
-    def _fetch(self, keys: list[str]) -> list[_Row]:
-        found = self._client.batch_get(self._model, self._collection, keys)
-        invalid = {one.index for one in found.failed if isinstance(one.error, InvalidUrn)}  # the load rejects them
-        return [document for at in range(len(keys)) if at not in invalid and (document := found[at]) is not None]
+    probes = list(_probes(table, others))
+    in_key = [[name for name in probe[1] if len(keys_of(probe, [(), (name,)])) > 1] for probe in probes]
+    is_wide = any(len(names) > _COMBINED_MAX for names in in_key)
+    candidates = _scan(client, target, probes) if is_wide else map(_subsets, in_key)
+    votes = Counter[str]()
+    for (row, changes), subsets in zip(probes, candidates, strict=True):
+        keys = keys_of((row, changes), subsets)
+        # Overwriting a row under its only key duplicates nothing, and is how a user corrects a type.
+        if not keys or (duplicates in ("replace", "merge") and len(keys) == 1):
+            continue
+        documents = _fetch(client, collection, keys)
+        for name, changed in changes.items():
+            values = [document.get(name) for document in documents]
+            votes[name] += (changed in values) - (row.get(name) in values)
+    for name in +votes:
+        type_ = others[name].type
+        table.retype(name, type_, (f"it is read as {type_}, because rows of this file are stored that way",))
 
 
-def _other_types(table: TableReader) -> dict[str, str]:
-    """Return the columns that `unify_types` can change, with the type that it would give them."""
-    others: dict[str, str] = {}
+def _subsets(names: Sequence[str]) -> list[Sequence[str]]:
+    return [subset for size in range(len(names) + 1) for subset in combinations(names, size)]
+
+
+def _scan(client: ThemisClient, collection: str, probes: Sequence[_Probe]) -> list[list[Sequence[str]]]:
+    """For each probe, return the sets of columns in which a document has its other values, and the empty set."""
+    columns = sorted({name for _, other in probes for name in other})
+    variables = {
+        "@collection": collection,
+        "columns": columns,
+        "values": list({value for _, other in probes for value in other.values()}),
+        "probes": [
+            {
+                "at": at,
+                "names": list(other),
+                "first": min(other),
+                "other": other,
+                "row": {name: row.get(name) for name in other},
+            }
+            for at, (row, other) in enumerate(probes)
+        ],
+    }
+    found: list[list[Sequence[str]]] = [[()] for _ in probes]
+    client = client.with_options(timeout=_SCAN_MAX_S, max_runtime_ms=_SCAN_MAX_S * 1000)
+    try:
+        for at, names in client.query(_STORED_COMBINATIONS, variables):
+            found[at] += [names] if names else []
+    except ThemisError as error:
+        raise FileError(
+            f"Rows could be stored twice, because the search of {collection} for rows of this file with other types "
+            f"failed: {reason_of(error)}. Try again, or declare the types of all but {_COMBINED_MAX} of these columns, "
+            f"in the import's options or in a schema: {', '.join(columns)}"
+        ) from error
+    return found
+
+
+def _fetch(client: ThemisClient, collection: Collection, keys: list[str]) -> list[_Row]:
+    found = client.batch_get(cast(Model, collection.model), collection.name, keys)
+    invalid = {one.index for one in found.failed if isinstance(one.error, InvalidUrn)}  # the load rejects them
+    return [document for at in range(len(keys)) if at not in invalid and (document := found[at]) is not None]
+
+
+def _other_columns(table: TableReader) -> dict[str, Column]:
+    """Return the columns that `unify_types` can change, as it would change them."""
+    others: dict[str, Column] = {}
     for column in table.columns:
         kinds = {one.kind for one in table.cell_classes(column.name)} - NULL_KINDS
         is_fixed = column.type == "date" or (column.type == "text" and kinds != {"boolean"})
         if not is_fixed and not table.is_declared(column.name):
-            others[column.name] = "boolean" if column.type == "text" else "text"
+            other = table.infer_as(column.name, "boolean" if column.type == "text" else "text")
+            if isinstance(other, Column):
+                others[column.name] = other
     return others
 
 
-def _probes(table: TableReader, others: Mapping[str, Column]) -> Iterator[tuple[_Row, _Row]]:
+def _probes(table: TableReader, others: Mapping[str, Column]) -> Iterator[_Probe]:
     """Yield evenly spaced rows and the first with a value in each column, with their values in the other types."""
     step, due, unseen = (table.count or 0) // _PROBED_ROWS, 0, set(others)
     for chunk, retyped in zip(table.chunks(), table.chunks(others), strict=True):
@@ -93,10 +158,3 @@ def _probes(table: TableReader, others: Mapping[str, Column]) -> Iterator[tuple[
                 due = number + step
                 unseen -= row.keys()
                 yield row, changes
-
-
-def _readings(row: _Row, changes: _Row) -> Iterator[_Row]:
-    """Yield a row with each subset of the changes, beginning with the likeliest: none, all, one, all but one."""
-    for size in sorted(range(len(changes) + 1), key=lambda size: min(size, len(changes) - size)):
-        for subset in combinations(changes.items(), size):
-            yield row | dict(subset)

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any, Final, NoReturn
 
 from themis import ApiError, ThemisClient, ThemisError
-from themis.files.batch_writer import BatchWriter
+from themis.files.batch_writer import BatchWriter, DuplicatePolicy
 from themis.files.declared_types import fetch_declared_types
 from themis.files.destination import KeyColumns, prepare_destination
 from themis.files.errors import AmbiguousInputError, FileError, MalformedRowsError, NoRowsError
@@ -18,6 +18,7 @@ from themis.files.loading import ImportCounts, build_batch, load
 from themis.files.reader import RejectedRow
 from themis.files.records import TypedTableReader
 from themis.files.source import DECOMPRESSION_ERRORS, InputFile
+from themis.files.stored_types import restore_types
 from themis_server._generated import models
 from themis_server.files.child import convert
 from themis_server.files.child.encrypted import EncryptedUpload
@@ -111,6 +112,9 @@ class _FileLoader:
         options, rows, naming = self._options, self._rows, self._naming
         model, table = or_default(options.model, None), or_default(options.table, False)
         stage = (lambda model: ask(CreateStaging(model))) if options.staged is True else None
+        duplicates: DuplicatePolicy = or_default(options.on_duplicate, "fail")
+        if stage is None:  # a staged collection is new
+            restore_types(client, name, rows, naming, duplicates)
         destination = prepare_destination(client, name, rows, naming, model=model, table=table, stage=stage)
         rows.notes += destination.notes
         share = 0.0
@@ -130,7 +134,7 @@ class _FileLoader:
             client,
             destination.model,
             destination.collection.name,
-            or_default(options.on_duplicate, "fail"),
+            duplicates,
             destination.constraints,
             destination.collection.created_at,
         )
