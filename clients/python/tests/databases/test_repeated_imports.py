@@ -63,16 +63,21 @@ def test_any_number_of_columns_keep_their_types(policy: str, copy: Copy, db: The
     assert stored(db, "t") == before
 
 
-def test_only_wide_keys_need_a_scan_and_its_failure_stores_nothing(
+def test_only_many_widened_columns_need_a_scan_and_its_failure_stores_nothing(
     copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def fail(*_: object) -> None:
-        raise ThemisError("out of time")
+    query = ThemisClient.query
+
+    def fail(client, text, variables):
+        if "LIMIT" not in text:
+            raise ThemisError("out of time")
+        return query(client, text, variables)
 
     for name, width, options, status in (
         ("narrow", 8, [], 0),
         ("keyed", 12, ["--key", "c2", "--last-row", "2"], 0),
-        ("wide", 12, [], 1),
+        ("wide", 16, [], 0),
+        ("wider", 18, [], 1),
     ):
         copy(*half_widened(width), "-c", name, *options)
         before = stored(db, name)

@@ -37,7 +37,9 @@ _Probe: TypeAlias = tuple[_Row, _Row]
 _PROBED_ROWS: Final = 20
 _SCAN_MAX_S: Final = 3600
 _COMBINED_MAX: Final = 8
-"""Up to so many columns, all combinations of types are looked up. A scan finds those of more."""
+"""Up to so many columns, all combinations of types are looked up. Of more, a sample selects the likely ones."""
+_SAMPLE: Final = """FOR d IN @@collection LIMIT 10000
+    FOR name IN ATTRIBUTES(@examples) FILTER TYPENAME(d[name]) == TYPENAME(@examples[name]) RETURN DISTINCT name"""
 _STORED_COMBINATIONS: Final = """FOR d IN @@collection
     FILTER VALUES(KEEP(d, @columns)) ANY IN @values
     FOR p IN @probes
@@ -73,10 +75,8 @@ def restore_types(
 
     probes = list(_probes(table, others))
     in_key = [[name for name in probe[1] if len(keys_of(probe, [(), (name,)])) > 1] for probe in probes]
-    is_wide = any(len(names) > _COMBINED_MAX for names in in_key)
-    candidates = _scan(client, target, probes) if is_wide else map(_subsets, in_key)
     votes = Counter[str]()
-    for (row, changes), subsets in zip(probes, candidates, strict=True):
+    for (row, changes), subsets in zip(probes, _candidates(client, target, probes, in_key), strict=True):
         keys = keys_of((row, changes), subsets)
         # Overwriting a row under its only key duplicates nothing, and is how a user corrects a type.
         if not keys or (duplicates in ("replace", "merge") and len(keys) == 1):
@@ -88,6 +88,20 @@ def restore_types(
     for name in +votes:
         type_ = others[name].type
         table.retype(name, type_, (f"it is read as {type_}, because rows of this file are stored that way",))
+
+
+def _candidates(
+    client: ThemisClient, collection: str, probes: Sequence[_Probe], in_key: Sequence[Sequence[str]]
+) -> list[list[Sequence[str]]]:
+    """For each probe, return the sets of its key's columns that may be stored with their other types."""
+    if all(len(names) <= _COMBINED_MAX for names in in_key):
+        return list(map(_subsets, in_key))
+    # Appending a wide file must not read the whole collection.
+    examples = {name: value for _, other in probes for name, value in other.items()}
+    sampled = set(client.query(_SAMPLE, {"@collection": collection, "examples": examples}))
+    if len(sampled) > _COMBINED_MAX:
+        return _scan(client, collection, probes)
+    return [_subsets([name for name in names if name in sampled]) + [[name] for name in names] for names in in_key]
 
 
 def _subsets(names: Sequence[str]) -> list[Sequence[str]]:
