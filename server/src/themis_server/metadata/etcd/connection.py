@@ -41,6 +41,8 @@ _CHANNEL_OPTIONS: Final = [
     ("grpc.initial_reconnect_backoff_ms", 100),
     ("grpc.min_reconnect_backoff_ms", 100),
     ("grpc.max_reconnect_backoff_ms", 1000),
+    # A stream that gRPC retries while etcd stops can block forever, despite its deadline. The callers retry instead.
+    ("grpc.enable_retries", 0),
     # Watches detect an unresponsive member within 15 s.
     ("grpc.keepalive_time_ms", 10_000),
     ("grpc.keepalive_timeout_ms", 5_000),
