@@ -121,9 +121,8 @@ class _CheckInserter:
         """`repeats`: whether the block may run several times."""
         steps: list[Step] = []
         before_loops, has_looped = known, False
-        for at, step in enumerate(block.steps):
-            if not any(map(_has_checked_write, block.steps[at:])):
-                return replace(block, steps=(*steps, *block.steps[at:]))
+        end = max([count for count, step in enumerate(block.steps, 1) if _has_checked_write(step)], default=0)
+        for at, step in enumerate(block.steps[:end]):
             in_loop = repeats or has_looped
             rewritten = self._in_subqueries(step, known, repeats=in_loop)
             assert isinstance(rewritten, Step)
@@ -149,7 +148,7 @@ class _CheckInserter:
                 self._invariant |= defined_variables(step)
             if all(map(_is_row_wise, block.steps[: at + 1])):
                 before_loops = known
-        return replace(block, steps=tuple(steps))
+        return replace(block, steps=(*steps, *block.steps[end:]))
 
     def _after(self, step: Step, known: _Dependencies, *, repeats: bool) -> _Dependencies:
         match step:
