@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -75,12 +76,11 @@ def test_a_tenant_needs_only_the_nodes_of_its_shard(cluster: Cluster) -> None:
     expected = {text: post(others[0], "/query/aql", "twin", query=text)["results"] for text in _QUERIES}
     expected |= {path: keys(others[0], path, "twin") for path in _ENDPOINTS}
     assert all(expected.values())
-    until(
-        lambda: not post(others[0], "/query/aql", query=_BY_PRIMARY_KEY)["extra"]["stats"]["documents_scanned"],
-        "a key lookup",
-    )
 
     def check(node, **routing):
+        # Each node finds out for itself that the primary key has been validated.
+        lookup = partial(post, node, "/query/aql", query=_BY_PRIMARY_KEY, options={"cache": False})
+        until(lambda: not lookup()["extra"]["stats"]["documents_scanned"], "a key lookup")
         for text in _QUERIES:
             for profile in (True, False, False):  # a profile always takes a worker
                 found = post(node, "/query/aql", query=text, options={"profile": profile, "cache": False})
