@@ -8,9 +8,9 @@ test("a running job is canceled, and then listed as finished", async ({ user, cl
   await user.visit("jobs");
   await user.choose("Kind", "query");
   const running = user.rows("Unfinished jobs").filter({ hasText: namespace });
-  await expect(running.getByRole("button")).toHaveText(["Cancel"]);
+  await expect(running.getByRole("button")).toHaveText(["Pause", "Cancel"]);
   expect(await user.axeViolations()).toEqual([]);
-  await running.getByRole("button").click();
+  await running.getByRole("button", { name: "Cancel" }).click();
   await user.expectText("Its writes are not rolled back.");
   await user.confirm("Cancel the job");
   await expect(user.rows("Finished jobs").filter({ hasText: namespace })).toContainText("canceled");
