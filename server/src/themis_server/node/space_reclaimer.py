@@ -23,8 +23,10 @@ from themis_server.threads import finish_in_thread
 _EVERY_S: Final = 1.0
 _QUIET_S: Final = 3.0
 """Deletes are taken to have ended after this long."""
-_QUIET_DURING_MOVES_S: Final = 600.0
-"""Rewriting a source shard costs as much as the move itself, and the next move may take from it again."""
+_DEFERRAL_MAX_S: Final = 600.0
+"""While a rebalance or a large delete goes from shard to shard, each compaction would rewrite the same files again."""
+_GROWTH_MIN: Final = 1.01
+"""A trickle of deletes must not postpone the compaction of a large one."""
 _PAUSE_MAX_S: Final = 10.0
 """Between two compactions, each of which may take seconds."""
 _RETRY_S: Final = 15.0
@@ -78,9 +80,11 @@ class SpaceReclaimer:
         self._step_bytes = compaction_bytes(self._state.path)
         self._sizes: dict[bytes, tuple[int, float]] = {}
         """The size of each record, and when it last grew noticeably."""
+        self._deleted_bytes = 0
+        """The size of all records of single rows, when it was last measured."""
         self._considered: object = None
         self._log_rounds = 0
-        self._log_due_s = self._tombstones_due_s = self._retry_s = self._moving_s = -math.inf
+        self._log_due_s = self._tombstones_due_s = self._retry_s = self._deleting_s = -math.inf
 
     async def run(self) -> None:
         """Reclaim space until canceled."""
@@ -101,8 +105,10 @@ class SpaceReclaimer:
             min(self._step_bytes, await finish_in_thread(partial(_size_of, self._state)))
         )
         is_full = self._space.is_low()
-        if self._has_moves():
-            self._moving_s = self._now_s()
+        deleted_bytes = sum([one.size_bytes for one in records.values() if one.tombstones])
+        earlier_bytes, self._deleted_bytes = self._deleted_bytes, deleted_bytes
+        if self._has_moves() or deleted_bytes > earlier_bytes * _GROWTH_MIN:
+            self._deleting_s = self._now_s()
         await self._reclaim_log(is_full)
         for_space, for_scans = await finish_in_thread(partial(self._choose, records, is_full))
         began_s = self._now_s()
@@ -129,13 +135,12 @@ class SpaceReclaimer:
         now_s, earlier, self._sizes = self._now_s(), self._sizes, {}
         for key, record in records.items():
             size, grown_s = earlier.get(key, (0, now_s))
-            # A trickle of deletes must not postpone the compaction of a large one.
-            self._sizes[key] = (record.size_bytes, now_s) if record.size_bytes > size * 1.01 else (size, grown_s)
-        defers = now_s < self._moving_s + _QUIET_S and not self._is_tight
+            self._sizes[key] = (record.size_bytes, now_s) if record.size_bytes > size * _GROWTH_MIN else (size, grown_s)
+        defers = now_s < self._deleting_s + _QUIET_S and not self._is_tight
         quiet = {
             key: one
             for key, one in records.items()
-            if now_s >= self._sizes[key][1] + (_QUIET_DURING_MOVES_S if defers and one.tombstones else _QUIET_S)
+            if now_s >= self._sizes[key][1] + (_DEFERRAL_MAX_S if defers and one.tombstones else _QUIET_S)
         }
         may_speed_up = now_s >= self._tombstones_due_s
         considered, self._considered = self._considered, (records, len(quiet), is_full, may_speed_up)

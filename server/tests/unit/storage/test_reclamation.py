@@ -135,6 +135,23 @@ async def test_deleted_rows_wait_a_while_for_moves_to_end_but_a_drop_does_not(st
     assert not store.state.garbage.records()
 
 
+async def test_a_delete_that_goes_from_range_to_range_is_compacted_once_despite_a_later_trickle(store):
+    write(store.state, trickle := rows(9, 6, 100))
+    for collection in range(1, 5):
+        write(store.state, stored := rows(collection, 20, 100_000))
+        write(store.state, dict.fromkeys(stored))
+        await store.reclaimer.run_once()
+        store.clock.advance(4)
+    assert store.release.call_count == 0
+
+    for key in trickle:
+        write(store.state, {key: None})
+        await store.reclaimer.run_once()
+        store.clock.advance(1)
+    assert store.release.call_count == 1
+    assert store.size() < MIB
+
+
 async def test_the_head_of_a_queue_is_found_without_skipping_its_history(store):
     def head():
         cursor = store.state.cursor(skipped_max=10)
