@@ -112,6 +112,20 @@ async def test_writes_lost_answers_and_dying_workers_lose_and_leave_nothing(run,
     assert ingested[ImportRun, True] > 2 < ingested[PurgeRun, True]
 
 
+@pytest.mark.parametrize(("threshold", "is_large"), [(3, True), (1000, False)])
+async def test_only_a_large_move_ingests_tombstones_for_unindexed_rows(threshold, is_large, ingested, monkeypatch):
+    monkeypatch.setattr(service, "_STEP", StepSize(8, 1 << 20, RunSize(3, 1 << 20, 1, large_move_rows=threshold)))
+    async with Node() as node:
+        await set_indexes(node, collection := await fill(node), 2, ())
+
+        await node.move(1, 2, MOST)
+
+        await node.check(node.model)
+        check_storage(node, collection)
+    assert ingested[ImportRun, True]
+    assert bool(ingested[PurgeRun, True]) == is_large
+
+
 @pytest.mark.slow
 async def test_a_mover_may_die_after_any_effect(ingested, monkeypatch):
     left = 0

@@ -66,6 +66,8 @@ class RunSize(NamedTuple):
     size_bytes: int
     rows_min: int = 4000
     bytes_min: int = 4 << 20
+    large_move_rows: int = 0
+    """A move of fewer rows purges unindexed entities by commands."""
 
 
 class StepSize(NamedTuple):

@@ -445,8 +445,9 @@ class _Mover:
             return None
         limits = size.rows * _RUNS_PER_PURGE, size.size_bytes * _RUNS_PER_PURGE
         segment = Segment(move.id, move.source, start, end_of_collection(listed[0]), *limits)
-        is_ready = move_rows.load_record(reader, move.source) == record and _takes_runs(reader, segment)
-        if listed[-1] >= segment.end or not is_ready:
+        is_ready = move_rows.load_record(reader, move.source) == record and listed[-1] < segment.end
+        is_large = self._target.record.rows >= size.large_move_rows
+        if not is_ready or not _is_purged_by_run(reader, segment, is_large=is_large):
             return None
         found: Tombstones | None = yield ProduceRun(partial(tasks.tombstones, segment))
         if found is None:
@@ -487,8 +488,11 @@ class _Mover:
         self._move = move
 
 
-def _takes_runs(reader: ReadView, segment: Segment) -> bool:
-    """Whether the collection of a segment still exists, and has only complete indexes."""
+def _is_purged_by_run(reader: ReadView, segment: Segment, *, is_large: bool) -> bool:
+    """Whether the collection of a segment still exists, has only complete indexes, and is worth a run.
+
+    Without indexes, commands delete rows unread. In a small move that costs less than an ingestion's compactions.
+    """
     layout = layouts.decode(reader.get(keys.indexes(segment.shard, segment.collection)))
     is_dropped = reader.get(keys.dropped(segment.shard, segment.collection)) is not None
-    return not is_dropped and all([built.is_complete for built in layout.built])
+    return not is_dropped and (is_large or bool(layout.built)) and all([built.is_complete for built in layout.built])

@@ -45,8 +45,8 @@ _DRAIN_S: Final = 0.1
 """How long the first attempt at a cutover waits for locks; each later one waits longer."""
 _DRAIN_MAX_S: Final = 1.0
 _URGENT_TIMEOUT_S: Final = 1.0
-_STEP: Final = StepSize(1000, 512 << 10, RunSize(64_000, 64 << 20), pages=4)
-_THROTTLED_STEP: Final = StepSize(400, 256 << 10, RunSize(32_000, 32 << 20))
+_STEP: Final = StepSize(1000, 512 << 10, RunSize(64_000, 64 << 20, large_move_rows=64_000), pages=4)
+_THROTTLED_STEP: Final = StepSize(400, 256 << 10, RunSize(32_000, 32 << 20, large_move_rows=32_000))
 """Such a command blocks the Raft thread for about three milliseconds."""
 _RUN_BURST_S: Final = 4
 """A run holds at most so many seconds of the rate limit; a command holds one."""
