@@ -34,6 +34,19 @@ def test_one_of_several_files_is_imported_again(options: str, copy: Copy, db: Th
         assert stored(db, "t") == before
 
 
+@pytest.mark.parametrize("is_widened", [True, False])
+def test_a_file_is_recognized_by_its_last_remaining_row(is_widened: bool, copy: Copy, db: ThemisClient) -> None:
+    first = save("a.csv", "id,zip\n" + "".join(f"{n},{10000 + n}\n" for n in range(3000)))
+    second = save("b.csv", "id,zip\n-1,01067\n")
+    for command in [[first, second]] if is_widened else [[first], [second]]:
+        copy(*command, "-c", "t")
+    before = stored(db, "t")
+    db.query("FOR r IN t FILTER r.id NOT IN [-1, 2777] REMOVE r IN t")
+    said = copy(first, "-c", "t")
+    assert stored(db, "t") == before
+    assert ("--type zip=text" in said) != is_widened
+
+
 def half_widened(width: int) -> tuple[str, str]:
     """Two files, of which the second makes every other column text."""
     header = ",".join(f"c{at}" for at in range(width))

@@ -1,7 +1,8 @@
 """Reads a table that was imported before with the types that it had then.
 
 Other files of that command may have changed a column's type, and with it the keys that are derived from the rows. So
-some rows are looked up under the keys of each possible reading. A table whose rows are not found keeps its own types.
+some rows are looked up under the keys of each possible reading, and all of them if those were deleted. A table whose
+rows are not found keeps its own types.
 
 Keys are not derived from a file's own types instead, because a row that two files share would then get two keys.
 """
@@ -9,7 +10,8 @@ Keys are not derived from a file's own types instead, because a row that two fil
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import cache
 from itertools import combinations
 from typing import Any, Final, TypeAlias, cast
 
@@ -66,7 +68,9 @@ def restore_types(
     primary_key, timestamps = Constraints.fetch(client, target).primary_key, TimestampFormatter(table, datetimes)
 
     def keys_of(probe: _Probe, subsets: Sequence[Sequence[str]]) -> list[str]:
-        rows = [probe[0] | {name: probe[1][name] for name in subset} for subset in subsets]
+        return derive_keys([probe[0] | {name: probe[1][name] for name in subset} for subset in subsets])
+
+    def derive_keys(rows: list[_Row]) -> list[str]:
         [chunk] = timestamps.apply([RowChunk(list(range(len(rows))), rows, [])])
         keys = KeyExtractor(
             columns.key, len(rows), primary_key=primary_key, has_points=collection.model == "timeseries"
@@ -75,33 +79,50 @@ def restore_types(
 
     probes = list(_probes(table, others))
     in_key = [[name for name in probe[1] if len(keys_of(probe, [(), (name,)])) > 1] for probe in probes]
+    examples = {name: probe[1][name] for probe, names in zip(probes, in_key, strict=True) for name in names}
+    # Appending a file must not read the whole collection.
+    sampled = cache(lambda: set[str](client.query(_SAMPLE, {"@collection": target, "examples": examples})))
     votes = Counter[str]()
-    for (row, changes), subsets in zip(probes, _candidates(client, target, probes, in_key), strict=True):
+    for (row, changes), subsets in zip(probes, _candidates(client, target, probes, in_key, sampled), strict=True):
         keys = keys_of((row, changes), subsets)
         # Overwriting a row under its only key duplicates nothing, and is how a user corrects a type.
         if not keys or (duplicates in ("replace", "merge") and len(keys) == 1):
             continue
         documents = _fetch(client, collection, keys)
-        for name, changed in changes.items():
+        for name, changed in changes.items() if documents else ():
             values = [document.get(name) for document in documents]
             votes[name] += (changed in values) - (row.get(name) in values)
+    if examples.keys() - votes.keys() and (undecided := sampled() - votes.keys()):
+        # The probed rows may have been deleted, or the file is new.
+        decided = {name: others[name] for name in +votes}
+        for sign, substitutes in (-1, decided), (1, decided | {name: others[name] for name in undecided}):
+            for chunk in table.chunks(substitutes):
+                for document in _fetch(client, collection, derive_keys(chunk.documents)):
+                    votes.update(dict.fromkeys(undecided & document.keys(), sign))
+        table.notes += [
+            f"{name}: the collection has {others[name].type} values, which never equal this file's; "
+            f"--type {name}={others[name].type} gives them the same type"
+            for name in sorted(undecided)
+            if votes[name] <= 0
+        ]
     for name in +votes:
         type_ = others[name].type
         table.retype(name, type_, (f"it is read as {type_}, because rows of this file are stored that way",))
 
 
 def _candidates(
-    client: ThemisClient, collection: str, probes: Sequence[_Probe], in_key: Sequence[Sequence[str]]
+    client: ThemisClient,
+    collection: str,
+    probes: Sequence[_Probe],
+    in_key: Sequence[Sequence[str]],
+    sampled: Callable[[], set[str]],
 ) -> list[list[Sequence[str]]]:
     """For each probe, return the sets of its key's columns that may be stored with their other types."""
     if all(len(names) <= _COMBINED_MAX for names in in_key):
         return list(map(_subsets, in_key))
-    # Appending a wide file must not read the whole collection.
-    examples = {name: value for _, other in probes for name, value in other.items()}
-    sampled = set(client.query(_SAMPLE, {"@collection": collection, "examples": examples}))
-    if len(sampled) > _COMBINED_MAX:
+    if len(sampled()) > _COMBINED_MAX:
         return _scan(client, collection, probes)
-    return [_subsets([name for name in names if name in sampled]) + [[name] for name in names] for names in in_key]
+    return [_subsets([name for name in names if name in sampled()]) + [[name] for name in names] for names in in_key]
 
 
 def _subsets(names: Sequence[str]) -> list[Sequence[str]]:
