@@ -13,7 +13,7 @@ from pathlib import Path
 from tools import bootstrap, locks, machine, sdks, tree
 from tools.console import build as console
 from tools.sdks import SDKS, SERVER
-from tools.suite import PARTS, needs, run_suite
+from tools.suite import PARTS, needs, run_suite, save_record
 
 _Verb = Callable[[argparse.Namespace, list[str]], int]
 
@@ -129,6 +129,9 @@ def _parser() -> argparse.ArgumentParser:
     )
     test.add_argument(
         "--carry-over", action="store_true", help="like --full, but also skip what passed before the tree changed"
+    )
+    test.add_argument(
+        "--save-record", action="store_true", help="run nothing, but save the results of --full for other machines"
     )
     test.set_defaults(verb=_test, passes_on=True)
 
@@ -328,6 +331,11 @@ def _test(options: argparse.Namespace, rest: list[str]) -> int:
     if unknown:
         print(f"Unknown part: {', '.join(unknown)}. The parts are: {', '.join(known)}", file=sys.stderr)
         return 2
+    if options.save_record:
+        if options.names or rest:
+            print("--save-record saves all parts and runs none; leave out the other arguments.", file=sys.stderr)
+            return 2
+        return save_record(carry_over=options.carry_over)
     names = options.names or known
     bootstrap.ensure("tests", needs(names))
     return run_suite(names, rest, full=options.full or options.carry_over, carry_over=options.carry_over)

@@ -144,6 +144,17 @@ def run_suite(names: Sequence[str], passed_on: Sequence[str], *, full: bool = Fa
         return _run_parts(chosen, Invocation(record=Record(Path(folder, "sample.jsonl"), "sample")))
 
 
+def save_record(*, carry_over: bool = False) -> int:
+    """Write the record's extract into the tree. Return 1, and keep the earlier extract, if there are no results."""
+    results = Record.of_tree(carry_over=carry_over)
+    if not any(results.entries()):
+        print(f"Revision {results.revision} has no results. Run --full first, or save earlier ones with --carry-over.")
+        return 1
+    results.save(tree.ROOT / record.SAVED_FILE)
+    print(f"{results.summary([part.name for part in PARTS])}\nCommit {record.SAVED_FILE}.")
+    return 0
+
+
 def _run_parts(chosen: Sequence[Part], invocation: Invocation) -> int:
     begun_s = time.monotonic()
     programs.install(program for part in chosen for program in part.programs)

@@ -8,7 +8,7 @@ import hashlib
 import json
 import time
 from collections.abc import Iterator, Sequence
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Final, Literal
 
@@ -16,6 +16,10 @@ from tools import tree
 from tools.runs import baseline
 
 FILE: Final = ".cache/full-run.jsonl"
+SAVED_FILE: Final = ".ci/full-run.jsonl"
+"""The committed extract, from which another machine continues."""
+_SAVED_FROM_S: Final = 2.0
+"""Quicker tests are too many to commit, and cheap to repeat."""
 VARIABLE: Final = "TEST_RECORD"
 """Tells pytest the record and the part that it runs for."""
 
@@ -47,8 +51,8 @@ class Entry:
 
 
 def revision_of(root: Path) -> str:
-    """Return a digest of the tree, committed or not. It leaves out the baseline, which a run updates."""
-    files = (path for path in tree.tracked_files(root) if path != root / baseline.FILE)
+    """Return a digest of the tree, committed or not. It leaves out the files that hold test results."""
+    files = (path for path in tree.tracked_files(root) if path not in (root / baseline.FILE, root / SAVED_FILE))
     listing = "\n".join(f"{tree.digest(path)} {path.relative_to(root)}" for path in files)
     return hashlib.sha256(listing.encode()).hexdigest()[:12]
 
@@ -64,8 +68,22 @@ class Record:
 
     @classmethod
     def of_tree(cls, *, carry_over: bool = False) -> Record:
-        """Return the record of this tree's full runs."""
-        return cls(tree.ROOT / FILE, revision_of(tree.ROOT), carry_over)
+        """Return the record of this tree's full runs, after adding the saved results that are newer than its own."""
+        local, saved = (cls(tree.ROOT / file, "", carry_over=True) for file in (FILE, SAVED_FILE))
+        latest = {entry.part: entry.ended_at for entry in local.entries()}
+        local.path.parent.mkdir(exist_ok=True)
+        for entry in saved.entries():
+            if entry.ended_at > latest.get(entry.part, 0):
+                local.append(entry)
+        return cls(local.path, revision_of(tree.ROOT), carry_over)
+
+    def save(self, path: Path) -> None:
+        """Write the results of the parts, of the tests that ever failed, and of the slow tests of unfinished parts."""
+        passed, entries = self.passed_parts(), list(self.entries())
+        failed = {e.test for e in entries if e.outcome == "failed"}
+        slow = {e.test for e in entries if e.part not in passed and e.took_s >= _SAVED_FROM_S}
+        kept = [replace(e, traceback="") for e in entries if not e.test or e.test in failed or e.test in slow]
+        path.write_text("".join(f"{json.dumps(asdict(entry))}\n" for entry in kept), encoding="utf-8")
 
     def variable(self, part: str) -> str:
         """Return the value of `VARIABLE` for a part that starts now."""

@@ -160,6 +160,26 @@ def test_results_carried_over_from_another_revision_do_not_allow_a_release(root)
     assert full_run.check(Record.of_tree()).status == "ok"
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(("saved_from_s", "ran"), [(0, "abcb"), (1000, "abcabc")])
+def test_another_machine_continues_a_saved_record(root, monkeypatch, saved_from_s, ran):
+    monkeypatch.setattr(record, "_SAVED_FROM_S", saved_from_s)
+    (root / "test_it.py").write_text(_UNRELIABLE)
+    for status, verdict in (1, "FAILED"), (0, "ok"):
+        assert suite.run_suite(["browser"], [], full=True) == status
+        assert suite.save_record() == 0
+        (root / record.FILE).unlink()
+        assert full_run.check(Record.of_tree()).status == verdict
+    assert (root / ".cache/ran").read_text() == ran
+    assert Record.of_tree().repeats() == ["browser: test_it.py::TestLogs::test_b"]
+    assert "AssertionError" not in (saved := (root / record.SAVED_FILE).read_text())
+
+    (root / "product.py").touch()
+    assert full_run.check(Record.of_tree()).status == "FAILED"
+    assert suite.save_record() == 1
+    assert (root / record.SAVED_FILE).read_text() == saved
+
+
 def test_a_hanging_test_ends_although_it_has_cancelled_its_alarm(root):
     (root / "test_it.py").write_text("import signal, time\ndef test_hangs():\n    signal.alarm(0), time.sleep(100)\n")
     done = _pytest(root, "-p", "pytest_timeout", "--timeout=2", "-o", "timeout_func_only=true")
