@@ -31,7 +31,7 @@ const draw = geoPath(
     .digits(5)
     .pointRadius(0);
 
-function CollectionPath({ geometry, caption, onClick }: { geometry: Geometry; caption: string; onClick: () => void }) {
+function Shape({ geometry, caption, onClick }: { geometry: Geometry; caption: string; onClick: () => void }) {
     // A point is a zero-length line with round caps, which keeps its size at every zoom level.
     return partsOf(geometry).map((part, at) => (
         <path
@@ -99,12 +99,7 @@ export default function MapView({ result }: { result: Result }) {
                     cursor="pointer"
                 >
                     {places.map(({ row, geometry }, at) => (
-                        <CollectionPath
-                            key={at}
-                            geometry={geometry}
-                            caption={captionOf(row)}
-                            onClick={() => open(row)}
-                        />
+                        <Shape key={at} geometry={geometry} caption={captionOf(row)} onClick={() => open(row)} />
                     ))}
                 </g>
             </Viewport>

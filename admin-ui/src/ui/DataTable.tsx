@@ -201,14 +201,14 @@ export function DataTable<T>({
 export function figures<T>(
     name: string,
     value: (row: T) => number | null | undefined,
-    heading: (value: number) => string,
+    format: (value: number) => string,
 ): Column<T> {
     return {
         name,
         value,
         cell: (row) => {
             const found = value(row);
-            return typeof found === "number" && heading(found);
+            return typeof found === "number" && format(found);
         },
     };
 }

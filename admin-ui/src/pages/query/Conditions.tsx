@@ -20,7 +20,7 @@ const COMBINATORS = [
     { name: "or", label: "Any of these" },
 ];
 
-const TableStyles = styled("div")({
+const BuilderStyles = styled("div")({
     ".ruleGroup, .ruleGroup-body": { display: "flex", flexDirection: "column", gap: 8 },
     ".ruleGroup": {
         padding: 8,
@@ -67,7 +67,7 @@ export function Conditions({
     onChange: (value: RuleGroupType) => void;
 }) {
     return (
-        <TableStyles>
+        <BuilderStyles>
             <QueryBuilder
                 fields={fields.map(({ name, label }) => ({ name, label }))}
                 operators={OPERATORS}
@@ -77,6 +77,6 @@ export function Conditions({
                 query={value}
                 onQueryChange={onChange}
             />
-        </TableStyles>
+        </BuilderStyles>
     );
 }

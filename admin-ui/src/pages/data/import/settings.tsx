@@ -64,7 +64,7 @@ export function StoringOptions({ columns, options, set }: SettingsProps & { colu
                 label="If the key is taken"
                 value={options.on_duplicate ?? "fail"}
                 options={DUPLICATES}
-                onChange={(edgeKey) => set("on_duplicate", edgeKey)}
+                onChange={(policy) => set("on_duplicate", policy)}
             />
             <Choice
                 label="Model of a new collection"
