@@ -47,6 +47,31 @@ def test_a_file_is_recognized_by_its_last_remaining_row(is_widened: bool, copy: 
     assert ("--type zip=text" in said) != is_widened
 
 
+@pytest.mark.parametrize("width", [2, 3, 4, 12])
+def test_a_last_row_is_found_among_documents_with_more_text_columns(width: int, copy: Copy, db: ThemisClient) -> None:
+    names = [f"c{at}" for at in range(width)]
+    header = ",".join(["id", *names]) + "\n"
+    sparse = (",".join([f"r{n}", *("7" if n >> at % 9 & 1 else "" for at in range(width))]) for n in range(600))
+    first = save("a.csv", header + "\n".join(sparse))
+    copy(first, save("b.csv", header + "s" + ",07" * (width - 1) + ",7\n"), "-c", "t")
+    db.put("document", "t", "texts", dict.fromkeys(names, "x"))
+    before = stored(db, "t")
+    db.query("FOR r IN t FILTER r.id NOT IN [null, 's', 'r511'] REMOVE r IN t")
+    copy(first, "-c", "t")
+    assert stored(db, "t") == before
+
+
+@pytest.mark.parametrize(("combinations", "status"), [(256, 0), (257, 1)])
+def test_too_many_combinations_of_types_are_refused(
+    combinations: int, status: int, copy: Copy, db: ThemisClient
+) -> None:
+    documents = {f"k{n}": {f"c{at}": "x" if n >> at & 1 else 0 for at in range(10)} for n in range(combinations)}
+    db.collection("t").put_many(documents)
+    said = copy(half_widened(10)[0], "-c", "t", status=status)
+    assert ("more than 256 combinations" in said) == bool(status)
+    assert len(stored(db, "t")) == combinations + (0 if status else 2)
+
+
 def half_widened(width: int) -> tuple[str, str]:
     """Two files, of which the second makes every other column text."""
     header = ",".join(f"c{at}" for at in range(width))
@@ -90,7 +115,7 @@ def test_only_many_widened_columns_need_a_scan_and_its_failure_stores_nothing(
         ("narrow", 8, [], 0),
         ("keyed", 12, ["--key", "c2", "--last-row", "2"], 0),
         ("wide", 16, [], 0),
-        ("wider", 18, [], 1),
+        ("wider", 20, [], 1),
     ):
         copy(*half_widened(width), "-c", name, *options)
         before = stored(db, name)

@@ -40,14 +40,13 @@ _PROBED_ROWS: Final = 20
 _SCAN_MAX_S: Final = 3600
 _COMBINED_MAX: Final = 8
 """Up to so many columns, all combinations of types are looked up. Of more, a sample selects the likely ones."""
+_UNSCANNED_MAX: Final = 3
+"""The same for the lookup of every row. Of more columns, a scan finds the combinations that are stored."""
+_READINGS_MAX: Final = 256
 _SAMPLE: Final = """FOR d IN @@collection LIMIT 10000
     FOR name IN ATTRIBUTES(@examples) FILTER TYPENAME(d[name]) == TYPENAME(@examples[name]) RETURN DISTINCT name"""
-_STORED_COMBINATIONS: Final = """FOR d IN @@collection
-    FILTER VALUES(KEEP(d, @columns)) ANY IN @values
-    FOR p IN @probes
-        FILTER d[p.first] IN [p.row[p.first], p.other[p.first]]
-        FILTER LENGTH(p.names[* FILTER d[CURRENT] NOT IN [p.row[CURRENT], p.other[CURRENT]]]) == 0
-        RETURN DISTINCT [p.at, p.names[* FILTER d[CURRENT] == p.other[CURRENT]]]"""
+_PATTERNS: Final = """FOR d IN @@collection
+    RETURN DISTINCT @names[* RETURN d[CURRENT] == null ? null : TYPENAME(d[CURRENT]) == TYPENAME(@examples[CURRENT])]"""
 
 
 def restore_types(
@@ -83,8 +82,8 @@ def restore_types(
     # Appending a file must not read the whole collection.
     sampled = cache(lambda: set[str](client.query(_SAMPLE, {"@collection": target, "examples": examples})))
     votes = Counter[str]()
-    for (row, changes), subsets in zip(probes, _candidates(client, target, probes, in_key, sampled), strict=True):
-        keys = keys_of((row, changes), subsets)
+    for (row, changes), names in zip(probes, in_key, strict=True):
+        keys = keys_of((row, changes), _candidates(names, sampled))
         # Overwriting a row under its only key duplicates nothing, and is how a user corrects a type.
         if not keys or (duplicates in ("replace", "merge") and len(keys) == 1):
             continue
@@ -94,11 +93,13 @@ def restore_types(
             votes[name] += (changed in values) - (row.get(name) in values)
     if examples.keys() - votes.keys() and (undecided := sampled() - votes.keys()):
         # The probed rows may have been deleted, or the file is new.
-        decided = {name: others[name] for name in +votes}
-        for sign, substitutes in (-1, decided), (1, decided | {name: others[name] for name in undecided}):
-            for chunk in table.chunks(substitutes):
+        decided, unknown = list(+votes), {name: examples[name] for name in sorted(examples.keys() - votes.keys())}
+        is_narrow = len(undecided) <= _UNSCANNED_MAX
+        for subset in _subsets(sorted(undecided)) if is_narrow else _stored_subsets(client, target, unknown):
+            for chunk in table.chunks({name: others[name] for name in [*decided, *subset]}):
                 for document in _fetch(client, collection, derive_keys(chunk.documents)):
-                    votes.update(dict.fromkeys(undecided & document.keys(), sign))
+                    for name in unknown.keys() & document.keys():
+                        votes[name] += 1 if isinstance(document[name], type(unknown[name])) else -1
         table.notes += [
             f"{name}: the collection has {others[name].type} values, which never equal this file's; "
             f"--type {name}={others[name].type} gives them the same type"
@@ -110,55 +111,46 @@ def restore_types(
         table.retype(name, type_, (f"it is read as {type_}, because rows of this file are stored that way",))
 
 
-def _candidates(
-    client: ThemisClient,
-    collection: str,
-    probes: Sequence[_Probe],
-    in_key: Sequence[Sequence[str]],
-    sampled: Callable[[], set[str]],
-) -> list[list[Sequence[str]]]:
-    """For each probe, return the sets of its key's columns that may be stored with their other types."""
-    if all(len(names) <= _COMBINED_MAX for names in in_key):
-        return list(map(_subsets, in_key))
-    if len(sampled()) > _COMBINED_MAX:
-        return _scan(client, collection, probes)
-    return [_subsets([name for name in names if name in sampled()]) + [[name] for name in names] for names in in_key]
+def _candidates(names: Sequence[str], sampled: Callable[[], set[str]]) -> list[Sequence[str]]:
+    """Return the sets of a probe's key columns that may be stored with their other types."""
+    if len(names) <= _COMBINED_MAX:
+        return _subsets(names)
+    likely = [name for name in names if name in sampled()]
+    return _subsets(likely if len(likely) <= _COMBINED_MAX else []) + [[name] for name in names]
 
 
 def _subsets(names: Sequence[str]) -> list[Sequence[str]]:
     return [subset for size in range(len(names) + 1) for subset in combinations(names, size)]
 
 
-def _scan(client: ThemisClient, collection: str, probes: Sequence[_Probe]) -> list[list[Sequence[str]]]:
-    """For each probe, return the sets of columns in which a document has its other values, and the empty set."""
-    columns = sorted({name for _, other in probes for name in other})
-    variables = {
-        "@collection": collection,
-        "columns": columns,
-        "values": list({value for _, other in probes for value in other.values()}),
-        "probes": [
-            {
-                "at": at,
-                "names": list(other),
-                "first": min(other),
-                "other": other,
-                "row": {name: row.get(name) for name in other},
-            }
-            for at, (row, other) in enumerate(probes)
-        ],
-    }
-    found: list[list[Sequence[str]]] = [[()] for _ in probes]
+def _stored_subsets(client: ThemisClient, collection: str, examples: _Row) -> list[Sequence[str]]:
+    """Return sets of columns, such that each document has the types of `examples` in the columns of one set."""
+
+    def refusal(reason: str) -> FileError:
+        return FileError(
+            f"Rows could be stored twice, because the search of {collection} for rows of this file with other types "
+            f"failed: {reason}. To do without it, declare the types of all but {_UNSCANNED_MAX} of these columns, "
+            f"in the import's options or in a schema: {', '.join(examples)}"
+        )
+
     client = client.with_options(timeout=_SCAN_MAX_S, max_runtime_ms=_SCAN_MAX_S * 1000)
     try:
-        for at, names in client.query(_STORED_COMBINATIONS, variables):
-            found[at] += [names] if names else []
+        patterns = client.query(_PATTERNS, {"@collection": collection, "names": list(examples), "examples": examples})
     except ThemisError as error:
-        raise FileError(
-            f"Rows could be stored twice, because the search of {collection} for rows of this file with other types "
-            f"failed: {reason_of(error)}. Try again, or declare the types of all but {_COMBINED_MAX} of these columns, "
-            f"in the import's options or in a schema: {', '.join(columns)}"
-        ) from error
-    return found
+        raise refusal(reason_of(error)) from error
+    # An empty cell fits either type, so the many patterns of a sparse table merge into few readings.
+    readings: list[dict[str, bool]] = []
+    for pattern in sorted(patterns, key=lambda one: one.count(None)):
+        cells = {name: is_other for name, is_other in zip(examples, pattern, strict=True) if is_other is not None}
+        for reading in readings:
+            if reading | cells == cells | reading:
+                reading.update(cells)
+                break
+        else:
+            readings.append(cells)
+        if len(readings) > _READINGS_MAX:
+            raise refusal(f"it has more than {_READINGS_MAX} combinations of types")
+    return [[name for name, is_other in reading.items() if is_other] for reading in readings]
 
 
 def _fetch(client: ThemisClient, collection: Collection, keys: list[str]) -> list[_Row]:
