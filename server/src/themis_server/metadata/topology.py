@@ -184,19 +184,31 @@ class Topology(msgspec.Struct, frozen=True):
 
     def node(self, node_id: str) -> Node | None:
         """Return a node by its name."""
-        return next((node for node in self.nodes if node.node_id == node_id), None)
+        for node in self.nodes:
+            if node.node_id == node_id:
+                return node
+        return None
 
     def by_raft_id(self, raft_id: int) -> Node | None:
         """Return a node by its raft id."""
-        return next((node for node in self.nodes if node.raft_id == raft_id), None)
+        for node in self.nodes:
+            if node.raft_id == raft_id:
+                return node
+        return None
 
     def shard(self, shard_id: str) -> Shard | None:
         """Return a shard by its name."""
-        return next((shard for shard in self.shards if shard.shard_id == shard_id), None)
+        for shard in self.shards:
+            if shard.shard_id == shard_id:
+                return shard
+        return None
 
     def move(self, move_id: int) -> Move | None:
         """Return a move by its id."""
-        return next((move for move in self.moves if move.id == move_id), None)
+        for move in self.moves:
+            if move.id == move_id:
+                return move
+        return None
 
 
 class NodeReport(msgspec.Struct, frozen=True):

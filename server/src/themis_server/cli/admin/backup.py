@@ -38,6 +38,7 @@ from themis_server.cli.admin.backup_keys import load_keys, with_remedy
 from themis_server.cli.admin.client import AdminError, Client, ResponseError, UnreachableError
 from themis_server.cli.admin.confirmation import confirm
 from themis_server.cli.admin.output import Column, render, table
+from themis_server.cli.admin.waiting import poll_intervals
 from themis_server.clock import SystemClock
 
 _CHOOSE_ANOTHER: Final = "`themis-admin backup verify` shows the intact backups, and --backup ID restores one"
@@ -47,7 +48,6 @@ _RETRY_S: Final = 1.0
 _ROUND_BYTES: Final = 256 << 20
 """A restore asks for its progress after sending this much."""
 _POLL_S: Final = 0.1
-_POLL_MAX_S: Final = 2.0
 _TIME: Final = re.compile(r"\d{4}-\d\d-\d\d([ T]\d\d:\d\d(:\d\d([.,]\d+)?)? ?(Z|[+-]\d\d(:?\d\d)?)?)?")
 """Stricter than `fromisoformat`, which reads 14.30 as 14:00:00.3, and the offset of a date as its time."""
 _COLUMNS: Final = (
@@ -242,7 +242,7 @@ def restore(client: Client, options: argparse.Namespace) -> int:
         _say(f"note: {note}")
     if job := status.get("job_id"):
         _say(f"its job is {job}")
-    progress, poll_s = _Progress(), _POLL_S
+    progress, pauses = _Progress(), poll_intervals(_POLL_S)
     total = sum([file.size_bytes for files in chunks for _, file in files])
     try:
         if job and status["state"] != "done":
@@ -267,8 +267,7 @@ def restore(client: Client, options: argparse.Namespace) -> int:
                     )
             if not missing:
                 progress.show(f"building indexes: {status['indexed']:.0%}")
-                time.sleep(poll_s)
-                poll_s = min(poll_s * 1.2, _POLL_MAX_S)
+                time.sleep(next(pauses))
             status = _send(client, path, body)
     except DamagedBackupError as error:
         raise AdminError(f"{error}; drop the restoring_* collections; {_CHOOSE_ANOTHER}") from None

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import math
 import re
 import sys
 import time
@@ -13,6 +14,7 @@ from urllib.parse import quote, urlsplit
 from themis_server._generated.placement import HASH_MAX
 from themis_server.cli.admin.client import AdminError, Client, ResponseError, TlsFiles, UnreachableError
 from themis_server.cli.admin.output import format_duration, render
+from themis_server.cli.admin.waiting import poll_intervals
 from themis_server.cli.output import print_text
 
 _REBALANCE: Final = "/api/admin/rebalance"
@@ -205,15 +207,16 @@ class _StatusPrinter:
 
 def _follow(client: Client, response: Any, show: Callable[[Any], object], timeout_s: float | None) -> Any:
     """Poll until a rebalance has ended, showing each change. Restarts and elections do not end the wait."""
-    began_s, rebalance_id, shown = time.monotonic(), response["rebalance_id"], ""
+    deadline_s = math.inf if timeout_s is None else time.monotonic() + timeout_s
+    pauses, rebalance_id, shown = poll_intervals(_POLL_S, deadline_s), response["rebalance_id"], ""
     while response["state"] in _ACTIVE:
         if (text := _describe(response)) != shown:
             show(response)
             sys.stdout.flush()
             shown = text
-        if timeout_s is not None and time.monotonic() - began_s >= timeout_s:
+        if time.monotonic() >= deadline_s:
             raise AdminError(f"timed out after {timeout_s:g} s (the rebalance continues): {response['status']}")
-        time.sleep(_POLL_S)
+        time.sleep(next(pauses))
         try:
             response = client.get(_REBALANCE)
         except (UnreachableError, ResponseError) as error:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import argparse
+import math
 import sys
 import time
-from collections.abc import Callable, Mapping, Set
+from collections.abc import Callable, Iterator, Mapping, Set
 from typing import Any
 from urllib.parse import quote
 
@@ -13,6 +14,7 @@ from themis_server.cli.admin.client import AdminError, Client, NotFoundError, Un
 from themis_server.ids import machine_of
 
 _POLL_S = 0.5
+_POLL_MAX_S = 2.0
 _LEASE_WAIT_S = 30.0
 _ENOUGH_VOTERS = 3
 _NO_SUCCESSOR_HINT = ", and no other node can take over: add a node, or lower the replication factor (set-replicas)"
@@ -178,6 +180,14 @@ def is_gone(client: Client, node: str) -> bool:
         time.sleep(_POLL_S)
 
 
+def poll_intervals(first_s: float, deadline_s: float = math.inf) -> Iterator[float]:
+    """Yield pauses that grow, because a status request costs the cluster work. None ends after the deadline."""
+    interval_s = first_s
+    while True:
+        yield max(min(interval_s, deadline_s - time.monotonic()), 0)
+        interval_s = min(interval_s * 1.2, _POLL_MAX_S)
+
+
 def poll(
     options: argparse.Namespace, pending: Callable[[], str], *, on_timeout: str = "the operation continues"
 ) -> None:
@@ -190,7 +200,7 @@ def poll(
         return
     deadline_s = time.monotonic() + options.timeout
     shown = ""
-    while True:
+    for pause_s in poll_intervals(_POLL_S, deadline_s):
         try:
             status = pending()
         except UnreachableError as error:  # the endpoint may be the node that is restarting
@@ -202,4 +212,4 @@ def poll(
             shown = status
         if time.monotonic() >= deadline_s:
             raise AdminError(f"timed out after {options.timeout:g} s ({on_timeout}): {status}")
-        time.sleep(_POLL_S)
+        time.sleep(pause_s)

@@ -58,8 +58,8 @@ def obstacle(topology: Topology, job: Job, step: Step, is_ready: IsReady) -> str
         return f"the replicas of {target.shard_id} to be up and in place"
     active = [move for move in topology.moves if move.is_active]
     busy = {group for move in active for group in (move.source, move.target)}
-    shares_node = _nodes(topology, busy) & (source.node_ids | target.node_ids)
-    if len(active) >= PARALLEL_MAX or busy & {step.source, step.target} or (job.gradual and shares_node):
+    is_blocked = len(active) >= PARALLEL_MAX or busy & {step.source, step.target}
+    if is_blocked or (job.gradual and _nodes(topology, busy) & (source.node_ids | target.node_ids)):
         return "another move"
     return ""
 
