@@ -20,7 +20,7 @@ from themis_server.storage.placement import placement_key
 from themis_server.timeseries.rows import bucket_of
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
-_PAGE_ITEMS: Final = 256
+_PAGE_ITEMS: Final = 400
 """A page blocks the event loop. Larger ones delay requests so much that admission control throttles a backup."""
 _PAGE_BYTES: Final = 1 << 20
 _UNLIMITED: Final = 1 << 62
