@@ -82,6 +82,24 @@ async def test_a_match_that_appears_before_the_commit_is_updated(app, monkeypatc
     assert result["extra"]["stats"].get("writes_in_parts", False) == (policy != "atomic")
 
 
+@pytest.mark.parametrize("search", ["{day: 4, hour: i}", "{_key: CONCAT('r', i)}"])
+@pytest.mark.parametrize("policy", POLICIES)
+async def test_conflicting_rows_repeat_their_searches_together(app, monkeypatch, policy, search):
+    c, rows, calls = await app.bookings(), 300, app.cluster.wires["node-5"].calls
+    monkeypatch.setattr(committer, "WRITES_MAX", rows if policy == "atomic" else rows - 1)
+
+    async def overtake(number):
+        if number == 1:
+            await app.batch({f"{c['@c']}/r{i + 1}": {"day": 4, "hour": i + 1, "n": 10} for i in range(rows)})
+            calls.clear()
+
+    before_commits(monkeypatch, overtake)
+    change = "INSERT {day: 4, hour: i, n: 1} UPDATE {n: OLD.n + 1}"
+    await app.nodes[4].run(f"FOR i IN 1..{rows} UPSERT {search} {change} IN @@c {POLICIES[policy][1]}", c)
+    assert sum(method in ("shard.scatter", "shard.read") for _, method in calls) <= 40
+    assert await counters(app, c) == [11] * rows
+
+
 @pytest.mark.parametrize("policy", POLICIES)
 async def test_every_node_counts_each_row_once(app, policy):
     c, (rows, rest) = await app.bookings(), POLICIES[policy]

@@ -14,8 +14,8 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import nullcontext, suppress
 from functools import partial
 from itertools import islice, product
-from operator import itemgetter
-from typing import Any, Final, NamedTuple
+from operator import attrgetter, itemgetter
+from typing import Any, Final, NamedTuple, TypeVar
 
 from themis_server.indexes.secondary.key_encoding import is_exact_scalar
 from themis_server.indexes.secondary.range_reads import IndexSpan, disjoint
@@ -49,6 +49,7 @@ from themis_server.query.writes.write_set import BufferedWrites
 from themis_server.storage.pages import Pair
 from themis_server.storage.references import EDGE_ENDPOINTS
 
+T = TypeVar("T")
 Path = tuple[str, ...]
 _EXAMPLES_MAX: Final = 20_000
 """Up to so many input rows, the hash index has only the documents that they search for."""
@@ -146,11 +147,10 @@ class Upserter(Writer):
 
         A row has the arguments of `update`, and those of `search` or else the values of the example.
         """
-        self._input, source = rows, iter(rows)
+        self._input = rows
         if self._would_outgrow_memory():
             self._index = None
-        if self.run.scatter is not None and self.collection.id and (self._index or self._key_at is not None):
-            source = self._read_ahead(source)
+        source = self._read_ahead(iter(rows), itemgetter(0))
         for number, (values, document, arguments, *rest) in enumerate(source):
             example = values if search is None else partial(search, *values)
             self._upsert(_Upsert(number, example, document, partial(update, *arguments), tuple(rest), self._key_bits()))
@@ -162,15 +162,17 @@ class Upserter(Writer):
         spill, needed = self.run.spill, len(self._input) * _LIMIT_BYTES_PER_STAGED_ENTRY
         return isinstance(self.writes, StagingArea) and spill is not None and needed > spill.memory_bytes_max
 
-    def _read_ahead(self, rows: Iterator[Row]) -> Iterator[Row]:
+    def _read_ahead(self, rows: Iterator[T], example_of: Callable[[T], list[Any]]) -> Iterator[T]:
         """Search for many rows in one round. A write may invalidate the results; then fewer are read ahead."""
-        scatter, ahead, size = self.run.scatter, deque[Row](), BATCH_MAX
-        assert scatter is not None
+        scatter, ahead, size = self.run.scatter, deque[T](), BATCH_MAX
+        if scatter is None or not self.collection.id or (self._index is None and self._key_at is None):
+            yield from rows
+            return
         while True:
             ahead.extend(islice(rows, max(size - len(ahead), 0)))
             if not ahead:
                 return
-            scatter.speculate(partial(self._search_all, [row[0] for row in islice(ahead, size)]))
+            scatter.speculate(partial(self._search_all, list(map(example_of, islice(ahead, size)))))
             used, invalidations = 0, scatter.cache.invalidations
             while ahead and used < size and invalidations == scatter.cache.invalidations:
                 used += 1
@@ -407,8 +409,8 @@ class Upserter(Writer):
                     self._done.append((row.number, pending.output_row()))
             if retries:
                 self.store.back_off()
-            for row in retries:
-                self._upsert(row)
+                for row in self._read_ahead(iter(retries), attrgetter("search")):
+                    self._upsert(row)
 
 
 def _lists_spellings(path: Path, reference: Conversion) -> bool:
