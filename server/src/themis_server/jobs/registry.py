@@ -115,7 +115,13 @@ class JobRegistry:
         jobs = self.all_cached()
         if unrecorded := [job for job in jobs if job.id not in self._table.jobs]:
             await _briefly(self._record(unrecorded))
+        await self._flush_ended(jobs)
         return jobs
+
+    async def _flush_ended(self, jobs: list[Job]) -> None:
+        """Store an end before it is reported, or another node would still show the job as running."""
+        if any([not job.is_active and job.id in self.executions for job in jobs]):
+            await self.flush_briefly()
 
     async def _record(self, jobs: list[Job]) -> None:
         while jobs and self.membership.all_have_registry():
@@ -128,6 +134,7 @@ class JobRegistry:
         self._discover()
         if (job := self.cached(job_id)) is None:
             raise job_not_found(job_id)
+        await self._flush_ended([job])
         return job
 
     async def steer(self, job_id: str, action: JobAction) -> Job:

@@ -109,6 +109,17 @@ async def test_a_job_that_one_node_has_listed_is_found_by_all(cluster):
     assert (await cluster.b.steer(listed.id, "pause")).state == "paused"
 
 
+@pytest.mark.parametrize("is_listed", [False, True])
+async def test_an_end_that_one_node_has_reported_is_known_to_all(cluster, is_listed):
+    running = cluster.a.start(JOB)
+    await cluster.settle(None, None)
+    cluster.kind.steps.put_nowait(None)
+    await running.task
+    (job,) = await cluster.a.all() if is_listed else [await cluster.a.get(JOB.id)]
+    assert job.state == "done"
+    await refused(cluster.b.steer(JOB.id, "pause"), ErrorCode.JOB_CONFLICT)
+
+
 async def test_a_job_is_found_as_soon_as_the_catalog_has_it(cluster):
     cluster.kind.discover = lambda: [JOB]
     assert (await cluster.b.get(JOB.id)).state == "running"
