@@ -39,7 +39,7 @@ def relock(*, upgrade: bool) -> list[Path]:
     Raises:
         LockError: Resolution failed, or a lock file contains a URL.
     """
-    runtime = tree.REQUIREMENTS / "runtime.lock"
+    runtime = ["--constraint", "requirements/runtime.lock"]
     without_ours = [part for name in _OURS for part in ("--no-emit-package", name)]
     return [
         _compile("build", [], upgrade=upgrade),
@@ -47,9 +47,9 @@ def relock(*, upgrade: bool) -> list[Path]:
         _compile("runtime", without_ours, upgrade=upgrade),
         _compile("demo", ["--no-deps"], upgrade=upgrade),
         _compile("integrations", without_ours, upgrade=upgrade),
-        _compile("bench", ["--constraint", str(runtime.relative_to(tree.ROOT))], upgrade=upgrade),
-        _compile("dev", [*without_ours, "--constraint", str(runtime.relative_to(tree.ROOT))], upgrade=upgrade),
-        _compile("image", [*without_ours, "--constraint", "requirements/dev.lock"], upgrade=upgrade),
+        _compile("bench", runtime, upgrade=upgrade),
+        _compile("dev", [*without_ours, *runtime], upgrade=upgrade),
+        _compile("image", [*without_ours, *runtime, "--constraint", "requirements/dev.lock"], upgrade=upgrade),
     ]
 
 

@@ -23,7 +23,8 @@ _SETTINGS: Final = (
     models.ReplicaReplacement,
 )
 """Here null could be meant to reset or remove something, so it is rejected rather than ignored."""
-_decode_shallow: Final = msgspec.json.Decoder(dict[str, Raw] | list[Raw]).decode
+_decode_items: Final = msgspec.json.Decoder(list[Raw]).decode
+_decode_members: Final = msgspec.json.Decoder(dict[str, Raw]).decode
 _type_info: Final[Callable[[Any], inspect.Type]] = cache(inspect.type_info)
 
 
@@ -48,10 +49,10 @@ def _has_raw_null(body: Struct) -> bool:
 def _without_nulls(raw: Raw, kind: inspect.Type) -> Any:
     match kind, bytes(memoryview(raw)[:1]):
         case inspect.ListType(item_type=inspect.StructType() as item_type), b"[":
-            items = _decode_shallow(raw)
+            items = _decode_items(raw)
             return raw if len(items) > _ITEMS_MAX else [_without_nulls(item, item_type) for item in items]
         case inspect.StructType(cls=cls, fields=fields), b"{" if cls not in _SETTINGS:
-            members = _decode_shallow(raw)
+            members = _decode_members(raw)
             for field in fields:
                 if (member := members.get(field.encode_name)) == _NULL and not field.required:
                     del members[field.encode_name]
