@@ -20,6 +20,7 @@ from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.data_access import spelled_fields
+from themis_server.query.planner.positions import LookupPosition, RowNumber, ScanPosition
 from themis_server.query.planner.steps import (
     AdaptiveMembership,
     AggregateCall,
@@ -41,9 +42,7 @@ from themis_server.query.planner.steps import (
     Parameter,
     PathSearch,
     Result,
-    RowNumber,
     Scan,
-    ScanPosition,
     ScriptStatement,
     Sort,
     Speculative,
@@ -494,6 +493,8 @@ def _as_tree(node: Node) -> Node:
             return Name(name=collection.name)
         case ScanPosition(_, Attribute(document)):
             return Call(name="SCAN_POSITION", arguments=(_as_tree(document),))
+        case LookupPosition(ScanPosition(_, Attribute(document))):
+            return Call(name="LOOKUP_POSITION", arguments=(_as_tree(document),))
         case Speculative(value) | Deferred(value) | Forced(value):
             return Call(name=type(node).__name__.upper(), arguments=(_as_tree(value),))
         case ScriptStatement(value, number):

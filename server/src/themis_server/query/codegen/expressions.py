@@ -18,6 +18,7 @@ from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.inline_checks import SizeChecks
+from themis_server.query.planner.positions import LookupPosition, RowNumber, ScanPosition
 from themis_server.query.planner.steps import (
     AdaptiveMembership,
     Block,
@@ -29,8 +30,6 @@ from themis_server.query.planner.steps import (
     OrderingCheck,
     Parameter,
     RowKeys,
-    RowNumber,
-    ScanPosition,
     ScriptStatement,
     Speculative,
     Spellings,
@@ -272,6 +271,10 @@ class ExpressionWriter:
                 return self._all_rows(node)
             case ScanPosition(CollectionName(collection), key):
                 return f"scan_position(run, {self.constant(collection)}, {self.value(key)})"
+            case LookupPosition(ScanPosition(CollectionName(collection), key), keys, epoch):
+                positions = self.once(f"LookupPositions(run, {self.constant(collection)})")
+                listed = self.attempted(self.value(keys), "ALL_KEYS", keys)
+                return f"{positions}({self.value(key)}, lambda: {listed}, {self.value(epoch)})"
             case Speculative(condition):
                 return f"attempt(lambda: {self.truth(condition)}, True)"
             case Deferred(deferred):

@@ -1,7 +1,8 @@
 """Rewrites a join into another order, and sorts its rows back into the written one.
 
-Scans give documents by shard and uuid, so the rows of nested loops are sorted by these positions. Restoring that order
-keeps a LIMIT, the ties of a SORT and the pages of a result the same, whichever plan the statistics select.
+Scans give documents by shard and uuid, and key lookups in the order of their keys, so the rows of nested loops are
+sorted by these positions. Restoring that order keeps a LIMIT, the ties of a SORT and the pages of a result the same,
+whichever plan the statistics select.
 """
 
 from __future__ import annotations
@@ -16,23 +17,22 @@ from themis_server.query.cost.join_search import JoinChoice
 from themis_server.query.optimizer.join_ordering import hides_order
 from themis_server.query.optimizer.predicate_pushdown import early_copy
 from themis_server.query.optimizer.scans import Steps
-from themis_server.query.planner.analysis import is_pure
+from themis_server.query.planner.analysis import is_pure, used_variables
 from themis_server.query.planner.effects import may_fail
+from themis_server.query.planner.positions import LookupPosition, RowNumber, ScanPosition
 from themis_server.query.planner.steps import (
     CollectionName,
     Compute,
     Filter,
     Loop,
     OrderKey,
-    RowNumber,
     Scan,
-    ScanPosition,
     Sort,
     Step,
     Unnest,
 )
 from themis_server.query.planner.variables import VariableAllocator
-from themis_server.query.tree import Attribute, Node
+from themis_server.query.tree import Attribute, Literal, Node
 
 
 def _is_order_neutral(step: Step) -> bool:
@@ -73,12 +73,25 @@ def rewrite_join(graph: JoinGraph, choice: JoinChoice, variables: VariableAlloca
     joined += [Filter(condition=one.condition, at=one.condition.at) for one in guarded]
     before, after = steps[:start], graph.following
     if keeps_order(steps, end):
-        keys = [position_of(scan) for scan in graph.scans[:displaced]]
-        if has_outer_loop(steps, start):
-            row = variables.variable("outer_row")
-            before, keys = (*before, Compute(variable=row, value=RowNumber())), [row, *keys]
+        row = variables.variable("outer_row")
+        keys = [*([row] if has_outer_loop(steps, start) else []), *_written_positions(graph, displaced, row)]
+        if any(row.id in used_variables(key) for key in keys):
+            before = (*before, Compute(variable=row, value=RowNumber()))
         after = _sorted_by(keys, after)
     return (*before, *joined, *after)
+
+
+def _written_positions(graph: JoinGraph, displaced: int, outer_row: Node) -> list[Node]:
+    """Return the sort keys of the written order. They include every lookup of several keys, which may now be a scan."""
+    positions: list[Node] = list(map(position_of, graph.scans))
+    joined = {scan.variable.id for scan in graph.scans}
+    for at, step in enumerate(graph.written_steps()):
+        if step.paths and not (path := step.paths[0]).indexes and not path.is_unique:
+            inputs = used_variables(path.lookup)
+            epoch = Literal(None) if inputs & joined else outer_row if inputs else Literal(0)
+            positions[at] = LookupPosition(position_of(graph.scans[at]), path.lookup, epoch)
+            displaced = max(displaced, at + 1)
+    return positions[:displaced]
 
 
 def _displaced(order: Sequence[int]) -> int:
@@ -86,7 +99,7 @@ def _displaced(order: Sequence[int]) -> int:
     return max([later + 1 for at, scan in enumerate(order) for later in order[at:] if later < scan], default=0)
 
 
-def position_of(scan: Scan) -> Node:
+def position_of(scan: Scan) -> ScanPosition:
     """Return the `ScanPosition` of a scan's documents."""
     return ScanPosition(CollectionName(scan.collection), Attribute(scan.variable, "_key"))
 

@@ -274,6 +274,24 @@ def scan_position(run: Run, collection: Collection, key: str) -> str:
     return f"s{run.statistics.shard_of(collection.id, uuid):08x}{uuid.hex()}"
 
 
+class LookupPositions:
+    """Evaluates a `LookupPosition`."""
+
+    def __init__(self, run: Run, collection: Collection) -> None:
+        self._run = run
+        self._collection = collection
+        self._epoch: int | None = None
+        self._positions: dict[bytes | None, int] = {}
+
+    def __call__(self, key: str, keys: Callable[[], Any], epoch: int | None) -> int | str:
+        """Return the position of a key among the keys. If they cannot be evaluated, the lookup is a scan."""
+        if epoch is None or epoch != self._epoch:
+            uuids = uuids_of(found) if (found := keys()).__class__ is list else []
+            self._epoch, self._positions = epoch, {uuid: at for at, uuid in enumerate(uuids)}
+        position = self._positions.get(uuid_of(key))
+        return scan_position(self._run, self._collection, key) if position is None else position
+
+
 def uuid_of(key: Any) -> bytes | None:
     """Return the uuid for a `_key`; None if it is not a valid key."""
     if key.__class__ is not str:

@@ -50,17 +50,6 @@ class Subplan(Node, frozen=True):
     once: bool = False
 
 
-class ScanPosition(Node, frozen=True):
-    """A value by which documents, given by their keys, sort as a scan returns them."""
-
-    collection: CollectionName
-    key: Node
-
-
-class RowNumber(Node, frozen=True):
-    """A number that grows with each evaluation."""
-
-
 class Speculative(Node, frozen=True):
     """The early copy of a later filter. It is true where its condition fails, and leaves that row to the original."""
 

@@ -15,6 +15,7 @@ from themis_server.query.optimizer.index_ranges import is_exact
 from themis_server.query.optimizer.predicates import without_speculation
 from themis_server.query.planner.analysis import conjuncts, is_pure, needs_element
 from themis_server.query.planner.inline_checks import can_inline
+from themis_server.query.planner.positions import RowNumber
 from themis_server.query.planner.steps import (
     Block,
     CollectionName,
@@ -26,7 +27,6 @@ from themis_server.query.planner.steps import (
     Limit,
     Modify,
     Parameter,
-    RowNumber,
     Scan,
     Sort,
     Step,
