@@ -12,6 +12,7 @@ import pytest
 
 from clients.python.tests.databases.conftest import Copy, stored
 from themis import ThemisClient, ThemisError
+from themis.files import stored_types
 
 HEADER = "id,zip,gone,sure,size,day,at\n"
 FIRST = "1,10115,f,true,,31.01.2024,2024-03-01 10:00:00\n2,80331,f,false,1.50,30.01.2024,2024-03-01 11:00:00\n"
@@ -61,6 +62,55 @@ def test_a_last_row_is_found_among_documents_with_more_text_columns(width: int, 
     assert stored(db, "t") == before
 
 
+@pytest.mark.parametrize("width", [2, 12, 400])
+def test_types_that_the_sample_misses_are_found(width, copy, db, monkeypatch):
+    monkeypatch.setattr(stored_types, "_SAMPLED_DOCUMENTS", 1)
+    header = ",".join(["id", *(f"c{at}" for at in range(width))]) + "\n"
+    first = save("a.csv", header + "".join(f"r{n}" + ",7" * width + "\n" for n in range(100)))
+    copy(first, save("b.csv", header + "s,07,07" + ",7" * (width - 2)), "-c", "t")
+    db.collection("t").put_many({f"k{n}": {"c0": n} for n in range(1000)})
+    before = stored(db, "t")
+    db.query("FOR r IN t FILTER r.id NOT IN [null, 's', 'r77'] REMOVE r IN t")
+    copy(first, "-c", "t")
+    assert stored(db, "t") == before
+
+
+@pytest.mark.parametrize(
+    ("count", "options", "is_noted"),
+    [
+        (5, "", False),
+        (6, "", True),
+        (800, "", True),
+        (801, "", False),
+        (6, "--type n=number", False),
+        (6, "--key n", False),
+    ],
+)
+def test_a_large_collection_is_scanned_unless_lookups_are_cheaper(count, options, is_noted, copy, db, monkeypatch):
+    monkeypatch.setattr(stored_types, "_CHEAP_SCAN_MAX", 5)
+    db.collection("t").put_many({f"k{n}": {"n": n} for n in range(count)})
+    command = [save("a.csv", "id,n\nx,7\n"), "-c", "t", *options.split()]
+    said = copy(*command)
+    assert ("were scanned" in said) == is_noted
+    assert "never equal" not in said
+    assert "were scanned" not in copy(*command)
+    assert len(stored(db, "t")) == count + 1
+
+
+@pytest.mark.parametrize("width", [2, 5])
+@pytest.mark.parametrize("lookup_cost", [0, 20])
+def test_a_large_collection_gets_no_duplicates(width, lookup_cost, copy, db, monkeypatch):
+    for name, value in {"_SAMPLED_DOCUMENTS": 0, "_CHEAP_SCAN_MAX": 0, "_LOOKUP_COST": lookup_cost}.items():
+        monkeypatch.setattr(stored_types, name, value)
+    header = ",".join(["id", *(f"c{at}" for at in range(width))]) + "\n"
+    first = save("a.csv", header + "".join(f"r{n}" + ",7" * width + "\n" for n in range(100)))
+    copy(first, save("b.csv", header + "s,07,07" + ",7" * (width - 2)), "-c", "t")
+    before = stored(db, "t")
+    db.query("FOR r IN t FILTER r.id NOT IN ['s', 'r77'] REMOVE r IN t")
+    assert ("were scanned" in copy(first, "-c", "t")) == bool(lookup_cost)
+    assert stored(db, "t") == before
+
+
 @pytest.mark.parametrize(("combinations", "status"), [(256, 0), (257, 1)])
 def test_too_many_combinations_of_types_are_refused(
     combinations: int, status: int, copy: Copy, db: ThemisClient
@@ -107,7 +157,7 @@ def test_only_many_widened_columns_need_a_scan_and_its_failure_stores_nothing(
     query = ThemisClient.query
 
     def fail(client, text, variables):
-        if "LIMIT" not in text:
+        if text.startswith("FOR") and "LIMIT" not in text:
             raise ThemisError("out of time")
         return query(client, text, variables)
 

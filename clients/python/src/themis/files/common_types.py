@@ -63,7 +63,6 @@ def unify_types(
                 f"{common}; --type {name}={common} gives all files the same type"
             )
             continue
+        note = f"it is read as {common}, as the other files require; pass --type {name}={common} to later imports"
         for table in differing if for_table else changed:
-            table.retype(
-                name, common, (f"it is read as {common}, as the other files require",) if values[table] else ()
-            )
+            table.retype(name, common, (note,) if values[table] else ())

@@ -10,10 +10,10 @@ Keys are not derived from a file's own types instead, because a row that two fil
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import combinations
-from typing import Any, Final, TypeAlias, cast
+from typing import Any, Final, NamedTuple, TypeAlias, cast
 
 from themis import InvalidUrn, NotFound, ThemisClient, ThemisError
 from themis._generated.models import Collection, Model
@@ -39,14 +39,26 @@ _Probe: TypeAlias = tuple[_Row, _Row]
 _PROBED_ROWS: Final = 20
 _SCAN_MAX_S: Final = 3600
 _COMBINED_MAX: Final = 8
-"""Up to so many columns, all combinations of types are looked up. Of more, a sample selects the likely ones."""
+"""Up to so many columns, all combinations of types are looked up. Of more, only the types that are stored."""
 _UNSCANNED_MAX: Final = 3
 """The same for the lookup of every row. Of more columns, a scan finds the combinations that are stored."""
 _READINGS_MAX: Final = 256
-_SAMPLE: Final = """FOR d IN @@collection LIMIT 10000
-    FOR name IN ATTRIBUTES(@examples) FILTER TYPENAME(d[name]) == TYPENAME(@examples[name]) RETURN DISTINCT name"""
+_SAMPLED_DOCUMENTS: Final = 10_000
+_CHEAP_SCAN_MAX: Final = 1_000_000
+_LOOKUP_COST: Final = 20
+"""In scanned documents."""
+_COLUMNS_PER_SCAN: Final = 100
+"""Keeps the text of a query within its limit."""
+_MATCHING_NAMES: Final = "FOR name IN ATTRIBUTES(@types) FILTER TYPENAME(d[name]) == @types[name] RETURN DISTINCT name"
 _PATTERNS: Final = """FOR d IN @@collection
     RETURN DISTINCT @names[* RETURN d[CURRENT] == null ? null : TYPENAME(d[CURRENT]) == TYPENAME(@examples[CURRENT])]"""
+
+
+class _MixedColumns(NamedTuple):
+    """The columns that a collection has with their other types, and those that it may have beyond the sample."""
+
+    found: set[str]
+    unchecked: set[str]
 
 
 def restore_types(
@@ -79,11 +91,10 @@ def restore_types(
     probes = list(_probes(table, others))
     in_key = [[name for name in probe[1] if len(keys_of(probe, [(), (name,)])) > 1] for probe in probes]
     examples = {name: probe[1][name] for probe, names in zip(probes, in_key, strict=True) for name in names}
-    # Appending a file must not read the whole collection.
-    sampled = cache(lambda: set[str](client.query(_SAMPLE, {"@collection": target, "examples": examples})))
+    mixed = cache(lambda: _find_mixed_columns(client, target, examples, table))
     votes = Counter[str]()
     for (row, changes), names in zip(probes, in_key, strict=True):
-        keys = keys_of((row, changes), _candidates(names, sampled))
+        keys = keys_of((row, changes), _candidates(names, mixed))
         # Overwriting a row under its only key duplicates nothing, and is how a user corrects a type.
         if not keys or (duplicates in ("replace", "merge") and len(keys) == 1):
             continue
@@ -91,11 +102,11 @@ def restore_types(
         for name, changed in changes.items() if documents else ():
             values = [document.get(name) for document in documents]
             votes[name] += (changed in values) - (row.get(name) in values)
-    if examples.keys() - votes.keys() and (undecided := sampled() - votes.keys()):
+    if examples.keys() - votes.keys() and (undecided := (mixed().found | mixed().unchecked) - votes.keys()):
         # The probed rows may have been deleted, or the file is new.
         decided, unknown = list(+votes), {name: examples[name] for name in sorted(examples.keys() - votes.keys())}
-        is_narrow = len(undecided) <= _UNSCANNED_MAX
-        for subset in _subsets(sorted(undecided)) if is_narrow else _stored_subsets(client, target, unknown):
+        tries_all = mixed().unchecked or len(undecided) <= _UNSCANNED_MAX
+        for subset in _subsets(sorted(undecided)) if tries_all else _stored_subsets(client, target, unknown):
             for chunk in table.chunks({name: others[name] for name in [*decided, *subset]}):
                 for document in _fetch(client, collection, derive_keys(chunk.documents)):
                     for name in unknown.keys() & document.keys():
@@ -103,7 +114,7 @@ def restore_types(
         table.notes += [
             f"{name}: the collection has {others[name].type} values, which never equal this file's; "
             f"--type {name}={others[name].type} gives them the same type"
-            for name in sorted(undecided)
+            for name in sorted(undecided & mixed().found)
             if votes[name] <= 0
         ]
     for name in +votes:
@@ -111,11 +122,40 @@ def restore_types(
         table.retype(name, type_, (f"it is read as {type_}, because rows of this file are stored that way",))
 
 
-def _candidates(names: Sequence[str], sampled: Callable[[], set[str]]) -> list[Sequence[str]]:
+def _find_mixed_columns(client: ThemisClient, collection: str, examples: _Row, table: TableReader) -> _MixedColumns:
+    """Find the columns that have the type of their example in some document."""
+    client = _for_scans(client)
+    types = {name: "string" if isinstance(examples[name], str) else "bool" for name in sorted(examples)}
+
+    def search(clause: str, names: Iterable[str], **variables: object) -> set[str]:
+        variables |= {"@collection": collection, "types": {name: types[name] for name in names}}
+        return set(client.query(f"FOR d IN @@collection {clause} {_MATCHING_NAMES}", variables))
+
+    # Matching documents cost the most, so the sample settles the common types first.
+    found = search("LIMIT @limit", types, limit=_SAMPLED_DOCUMENTS)
+    rest = sorted(types.keys() - found)
+    [count] = client.query("RETURN LENGTH(@@collection)", {"@collection": collection})
+    if rest and count > _CHEAP_SCAN_MAX:
+        # Looking up each row in all combinations of types is exact too.
+        if max(table.count or 0, _PROBED_ROWS) * 2 ** len(types) * _LOOKUP_COST < count:
+            return _MixedColumns(found, set(rest))
+        table.notes.append(f"{count:,} documents were scanned for duplicates; --type or a schema avoids that")
+    for start in range(0, len(rest), _COLUMNS_PER_SCAN) if count > _SAMPLED_DOCUMENTS else ():
+        names = {f"name{at}": name for at, name in enumerate(rest[start : start + _COLUMNS_PER_SCAN])}
+        condition = " OR ".join(f'TYPENAME(d.@{variable}) == "{types[name]}"' for variable, name in names.items())
+        found |= search(f"FILTER {condition}", names.values(), **names)
+    return _MixedColumns(found, set())
+
+
+def _for_scans(client: ThemisClient) -> ThemisClient:
+    return client.with_options(timeout=_SCAN_MAX_S, max_runtime_ms=_SCAN_MAX_S * 1000)
+
+
+def _candidates(names: Sequence[str], mixed: Callable[[], _MixedColumns]) -> list[Sequence[str]]:
     """Return the sets of a probe's key columns that may be stored with their other types."""
     if len(names) <= _COMBINED_MAX:
         return _subsets(names)
-    likely = [name for name in names if name in sampled()]
+    likely = [name for name in names if name in mixed().found]
     return _subsets(likely if len(likely) <= _COMBINED_MAX else []) + [[name] for name in names]
 
 
@@ -133,7 +173,7 @@ def _stored_subsets(client: ThemisClient, collection: str, examples: _Row) -> li
             f"in the import's options or in a schema: {', '.join(examples)}"
         )
 
-    client = client.with_options(timeout=_SCAN_MAX_S, max_runtime_ms=_SCAN_MAX_S * 1000)
+    client = _for_scans(client)
     try:
         patterns = client.query(_PATTERNS, {"@collection": collection, "names": list(examples), "examples": examples})
     except ThemisError as error:
