@@ -1,4 +1,4 @@
-"""CPU time of a process and its descendants, read from /proc."""
+"""CPU time and writes of a process and its descendants, read from /proc."""
 
 from __future__ import annotations
 
@@ -68,6 +68,22 @@ def cpu_s_of(roots: Sequence[int], proc: Path = _PROC) -> float:
             raise ProcessLookupError(f"no process {root}")
         ticks += sum(stat.own_ticks + stat.reaped_ticks for stat in tree)
     return ticks / _TICKS_PER_S
+
+
+def written_bytes(root: int, proc: Path = _PROC) -> int:
+    """Return the bytes that a process and its descendants, also the ended ones, have written to files and pipes."""
+    total = _own_written_bytes(root, proc)  # raises if the kernel has no I/O accounting
+    for child in process_tree(_stats(proc), root)[1:]:
+        # An ending process passes its count to its parent.
+        with suppress(FileNotFoundError, ProcessLookupError, PermissionError):
+            total += _own_written_bytes(child.pid, proc)
+    return total
+
+
+def _own_written_bytes(pid: int, proc: Path) -> int:
+    lines = (proc / str(pid) / "io").read_text(encoding="ascii").splitlines()
+    # `write_bytes` would count whole pages and metadata, which depend on the file system.
+    return int(dict(map(str.split, lines))["wchar:"])
 
 
 class CpuClock:

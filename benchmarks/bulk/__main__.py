@@ -8,13 +8,13 @@ import sys
 from collections.abc import Collection, Sequence
 
 from benchmarks.budgets.nodes import Build, released
-from benchmarks.bulk.meters import CallMeter, CpuMeter
+from benchmarks.bulk.meters import CallMeter, CpuMeter, WriteMeter
 from benchmarks.bulk.operations import CALLS_MAX, Dataset, measure
 from tools import previous
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Count the calls of the chosen operations, or compare their CPU time with a release."""
+    """Count the calls or writes of the chosen operations, or compare their CPU time with a release."""
     parser = _parser()
     options = parser.parse_args(arguments)
     chosen = options.operations or list(CALLS_MAX)
@@ -23,9 +23,13 @@ def main(arguments: Sequence[str]) -> int:
         parser.error(f"there is no operation {min(unknown)}; choose from: {', '.join(CALLS_MAX)}")
     if options.cpu and (options.functions or not options.release):
         parser.error("--cpu needs the --release to compare with, and cannot list --functions")
+    if options.writes and (options.cpu or options.functions):
+        parser.error("--writes cannot be combined with --cpu or --functions")
     build = released(options.release) if options.release else Build()
     if options.cpu:
         _compare_cpu(build, dataset, chosen, options.cpu)
+    elif options.writes:
+        _count_writes(build, dataset, chosen)
     else:
         _count_calls(build, dataset, chosen, options.functions)
     return 0
@@ -37,6 +41,12 @@ def _count_calls(build: Build, dataset: Dataset, chosen: Collection[str], functi
         print(f"{name:12} {cost.net:8.2f} {cost.idle:8.2f} {CALLS_MAX[name]:8}", flush=True)
         for function in sorted(cost.parts, key=cost.parts.__getitem__, reverse=True)[:functions]:
             print(f"{cost.parts[function]:21.2f}  {function}")
+
+
+def _count_writes(build: Build, dataset: Dataset, chosen: Collection[str]) -> None:
+    print(f"{'per byte':12} {'written':>8}")
+    for name, cost in measure(build, WriteMeter, dataset, chosen):
+        print(f"{name:12} {cost.total:8.2f}", flush=True)
 
 
 def _compare_cpu(release: Build, dataset: Dataset, chosen: Collection[str], rounds: int) -> None:
@@ -65,6 +75,7 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("--functions", type=int, default=0, metavar="N", help="list the N most called functions")
     parser.add_argument("--release", choices=previous.RELEASES, help="count an earlier release")
     parser.add_argument("--cpu", type=int, default=0, metavar="ROUNDS", help="compare CPU time with that release")
+    parser.add_argument("--writes", action="store_true", help="measure write amplification instead of calls")
     return parser
 
 

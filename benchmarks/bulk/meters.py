@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import time
 from collections import defaultdict
 from collections.abc import Sequence
 from pathlib import Path
@@ -10,12 +11,16 @@ from typing import Final, Protocol, TypeAlias
 
 from benchmarks import process
 from benchmarks.budgets.nodes import PACKAGE_ROOT, Build, write_program
+from benchmarks.capacity import mails
 
 _METRIC_TOTALS: Final = re.compile(
     r"/observability/\w+\.py:(Distribution\._combine|OperationMetrics\.(requests|errors))"
 )
 """An idle node computes these too, in bursts that are too far apart to be subtracted."""
 _SERVER: Final = "import sys; from themis_server.cli import main; sys.exit(main())"
+_SETTLE_S: Final = 12
+"""Longer than the pause between two steps of space reclamation."""
+_IDLE_BYTES_MAX: Final = 1 << 20
 
 Usage: TypeAlias = dict[str, float]
 """By function or by process."""
@@ -61,3 +66,24 @@ class CpuMeter:
         """Return the microseconds by node."""
         self._used_us |= {f"process {pid}": process.cpu_s(pid) * 1e6 for pid in pids}
         return dict(self._used_us)
+
+
+class WriteMeter:
+    """What the nodes and their workers write, including the compactions that follow an operation."""
+
+    def __init__(self, build: Build, folder: Path) -> None:
+        self._written: dict[int, int] = {}
+        self.program = write_program(build, folder, ["-c", _SERVER])
+
+    def read(self, pids: Sequence[int]) -> Usage:
+        """Wait until the writes end, and return them by node, in multiples of a document's size."""
+        before = self._total(pids)
+        time.sleep(_SETTLE_S)
+        while (total := self._total(pids)) > before + _IDLE_BYTES_MAX:
+            before = total
+            time.sleep(_SETTLE_S)
+        return {f"process {pid}": size / mails.DOCUMENT_BYTES for pid, size in self._written.items()}
+
+    def _total(self, pids: Sequence[int]) -> int:
+        self._written |= {pid: process.written_bytes(pid) for pid in pids}
+        return sum(self._written.values())

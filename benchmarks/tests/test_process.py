@@ -36,6 +36,22 @@ def put(proc: Path, pid: int, parent: int, ticks: tuple[int, int, int, int]) -> 
     (folder / "stat").write_text(stat_line(pid, parent, ticks=ticks), encoding="utf-8")
 
 
+@pytest.mark.skipif(not Path("/proc/self/io").exists(), reason="the kernel has no I/O accounting")
+def test_writes_include_running_and_ended_children(tmp_path: Path) -> None:
+    write = "import sys; open(sys.argv[1], 'wb', 0).write(bytes(8 << 20)); print(flush=True); sys.stdin.read()"
+    script = '"$0" -Bc "$1" a </dev/null >/dev/null; "$0" -Bc "$1" b; true'
+    command = ["sh", "-c", script, sys.executable, write]
+    with subprocess.Popen(command, cwd=tmp_path, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as shell:
+        shell.stdout.readline()
+        assert process.written_bytes(shell.pid) == pytest.approx(16 << 20, abs=100)
+
+
+def test_missing_io_accounting_is_an_error(proc: Path) -> None:
+    put(proc, 5, 1, (0, 0, 0, 0))
+    with pytest.raises(FileNotFoundError, match="5/io"):
+        process.written_bytes(5, proc)
+
+
 def test_user_and_system_time_are_added() -> None:
     assert process.parse_stat(stat_line(12, 1, ticks=(30, 4, 500, 60))) == Stat(12, 1, 34, 560)
 
