@@ -224,8 +224,22 @@ async def test_half_an_entity_is_refused(node: InProcess) -> None:
     assert raised.value.code == ErrorCode.INVALID_BODY
 
 
+def is_empty_request(payload: bytes) -> bool:
+    try:
+        return not msgspec.msgpack.decode(payload, type=ShardRequest[msgspec.Raw]).parts
+    except (msgspec.MsgspecError, UnicodeDecodeError):
+        return False
+
+
+@pytest.mark.parametrize("method", METHODS)
+async def test_an_empty_request_has_an_empty_response(node: InProcess, method: str) -> None:
+    shortest = b"\x93\x00\x00\x90"  # short enough to turn up among random bytes
+    assert is_empty_request(shortest)
+    assert await node.handlers[method](PEER, shortest) == encode(ShardResponse([]))
+
+
 @settings(deadline=None, max_examples=60)
-@given(st.sampled_from(METHODS), st.binary(max_size=60))
+@given(st.sampled_from(METHODS), st.binary(max_size=60).filter(lambda noise: not is_empty_request(noise)))
 def test_random_bytes_are_rejected_without_harm(method: str, noise: bytes) -> None:
     import asyncio
 

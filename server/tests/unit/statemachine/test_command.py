@@ -6,6 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from themis_server.statemachine.command import (
+    FORMAT,
     ActivateRules,
     CollectionDescriptor,
     Command,
@@ -81,7 +82,14 @@ def test_an_entry_round_trips(proposed: int, commands: list[Command]) -> None:
     assert decode_entry(payload) == Entry(proposed, tuple(commands))
 
 
-@given(st.binary(max_size=40))
+def is_empty_entry(payload: bytes) -> bool:
+    try:
+        return payload[:1] == FORMAT and not msgspec.msgpack.decode(payload[1:], type=Entry).commands
+    except (msgspec.MsgspecError, UnicodeDecodeError):
+        return False
+
+
+@given(st.binary(max_size=40).filter(lambda noise: not is_empty_entry(noise)))  # one has only four bytes
 def test_bytes_that_are_no_entry_are_refused_and_nothing_else_is_raised(payload: bytes) -> None:
     with pytest.raises(UnreadableEntry):
         decode_entry(payload)
