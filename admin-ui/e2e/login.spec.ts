@@ -223,6 +223,8 @@ test("a session ends: its user finds the query again, and the next user does not
   const stored = () =>
     page.evaluate(() => JSON.stringify([Object.entries(localStorage), Object.entries(sessionStorage)]));
   const endSessions = () => cluster.request("PUT", "/access/users/wendy/password", { password: PASSWORD });
+  // Other tests share the cluster and stay logged in. Setting the password ends those sessions.
+  await cluster.request("PUT", "/access/users/rita/password", { password: PASSWORD });
   await enter(user, "wendy", "query");
   await user.run('RETURN "private"');
   await expect(user.cells("Rows")).toContainText(["private"]);

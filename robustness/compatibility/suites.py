@@ -110,7 +110,9 @@ def _run_java(home: Path, selection: Selection) -> Iterator[Outcome]:
     options = ["-proc:none", "-encoding", "UTF-8", "-cp", path, "-sourcepath", _JAVA_TESTS, "-d", "target/test-classes"]
     subprocess.run(["javac", *(f"-J{flag}" for flag in FAST_JVM), *options, *sources], cwd=project, check=True)
     classes = {f"{_JAVA_PACKAGE}.{file.removesuffix('.java').replace('/', '.')}": file for file in selection.files}
-    command = ["java", *FAST_JVM, "-ea", "-cp", path, "org.junit.platform.console.ConsoleLauncher", "execute"]
+    # LocalNodeTest takes every new node in the temporary directory for its own.
+    command = ["java", *FAST_JVM, "-ea", f"-Djava.io.tmpdir={home}", "-cp", path]
+    command += ["org.junit.platform.console.ConsoleLauncher", "execute"]
     command += ["--details=none", "--reports-dir=target", *(f"--select-class={name}" for name in classes)]
     for name, file in classes.items():
         command.append(f"--exclude-methodname={name}#({_pattern(file, selection.skipped)})")

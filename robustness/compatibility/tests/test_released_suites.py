@@ -13,7 +13,7 @@ RUNS = [(sdk, release) for sdk in sdks.SDKS for release in matrices.sample(previ
 
 
 def due(files):
-    """Return those of a sampled release. They move on with each of its turns, so that every file gets one."""
+    """Return the sampled files of a release. The sample rotates, so that every file eventually runs."""
     step = max(1, min(len(files), matrices.one_of() // len(previous.RELEASES)))
     return files[matrices.ROTATION // len(previous.RELEASES) % step :: step]
 
