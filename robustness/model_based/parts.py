@@ -38,7 +38,7 @@ class OversizedWrite:
             return True
         return any(draft.commit(row) for row in rows) or bool(draft.actions)
 
-    def objection(self, found: Edits, problem: Mapping[str, Any] | None) -> str | None:
+    def discrepancy(self, found: Edits, problem: Mapping[str, Any] | None) -> str | None:
         """Say what is wrong with the documents after an error; `problem` is None if the outcome is unknown."""
         draft, rows = Draft(self._database), self._write.source_rows
         changed = {one for one in found if identity(found[one]) != identity(draft.get(one))}

@@ -205,7 +205,7 @@ class Session:
             if response.is_transient:
                 wait_for(self._deletes_have_ended, "the end of large deletes", WAIT_MAX_S)
             found = self._read(oversized.ids)[1]
-            if discrepancy := oversized.objection(found, None if response.is_transient else response.body):
+            if discrepancy := oversized.discrepancy(found, None if response.is_transient else response.body):
                 raise Mismatch(discrepancy, write.request, [response.body, found], write.source_rows)
             is_refused = response.code == "transaction_too_large" and oversized.may_be_refused
             self._apply(found)

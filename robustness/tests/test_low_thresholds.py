@@ -46,7 +46,7 @@ def test_every_threshold_is_a_constant_of_the_server() -> None:
 
 
 @pytest.mark.parametrize(
-    ("present", "problem", "objection"),
+    ("present", "problem", "discrepancy"),
     [
         ("old/a old/b", {"detail": "nothing was written"}, None),
         ("new/a old/b", {"writes_executed": 2}, None),
@@ -58,12 +58,12 @@ def test_every_threshold_is_a_constant_of_the_server() -> None:
         ("new/a old/b", {"writes_executed": 2, "code": "transaction_too_large"}, "refused after"),
     ],
 )
-def test_a_failed_move_leaves_whole_rows_and_says_how_many(present: str, problem: Any, objection: str | None) -> None:
+def test_a_failed_move_leaves_whole_rows_and_says_how_many(present: str, problem: Any, discrepancy: str | None) -> None:
     database = Database({})
     database.apply("old", {"a": {}, "b": {}})
     write = Write(USERS, Request("POST", AQL), [], source_rows=[{f"old/{key}": None, f"new/{key}": {}} for key in "ab"])
     oversized = OversizedWrite(database, write, write.predict(database))
     found: dict[str, Any] = {one: {} if one in present.split() else None for one in oversized.ids}
-    said = oversized.objection(found, {"code": "unique_violation", "detail": "", **problem})
-    assert said is None if objection is None else objection in str(said)
+    message = oversized.discrepancy(found, {"code": "unique_violation", "detail": "", **problem})
+    assert message is None if discrepancy is None else discrepancy in str(message)
     assert not oversized.may_be_refused

@@ -1,4 +1,4 @@
-"""The model-based tester on real nodes: they agree with the model, and nodes that are wrong are found out."""
+"""The model-based tester passes on correct nodes, and detects faulty ones."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from tools import matrices, previous
 SEED = 1
 
 
-@pytest.mark.timeout(1500)
+@pytest.mark.timeout(7200)  # on a slow and busy host, the first of ten rounds can take over ten minutes
 @pytest.mark.parametrize("nodes", [1, 3])
 @pytest.mark.full
 def test_nodes_agree_with_the_model_on_every_fast_path(nodes: int) -> None:

@@ -22,10 +22,10 @@ pytestmark = pytest.mark.filterwarnings("ignore:subprocess .* is still running:R
 
 async def play(cluster, undo, number):
     cluster.wait_settled()
-    stage = FaultContext(cluster, undo, random.Random(number))
+    context = FaultContext(cluster, undo, random.Random(number))
     pace = rounds.RoundTiming(warm_s=0, recover_s=0, pause_s=0.002, operations=300)
     return await rounds.run(
-        Nothing(hold_s=0), stage, Recorder(), Timeline(now()), pace, f"round-{number}", suite=PredicateSuite
+        Nothing(hold_s=0), context, Recorder(), Timeline(now()), pace, f"round-{number}", suite=PredicateSuite
     )
 
 

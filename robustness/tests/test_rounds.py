@@ -1,4 +1,4 @@
-"""Rounds on a real node: each fault that one node can have is survived, taken back, and judged."""
+"""A real node survives each single-node fault, and the fault is reverted."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from robustness.timeline import Timeline
 from robustness.undo import Undo
 from tools.matrices import sample
 
-# A node that this very process has started is reaped by its process id; subprocess would rather be asked.
+# Nodes are reaped by PID and not through their Popen objects, which makes subprocess warn.
 pytestmark = pytest.mark.filterwarnings("ignore:subprocess .* is still running:ResourceWarning")
 
 _ALONE = [
@@ -26,11 +26,11 @@ _ALONE = [
 
 async def _run(cluster: Cluster, undo: Undo, fault: Fault, directory: Path) -> rounds.Round:
     cluster.wait_settled()
-    stage = FaultContext(cluster, undo, random.Random(1))
+    context = FaultContext(cluster, undo, random.Random(1))
     pace = rounds.RoundTiming(warm_s=0.7, hold_s=1.0, recover_s=1.0, operations=250)
     timeline = Timeline(now())
     with Recorder(directory / "history.jsonl") as recorder:
-        found = await rounds.run(fault, stage, recorder, timeline, pace, "1-round")
+        found = await rounds.run(fault, context, recorder, timeline, pace, "1-round")
     assert len(list(read(directory / "history.jsonl"))) >= found.operations
     return found
 
@@ -44,7 +44,7 @@ async def test_a_node_survives(name: str, cluster: Cluster, undo: Undo, tmp_path
         pytest.skip(f"NOT TESTED: {name} needs {', '.join(reasons)}")
     found = await _run(cluster, undo, fault, tmp_path)
     verdicts = {verdict.checker: verdict for verdict in found.verdicts}
-    # One node has no other to be equal to.
+    # A single node has no replica to compare with.
     wrong = [str(verdict) for verdict in verdicts.values() if not verdict.passed and verdict.checker != "replicas"]
     assert not wrong, "\n".join([*wrong, *found.notes])
     assert found.notes

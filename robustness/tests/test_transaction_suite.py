@@ -60,10 +60,10 @@ def send_no_versions(monkeypatch):
 
 
 def skip_pages(monkeypatch):
-    add, chance = ChangeReader._add, random.Random(1)
+    add, rng = ChangeReader._add, random.Random(1)
 
     def skipping(self, batch):
-        if chance.random() < 0.2:
+        if rng.random() < 0.2:
             batch.changes.clear()
         add(self, batch)
 
@@ -83,13 +83,13 @@ def skip_pages(monkeypatch):
 async def test_a_planted_fault_is_found(plant, caught_by, unaffected, cluster, undo, monkeypatch):
     plant(monkeypatch)
     cluster.wait_settled()
-    stage = FaultContext(cluster, undo, random.Random(1))
+    context = FaultContext(cluster, undo, random.Random(1))
     pace = rounds.RoundTiming(warm_s=0, recover_s=0, pause_s=0.002, operations=300)
     results, problems = {}, []
     # A fault shows only in a race, which a round may happen to lack.
     for number in range(10):
         found = await rounds.run(
-            Nothing(hold_s=0), stage, Recorder(), Timeline(now()), pace, f"round-{number}", suite=TransactionSuite
+            Nothing(hold_s=0), context, Recorder(), Timeline(now()), pace, f"round-{number}", suite=TransactionSuite
         )
         results, problems = {verdict.checker: verdict.result for verdict in found.verdicts}, found.verdicts
         assert {results.get(name) for name in {*unaffected, "recovery", "locks"}} == {"pass"}, problems

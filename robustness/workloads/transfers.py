@@ -80,9 +80,11 @@ class BankWorkload:
         await client.write_by_query(_TRANSFER, {"@accounts": self._accounts, "@receipts": self._receipts, **params})
 
     async def _audit_by_transaction(self, client: TransactionClient, steps: list[Step]) -> None:
-        async with client.db.transaction() as tx:
-            accounts = await tx.collection(self._accounts).batch_get(self.opening)
-            steps.append(Audit(tuple(map(_balance, accounts))))
+        async def read(tx: AsyncTransaction) -> Audit:
+            return Audit(tuple(map(_balance, await tx.collection(self._accounts).batch_get(self.opening))))
+
+        # With retries, because a single attempt conflicts with any transfer.
+        steps.append(await client.db.run_transaction(read))
 
     async def _audit_by_query(self, client: TransactionClient, steps: list[Step]) -> None:
         db = client.db.with_options(consistency="snapshot")
