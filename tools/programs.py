@@ -18,10 +18,19 @@ _PACKAGES = {"etcd": "etcd-server", "ip": "iproute2", "nft": "nftables", "promto
 _TIMEOUT_S = 600
 
 
+def _is_installed(program: str) -> bool:
+    return shutil.which(program) is not None
+
+
+def find_missing(wanted: Iterable[Program], has: Callable[[str], bool] = _is_installed) -> list[Program]:
+    """Return the programs that are not installed."""
+    return sorted(program for program in set(wanted) if not has(program))
+
+
 def install(
     wanted: Iterable[Program] = PROGRAMS,
     environment: Mapping[str, str] = os.environ,
-    has: Callable[[str], bool] = lambda program: shutil.which(program) is not None,
+    has: Callable[[str], bool] = _is_installed,
     run: Callable[[Sequence[str]], bool] | None = None,
 ) -> list[Program]:
     """Install missing programs, if running in CI with permission to use apt.
@@ -35,7 +44,7 @@ def install(
     Returns:
         The programs that are still missing.
     """
-    missing = sorted(program for program in set(wanted) if not has(program))
+    missing = find_missing(wanted, has)
     if not missing or environment.get("CI") != "true" or not has("apt-get") or os.geteuid() != 0:
         return missing
     run = run or _run
@@ -44,7 +53,7 @@ def install(
     packages += [_PACKAGES.get(program, program) for program in missing]
     if not (run(["apt-get", "update", "-q"]) and run(packages)):
         print("Installation failed; the tests that need these programs will be skipped.", flush=True)
-    return [program for program in missing if not has(program)]
+    return find_missing(missing, has)
 
 
 def _run(command: Sequence[str]) -> bool:

@@ -69,7 +69,7 @@ PARTS = (
     Part("simulation-seeds", "seeded clusters on simulated clocks, networks and disks", timing=Timing.NONE),
     Part("package", "the release packages: built, installed and run in empty environments", _BOTH, timing=Timing.NONE),
     # It compiles the generated code of these SDKs.
-    Part("spec", "the API description, its vectors, its compatibility", _BOTH, timing=Timing.NONE),
+    Part("spec", "the API description, its vectors, its compatibility", _BOTH),
     Part("docs", "the documentation builds without warnings and covers the public API", _BOTH),
 )
 
@@ -295,6 +295,9 @@ def _recorded(part: Part, invocation: Invocation, output: IO[str] | None) -> Res
     # A part that relies on tests of another revision has not passed on this one.
     revision = next((test.revision for test in resumed if test.revision != results.revision), "")
     outcome: Outcome = "failed" if result.failed else "passed"
+    if invocation.full and not result.failed and (missing := programs.find_missing(part.programs)):
+        outcome = "skipped"
+        print(f"The record does not count this run. Install {', '.join(missing)}, and repeat it.", file=output)
     failures = reports.failed_names(reports_of(part.name, tree.REPORTS)) or ["outside of a test"] * result.failed
     entry = Entry(
         f"{revision}..{results.revision}" if revision else results.revision, part.name, outcome, result.took_s

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from tools import matrices, suite, tree
+from tools import matrices, programs, suite, tree
 from tools.release import full_run
 from tools.runs import baseline, record
 from tools.runs.record import Record
@@ -66,6 +66,7 @@ def root(tmp_path, monkeypatch):
     monkeypatch.setattr(tree, "ROOT", tmp_path)
     monkeypatch.setattr(tree, "REPORTS", tmp_path / ".cache")
     monkeypatch.setattr(suite, "_execute", execute)
+    monkeypatch.setattr(programs, "find_missing", lambda *_: [])
     monkeypatch.setattr(full_run, "PARTS", [part for part in suite.PARTS if part.name == "browser"])
     return tmp_path
 
@@ -142,6 +143,20 @@ def test_a_full_run_resumes_after_a_kill_and_lists_its_repeats(root, monkeypatch
 
     (root / "product.py").touch()
     assert full_run.check(Record.of_tree()).status == "FAILED"
+
+
+@pytest.mark.slow
+def test_a_run_without_a_system_program_does_not_allow_a_release(root, monkeypatch, capsys):
+    (root / "test_it.py").write_text("def test_a(): ...")
+    monkeypatch.delenv("CI", raising=False)
+    with monkeypatch.context() as patch:
+        patch.setattr(programs, "find_missing", lambda wanted, *_: list(wanted))
+        assert suite.run_suite(["browser"], [], full=True) == 0
+    assert "Install chromium" in capsys.readouterr().out
+    assert full_run.check(Record.of_tree()).status == "FAILED"
+
+    assert suite.run_suite(["browser"], [], full=True) == 0
+    assert full_run.check(Record.of_tree()).status == "ok"
 
 
 @pytest.mark.slow
