@@ -21,6 +21,7 @@ from themis_server.gateway.collection_usage import usage_of
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
 from themis_server.lru import LruCache
+from themis_server.metadata.catalog import Collection
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.shard.read_guard import is_strong
 from themis_server.worker.messages import Rows
@@ -48,8 +49,7 @@ class _Extra(msgspec.Struct):
 
 
 class _Entry(NamedTuple):
-    collections: tuple[int, ...]
-    names: tuple[str, ...]
+    collections: tuple[Collection, ...]
     versions: Versions
     rows: Rows
 
@@ -62,12 +62,10 @@ class CacheLookup(NamedTuple):
 
     rows: Rows | None = None
     versions: Versions | None = None
-    collections: tuple[int, ...] = ()
-    """The collections that `versions` describes."""
+    collections: tuple[Collection, ...] = ()
+    """The collections that `versions` describes, as they were then. A rename changes none of their versions."""
     access_revision: int | None = None
     """The state of the grants before the query ran; None if it has no `versions`."""
-    names: tuple[str, ...] = ()
-    """The names of the collections then. A rename changes none of their versions."""
 
 
 _extra: Final = msgspec.json.Decoder(_Extra).decode
@@ -82,7 +80,7 @@ class ResultCache:
         self._access = gateway.access
         self._listing = gateway.scanner
         self._bytes_max = bytes_max
-        self._candidates = LruCache[Key, tuple[int, ...]](_CANDIDATES_MAX)
+        self._candidates = LruCache[Key, tuple[Collection, ...]](_CANDIDATES_MAX)
         self._entries = LruCache[Key, _Entry](bytes_max, weigh=_Entry.size)
 
     async def look_up(self, request: QueryRequest, provenance: Provenance) -> CacheLookup:
@@ -95,17 +93,17 @@ class ResultCache:
         collections = self._candidates.peek(key) if entry is None else entry.collections
         if collections is None:
             return _MISS
-        versions = await self._listing.versions(collections, provenance)
+        ids = tuple([one.id for one in collections])
+        # After a conversion or a new index, the query may need fewer shards than these versions, or other ones.
+        versions = await self._listing.versions(ids, provenance) if self._collections(ids) == collections else None
         # A drop removes the name first. The shards follow, after a crash only much later.
-        if versions is None or not all(collection in self._catalog.by_id for collection in collections):
-            self._entries.pop(key)
+        if versions is None or self._collections(ids) != collections:
+            self._forget(key)
             return _MISS
-        names = tuple([self._catalog.by_id[collection].name for collection in collections])
-        is_authorized = access_revision == self._access.records.revision
-        if entry is None or (names, versions) != (entry.names, entry.versions) or not is_authorized:
-            return CacheLookup(versions=versions, collections=collections, access_revision=access_revision, names=names)
+        if entry is None or versions != entry.versions or access_revision != self._access.records.revision:
+            return CacheLookup(versions=versions, collections=collections, access_revision=access_revision)
         if (usage := usage_of(request.principal)) is not None:
-            for found in map(self._catalog.by_id.__getitem__, collections):
+            for found in collections:
                 usage.add(found.namespace, found.name, is_write=False)
         return CacheLookup(entry.rows)
 
@@ -113,17 +111,29 @@ class ResultCache:
         """Offer the result of a query; `rows` is None unless they fitted one batch."""
         if rows is None or rows.reads is None or execution_s < RUNTIME_MIN_S or not self._is_cacheable(request):
             return
-        if rows.pattern is AccessPattern.POINT and rows.reads:
-            return  # validating the entry would contact more shards than the query does
         key = _cache_key(request, self._access.readable(request.principal))
-        self._candidates.put(key, rows.reads)
-        if lookup.versions is None or lookup.collections != rows.reads:
+        if rows.pattern is AccessPattern.POINT and rows.reads:
+            self._forget(key)  # validating an entry would contact more shards than the query does
+            return
+        if (collections := self._collections(rows.reads)) is None:
+            return
+        self._candidates.put(key, collections)
+        if lookup.versions is None or lookup.collections != collections:
             return
         if lookup.access_revision != self._access.records.revision:
             return  # the rows may have been read with other rights than those in the key
-        entry = _Entry(rows.reads, lookup.names, lookup.versions, _as_cached(rows))
+        entry = _Entry(collections, lookup.versions, _as_cached(rows))
         if entry.size() <= self._bytes_max // 8:
             self._entries.put(key, entry)
+
+    def _collections(self, ids: tuple[int, ...]) -> tuple[Collection, ...] | None:
+        """Return the current definitions of some collections; None if one has been dropped."""
+        found = tuple([self._catalog.by_id[one] for one in ids if one in self._catalog.by_id])
+        return found if len(found) == len(ids) else None
+
+    def _forget(self, key: Key) -> None:
+        self._candidates.pop(key)
+        self._entries.pop(key)
 
     def _is_cacheable(self, request: QueryRequest) -> bool:
         return bool(self._bytes_max) and request.use_cache and not (request.fragment_shards or request.validates_reads)

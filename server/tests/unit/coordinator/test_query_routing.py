@@ -10,6 +10,7 @@ from server.tests.unit.coordinator.database import Database
 from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
 from server.tests.unit.gateway.test_global_indexes import build, declare
 from server.tests.unit.inprocess import uuid
+from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.security.rights import NOBODY
 from themis_server.shard.read_guard import Consistency, Level
 
@@ -135,3 +136,26 @@ async def test_a_warning_that_looks_like_statistics_is_left_alone(five):
 
     assert '"stats":{ not found' in result["extra"]["warnings"][0]["message"]
     assert routing_of(result) == ("single_shard", 0, 0, 0)
+
+
+@pytest.mark.parametrize("runs", [1, 3])
+@pytest.mark.parametrize("change", ["index", "replacement"])
+async def test_the_result_cache_asks_no_shard_about_an_earlier_definition(five, monkeypatch, change, runs):
+    for module in ("result_cache", "query_manager"):
+        monkeypatch.setattr(f"themis_server.coordinator.{module}.RUNTIME_MIN_S", 0)
+    (cluster, nodes), name = five, f"{change}_{runs}"
+    database, text = Database(nodes[0].node, *cluster.nodes.values()), f"FOR t IN {name} FILTER t.n == 1 RETURN t.n"
+    await database.batch({f"{name}/a": {"n": 1}})
+    *_, last = [await nodes[4].run(text, use_cache=True) for _ in range(runs)]
+    assert (routing_of(last)[1], last["extra"]["stats"].get("from_cache", False)) == (4, runs == 3)
+
+    if change == "replacement":
+        catalog = nodes[0].node.catalog
+        await catalog.commit(*catalog.drop_operations([await database.collection(name)]), NO_EXTRAS)
+        await database.batch({f"{name}/a": {"n": 1}})
+    await declare(nodes[0].node, "n", collection=name)
+    await build(*cluster.nodes.values())
+
+    for _ in range(3):
+        found = await nodes[4].run(text, use_cache=True)
+        assert (found["results"], routing_of(found)[:2]) == ([1], ("single_shard", 1))
