@@ -23,6 +23,28 @@ test("a foreign key links to its parent, and stays editable", async ({ user, clu
   await expect(user.editor("Document")).toContainText("Zoe");
 });
 
+test("a query's rows link their foreign keys to parents that exist", async ({ user, cluster, namespace }) => {
+  const collections = `/namespaces/${namespace}/collections`;
+  const foreign_keys = [{ fields: ["customer"], references: "customers" }];
+  for (const name of ["customers", "orders"]) await cluster.request("POST", collections, { name, model: "relational" });
+  await cluster.request("PUT", `${collections}/customers/schema`, { schema: {}, primary_key: ["id"] });
+  await cluster.request("PUT", `${collections}/orders/schema`, { schema: {}, foreign_keys });
+  await cluster.query(namespace, 'INSERT {id: 41, name: "Zoe"} INTO customers');
+  await cluster.request("PUT", entity(namespace, "orders", "one"), { customer: 41, total: 41 });
+  await cluster.request("PUT", entity(namespace, "notes", "one"), { customer: 41 });
+
+  await user.visit(`query/${namespace}`);
+  await user.run(
+    'FOR o IN orders FOR n IN notes FOR row IN [o, MERGE(o, {customer: "Zoe"}), n, {customer: 41}] RETURN row',
+  );
+  await expect(user.cells("Rows", 0).getByRole("link")).toHaveText(["41"]);
+  await expect(user.cells("Rows", 1)).toContainText(["Zoe"]);
+  await expect(user.rows("Rows").getByRole("link")).toHaveCount(1);
+  expect(await user.axeViolations()).toEqual([]);
+  await user.press("41", "link");
+  await expect(user.editor("Document")).toContainText("Zoe");
+});
+
 test("a collection shows its size, and is renamed and truncated", async ({ user, cluster, namespace }) => {
   await cluster.request("PUT", entity(namespace, "drafts", "one"), { text: "x".repeat(200 * 1024) });
   await user.visit(`data/${namespace}/drafts`);

@@ -4,6 +4,7 @@ import { type Column, DataTable } from "@/ui/DataTable";
 import { count } from "@/values/format";
 import type { Result } from "@/workspace/runs";
 import { MemberValue } from "./MemberValue";
+import { useRowReferences } from "./ParentLink";
 import { attributes } from "./shapes";
 import { ValueSheet } from "./ValueSheet";
 
@@ -18,6 +19,7 @@ export function TableView({
 }) {
     const [opened, open] = useState<number>();
     const places = useMemo(() => [...rows.keys()], [rows]);
+    const referenceOf = useRowReferences(namespace, rows);
     const columns = useMemo(
         (): Column<number>[] => [
             {
@@ -37,11 +39,17 @@ export function TableView({
                 name,
                 value: (at: number) => value(rows[at]),
                 cell: (at: number) => (
-                    <MemberValue namespace={namespace} row={rows[at]} name={name} value={value(rows[at])} />
+                    <MemberValue
+                        namespace={namespace}
+                        row={rows[at]}
+                        name={name}
+                        value={value(rows[at])}
+                        reference={referenceOf(rows[at], name)}
+                    />
                 ),
             })),
         ],
-        [rows, namespace],
+        [rows, namespace, referenceOf],
     );
     return (
         <Box sx={{ display: "contents", "th:first-of-type": { width: 64 } }}>

@@ -14,6 +14,7 @@ import type { JsonObject } from "@/values/json";
 import type { Target } from "@/values/references";
 import { MemberValue } from "./MemberValue";
 import type { Vertex } from "./network";
+import { useRowReferences } from "./ParentLink";
 
 const SHOWN = 100;
 const LIST = {
@@ -33,6 +34,7 @@ function Attributes({ target: { namespace, collection, key } }: { target: Target
         queryFn: ({ signal }) =>
             rowsOf<JsonObject | null>(namespace, { query: "RETURN DOCUMENT(@id)", params: { id } }, signal),
     });
+    const referenceOf = useRowReferences(namespace, query.data);
     return (
         <RemoteData query={query}>
             {([row]) => {
@@ -45,7 +47,13 @@ function Attributes({ target: { namespace, collection, key } }: { target: Target
                                 <Fragment key={name}>
                                     <dt>{name}</dt>
                                     <dd>
-                                        <MemberValue namespace={namespace} row={row} name={name} value={value} />
+                                        <MemberValue
+                                            namespace={namespace}
+                                            row={row}
+                                            name={name}
+                                            value={value}
+                                            reference={referenceOf(row, name)}
+                                        />
                                     </dd>
                                 </Fragment>
                             ))}

@@ -1,5 +1,7 @@
 /** Parses an edge's `_from` or `_to`: a URN, or an `_id` in the edge's own namespace. */
 
+import { member } from "./json";
+
 export interface Target {
   namespace: string;
   collection: string;
@@ -12,6 +14,12 @@ export function targetOf(reference: string, home: string): Target | undefined {
     ? urn.slice(1)
     : [home, ...(/^([^/]+)\/([^/]+)$/.exec(reference)?.slice(1) ?? [])];
   return namespace && collection && key ? { namespace, collection, key } : undefined;
+}
+
+/** The document that a result row comes from, if it has an `_id`. */
+export function sourceOf(row: unknown, home: string): Target | undefined {
+  const id = member(row, "_id");
+  return typeof id === "string" ? targetOf(id, home) : undefined;
 }
 
 export const isUuid = (key: string): boolean => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(key);

@@ -6,6 +6,7 @@ import { orNull } from "@/api/errors";
 import { useRights } from "@/api/rights";
 import { Editor } from "@/editor/Editor";
 import { MemberValue } from "@/results/MemberValue";
+import { ParentLink, referencesOf, useForeignKeys } from "@/results/ParentLink";
 import { RemoteData } from "@/ui/RemoteData";
 import { IconAction, WriteButton } from "@/ui/controls";
 import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
@@ -19,7 +20,6 @@ import { abbreviate, bytes } from "@/values/format";
 import { isEnd } from "@/values/references";
 import { ConflictDialog } from "./ConflictDialog";
 import { type Draft, setDraft, settle, useDraft } from "./drafts";
-import { ParentLink, referencesOf, useForeignKeys } from "./ParentLink";
 import { type Address, documentQuery, read, remove, type Version, write } from "./stored";
 
 const RELATED_MAX = 8;

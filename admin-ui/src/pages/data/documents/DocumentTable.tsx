@@ -5,6 +5,7 @@ import type { CollectionPath } from "@/api/catalog";
 import { useRights } from "@/api/rights";
 import { Embedding } from "@/results/Embedding";
 import { EndLink } from "@/results/EndLink";
+import { ParentLink, referencesOf, useForeignKeys } from "@/results/ParentLink";
 import { attributes } from "@/results/shapes";
 import { Icon } from "@/ui/controls";
 import { type Column, DataTable, type Order, shown } from "@/ui/DataTable";
@@ -18,7 +19,6 @@ import { kindOf } from "@/values/typed";
 import { type Cell, CellEditor } from "./CellEditor";
 import { useDraft } from "./drafts";
 import { dimensionsOf, type Item } from "./listing";
-import { ParentLink, referencesOf, useForeignKeys } from "./ParentLink";
 
 // Plain DOM elements for speed, because a page has 1,500 of them.
 const TableStyles = styled("div")({
