@@ -12,7 +12,7 @@ from themis.schema.definitions import NamespaceDefinition, fetch_namespace
 from themis.schema.errors import SchemaError, reason_of
 from themis.schema.planner import plan_changes
 from themis.schema.steps import Step
-from themis.schema.validation import Report, wait_for_indexes, wait_for_validation
+from themis.schema.validation import Report, wait_for_unique_indexes, wait_for_validation
 
 __all__ = ["apply_definition", "run_steps"]
 
@@ -41,9 +41,8 @@ def apply_definition(
     run_steps(client, steps, report)
     if validate:
         wait_for_validation(client, wanted, report)
-        return
-    for name, collection in wanted.collections.items():
-        wait_for_indexes(client, name, [index.name for index in collection.indexes if index.unique], report)
+    else:
+        wait_for_unique_indexes(client, wanted, report)
 
 
 def _mentioned(current: NamespaceDefinition, wanted: NamespaceDefinition) -> NamespaceDefinition:

@@ -12,7 +12,7 @@ from themis._generated.models import CollectionSchema, Graph
 from themis.schema.definitions import NamespaceDefinition
 from themis.schema.errors import Location, SchemaError
 
-__all__ = ["Report", "wait_for_indexes", "wait_for_validation"]
+__all__ = ["Report", "wait_for_unique_indexes", "wait_for_validation"]
 
 Report: TypeAlias = Callable[[str], None]
 """Shows progress to the user."""
@@ -21,17 +21,18 @@ _PAUSE_S_MIN: Final = 0.02
 _PAUSE_S_MAX: Final = 0.5
 _PAUSE_GROWTH: Final = 1.15
 """The last pause then adds only a small part to the whole wait."""
-_REPORT_INTERVAL_S: Final = 10
+_REPORT_INTERVAL_S: Final = 5
 _EXAMPLES_MAX: Final = 3
 
 
 def wait_for_validation(client: ThemisClient, wanted: NamespaceDefinition, report: Report) -> None:
     """Wait until the definitions hold for all documents. Raises SchemaError if one does not."""
+    report = _throttled(report)
     for name, collection in wanted.collections.items():
-        wait_for_indexes(client, name, [index.name for index in collection.indexes], report)
+        _wait_for_indexes(client, name, [index.name for index in collection.indexes], report)
         if implied := [index.fields for index in wanted.implied_indexes(name)]:
             building = [one for one in client.list_indexes(name) if one.fields in implied and one.state == "building"]
-            wait_for_indexes(client, name, [index.name for index in building], report)
+            _wait_for_indexes(client, name, [index.name for index in building], report)
         if collection.schema is not None:
             _poll(partial(_check_rows, client.get_schema, f"the schema of {name}", ("collections", name)), report)
     for name, graph in wanted.graphs.items():
@@ -39,18 +40,35 @@ def wait_for_validation(client: ThemisClient, wanted: NamespaceDefinition, repor
             _poll(partial(_check_rows, client.get_graph, f"the integrity of graph {name}", ("graphs", name)), report)
 
 
-def wait_for_indexes(client: ThemisClient, collection: str, names: list[str], report: Report) -> None:
-    """Wait until indexes are ready. Raises SchemaError if a build fails."""
+def wait_for_unique_indexes(client: ThemisClient, wanted: NamespaceDefinition, report: Report) -> None:
+    """Wait until the unique indexes are ready. Raises SchemaError if a build fails."""
+    report = _throttled(report)
+    for name, collection in wanted.collections.items():
+        _wait_for_indexes(client, name, [index.name for index in collection.indexes if index.unique], report)
+
+
+def _throttled(report: Report) -> Report:
+    """Limit the rate of reports. One timer serves all steps, or many short ones would never be reported."""
+    reported = time.monotonic()
+
+    def throttled(work: str) -> None:
+        nonlocal reported
+        if time.monotonic() - reported >= _REPORT_INTERVAL_S:
+            reported = time.monotonic()
+            report(work)
+
+    return throttled
+
+
+def _wait_for_indexes(client: ThemisClient, collection: str, names: list[str], report: Report) -> None:
     for name in names:
         _poll(partial(_check_index, client, collection, name), report)
 
 
 def _poll(pending_work: Callable[[], str | None], report: Report) -> None:
-    pause_s, reported = _PAUSE_S_MIN, time.monotonic()
+    pause_s = _PAUSE_S_MIN
     while (work := pending_work()) is not None:
-        if time.monotonic() - reported >= _REPORT_INTERVAL_S:
-            reported = time.monotonic()
-            report(work)
+        report(work)
         time.sleep(pause_s)
         pause_s = min(_PAUSE_GROWTH * pause_s, _PAUSE_S_MAX)
 
