@@ -696,8 +696,8 @@
 - name: cache-filled-for-anybody
   about: "A result is stored for another tenant."
   file: themis_server/coordinator/result_cache.py
-  find: "key = _cache_key(request, self._access.readable(request.principal))\n        self._candidates.put"
-  replace: "key = _cache_key(request, frozenset([\"rival\"]))\n        self._candidates.put"
+  find: "key = _cache_key(request, self._access.readable(request.principal))\n        if rows.pattern"
+  replace: "key = _cache_key(request, frozenset([\"rival\"]))\n        if rows.pattern"
   cases:
   - integration/access/test_isolation.py::test_a_cached_result_is_not_served_to_a_foreigner
 
