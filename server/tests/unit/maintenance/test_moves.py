@@ -20,8 +20,9 @@ from themis_server.maintenance.moves.effects import RunSize, StepSize
 from themis_server.metadata import moves
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine import moves as participant
+from themis_server.statemachine import rules
 from themis_server.statemachine.command import WriteOp
-from themis_server.statemachine.move_commands import Phase
+from themis_server.statemachine.move_commands import AbortMove, BeginMove, Phase
 from themis_server.storage import keys, values
 
 NUMBERS = range(1, 121)
@@ -170,4 +171,29 @@ async def test_a_move_that_is_canceled_halfway_leaves_no_copy():
 
         assert (await control.ended(move_id)).state == "canceled"
         assert len(stored_entities(node, collection)) == len(NUMBERS)
+        await control.move(1, 2)
+
+
+async def test_a_move_that_is_canceled_before_the_rules_are_active_cannot_begin_later(monkeypatch):
+    async with InProcess() as node, moving(node) as control:
+        await fill(node)
+        send, aborts = node.shards.move, []
+
+        async def spy(group, command, timeout_s):
+            result = await send(group, command, timeout_s)
+            if isinstance(command, AbortMove):
+                aborts.append(group)
+            return result
+
+        with monkeypatch.context() as patch:
+            patch.setattr(rules, "MOVES", 1000)
+            patch.setattr(node.shards, "move", spy)
+            move_id = await control.begin(1, 2)
+            await control.change(lambda topology: moves.cancel(topology, move_id))
+            async with asyncio.timeout(30):
+                while len(aborts) < 2:
+                    await asyncio.sleep(0.001)
+        canceled = await control.ended(move_id)
+
+        assert not (await send(2, BeginMove(move_id, canceled.ranges, is_source=False), 30)).is_applied
         await control.move(1, 2)

@@ -419,8 +419,14 @@ class _Mover:
 
     def _abort(self) -> Steps[None]:
         move = self._move
-        yield from self._send(move.source, AbortMove(move.id), is_urgent=True)
-        yield from self._finish(move.target, (yield from self._send(move.target, AbortMove(move.id))).record)
+        yield from self._abort_in(move.source, is_urgent=True)
+        yield from self._finish(move.target, (yield from self._abort_in(move.target, is_urgent=False)))
+
+    def _abort_in(self, group: int, *, is_urgent: bool) -> Steps[MoveRecord]:
+        record = (yield from self._send(group, AbortMove(self._move.id), is_urgent=is_urgent)).record
+        if record.id < self._move.id and record.phase == Phase.IDLE:  # it could still apply a delayed `BeginMove`
+            raise Interrupted(f"{shard_id(group)} has not activated the rules for moves yet")
+        return record
 
     def _finish(self, group: int, record: MoveRecord) -> Steps[None]:
         """Delete the copy that is not needed, and end the move."""
