@@ -20,3 +20,8 @@ def test_ingestions_hold_and_meet_every_fault() -> None:
         counts.update(outcome.ingestions)
 
     assert set(+counts) == {"ingested", "rejected", "donated", *RUN_FAULTS}
+
+
+def test_a_new_leader_commits_the_run_that_its_only_other_voter_waits_for() -> None:
+    outcome = run(7280875)
+    assert not outcome.broken, outcome.detail

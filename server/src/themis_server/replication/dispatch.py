@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
-from themis_server.replication.envelope import ADDRESS_OFFSET, Envelope, Kind, address_fields, kind_of
+from themis_server.replication.envelope import ADDRESS_OFFSET, Envelope, Kind, address_fields, commit_of, kind_of
 from themis_server.replication.group import Group
 from themis_server.replication.peers import Peers
 from themis_server.replication.ports import DONATED
@@ -98,7 +98,8 @@ class MessageDispatcher:
 
     def _step(self, group: Group, sender: int, messages: list[bytes]) -> None:
         if group.held and self._tasks.ingestions.is_backlogged(group):
-            messages = [message for message in messages if kind_of(message) != Kind.APPEND]
+            # A new leader may need this replica to commit the held entry, and only then has a snapshot for it.
+            messages = [one for one in messages if kind_of(one) != Kind.APPEND or commit_of(one) < group.held[0][0]]
         # Raft messages are never forwarded, so the sender in a message must be the sending node.
         address = address_fields(sender, group.node_id)
         admitted, kinds = [], set()

@@ -213,6 +213,8 @@ class Kind:
 _TYPE_FIELD: Final = 0x08
 _TO_FIELD: Final = 0x10
 _FROM_FIELD: Final = 0x18
+_COMMIT_FIELD: Final = 0x40
+_LENGTH_DELIMITED: Final = 2
 ADDRESS_OFFSET: Final = 2
 """The offset of `address_fields` in an encoded Raft message."""
 
@@ -220,6 +222,28 @@ ADDRESS_OFFSET: Final = 2
 def kind_of(message: bytes) -> int:
     """Return the type of an encoded Raft message: the first field of its protobuf form; 0 if there is none."""
     return message[1] if len(message) > 1 and message[0] == _TYPE_FIELD else 0
+
+
+def commit_of(message: bytes) -> int:
+    """Return the commit index of an encoded Raft message; 0 if there is none."""
+    at = 0
+    while at < len(message):
+        field, at = _read_varint(message, at)
+        value, at = _read_varint(message, at)
+        if field == _COMMIT_FIELD:
+            return value
+        if field & 7 == _LENGTH_DELIMITED:
+            at += value
+    return 0
+
+
+def _read_varint(message: bytes, at: int) -> tuple[int, int]:
+    number = 0
+    for count, byte in enumerate(message[at : at + 10]):
+        number |= (byte & 0x7F) << 7 * count
+        if byte < 0x80:
+            return number, at + count + 1
+    return 0, len(message)
 
 
 @lru_cache(maxsize=1024)
