@@ -198,6 +198,24 @@ def test_a_server_is_started_by_default(suite: Suite) -> None:
     assert outcome.statuses() == {"live/suite/it sync": "passed"}, outcome.complaints()
 
 
+def test_a_server_starts_although_another_socket_takes_the_port_first(
+    suite: Suite, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    program = tmp_path / "themis-server"
+    program.write_text(
+        f"#!{sys.executable}\n"
+        "import os, socket, sys\n"
+        "taken = socket.create_server(('127.0.0.1', int(sys.argv[sys.argv.index('--port') + 1])))\n"
+        "taken.set_inheritable(True)\n"
+        f"os.execv({launcher.installed_server()!r}, sys.argv)\n"
+    )
+    program.chmod(program.stat().st_mode | stat.S_IXUSR)
+    monkeypatch.setattr("themis_conformance.cli.installed_server", lambda: str(program))
+    suite.write(case(**PEOPLE, steps=[{**AGES, "rows": [25, 31]}]), layer="live")
+    outcome = suite.run("--mode", "sync", adapter="")
+    assert outcome.statuses() == {"live/suite/it sync": "passed"}, outcome.complaints()
+
+
 def test_without_a_server_the_cases_are_skipped_and_counted(suite: Suite, capsys: pytest.CaptureFixture[str]) -> None:
     suite.write(case(**PEOPLE, steps=[{**AGES, "rows": []}]), layer="live")
     assert suite.run("--no-server", adapter="").statuses() == {"live/suite/it": "skipped"}

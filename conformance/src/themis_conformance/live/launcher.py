@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import shutil
-import socket
 import subprocess
 import sys
 import tempfile
@@ -18,7 +18,9 @@ from themis_conformance.live.http import Address, NoResponse, exchange, request_
 
 __all__ = ["ServerNotStarted", "installed_server", "started"]
 
-_HOST: Final = "127.0.0.1"
+# The server picks its port and logs it. Another process could take a port picked here before the server binds it.
+_OPTIONS: Final = ("--port", "0", "--set", "log.format=json", "--set", "log.level=info")
+_READY_EVENT: Final = b'"event":"node.ready"'
 _START_S: Final = 60.0
 _PAUSE_S: Final = 0.05
 # The server drains requests for up to 20 s.
@@ -39,12 +41,10 @@ def installed_server() -> str | None:
 async def started(program: str) -> AsyncIterator[str]:
     """Run a temporary server and yield its URL. Raise ServerNotStarted if it does not start."""
     with tempfile.TemporaryDirectory(prefix="themis-conformance-") as folder:
-        with socket.create_server((_HOST, 0)) as probe:
-            port: int = probe.getsockname()[1]
         log = Path(folder, "log")
         with log.open("wb") as output:
             process = subprocess.Popen(
-                [program, "start", "--data", str(Path(folder, "data")), "--port", str(port)],
+                [program, "start", "--data", str(Path(folder, "data")), *_OPTIONS],
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=subprocess.STDOUT,
@@ -52,25 +52,32 @@ async def started(program: str) -> AsyncIterator[str]:
                 start_new_session=True,
             )
         try:
-            await _until_ready(process, Address.parse(f"http://{_HOST}:{port}"), log)
-            yield f"http://{_HOST}:{port}"
+            yield await _url_when_ready(process, log)
         finally:
             await asyncio.to_thread(_stop, process)
 
 
-async def _until_ready(process: subprocess.Popen[bytes], address: Address, log: Path) -> None:
-    request = request_bytes(address, "GET", "/health/ready", {}, b"")
+async def _url_when_ready(process: subprocess.Popen[bytes], log: Path) -> str:
     deadline = time.monotonic() + _START_S
     while process.poll() is None and time.monotonic() < deadline:
-        try:
-            if (await exchange(address, request)).status == 200:
-                return
-        except NoResponse:
-            pass  # not listening yet
+        if (url := _logged_url(log)) and await _is_ready(Address.parse(url)):
+            return url
         await asyncio.sleep(_PAUSE_S)
     why = "is not ready" if process.poll() is None else f"exited with status {process.returncode}"
     message = log.read_text("utf-8", "replace")[-_SHOWN_CHARS:]
     raise ServerNotStarted(f"the test server {why}:\n{message}")
+
+
+def _logged_url(log: Path) -> str | None:
+    complete_lines = log.read_bytes().split(b"\n")[:-1]
+    return next((json.loads(line)["endpoint"] for line in complete_lines if _READY_EVENT in line), None)
+
+
+async def _is_ready(address: Address) -> bool:
+    try:
+        return (await exchange(address, request_bytes(address, "GET", "/health/ready", {}, b""))).status == 200
+    except NoResponse:
+        return False
 
 
 def _stop(process: subprocess.Popen[bytes]) -> None:
