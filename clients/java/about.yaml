@@ -32,7 +32,7 @@ first_steps: |
   }
 needs: |
   It needs Java 17 and a node (`./themis serve` in the repository starts one); the artifact is
-  `dev.themisdb:themis-java:0.6.0`, the module `dev.themisdb.client`.
+  `dev.themisdb:themis-java:0.7.0`, the module `dev.themisdb.client`.
 concurrency_title: CompletableFuture
 concurrency: |
   `AsyncThemisClient` has the same methods, which return a `CompletableFuture`; cancelling it aborts the request:

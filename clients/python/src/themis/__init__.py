@@ -254,7 +254,7 @@ __all__ = [
     "read_as",
 ]
 
-__version__ = "0.6.0"
+__version__ = "0.7.0"
 
 _MODULES = {
     "_generated.errors": ["ErrorCode"],
