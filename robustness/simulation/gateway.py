@@ -99,7 +99,7 @@ class SimulatedGateway:
         dispatcher = Dispatcher(routing, RoutingChanges(), clock, _DISPATCH, Hedge(enabled=False))
         self.shards = FaultyShards(process, routing, dispatcher, self._random)
         catalog = Catalog(process.agent.store, auto_create_namespaces=False, auto_create_collections=False)
-        membership = Membership(routing.me, lambda: None, lambda _: True, lambda _: False, lambda: False)
+        membership = Membership(routing.me, lambda: None, lambda _: True, lambda _: False)
         self.server = Gateway(
             CatalogSync(catalog, lambda: True, clock),
             self.shards,

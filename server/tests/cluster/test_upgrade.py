@@ -253,7 +253,7 @@ def test_queries_give_the_same_rows_through_nodes_of_either_release(tmp_path: Pa
                 answer = cluster.ask(node, "POST", "/query/aql", json={"namespace": "app", "query": query})
                 assert answer.json().get("results") == expected, (node.id, answer.text)
         script = cluster.ask(cluster.nodes[0], "POST", "/transactions/script", json={"query": "LET a = 1; RETURN a"})
-        assert "scripts can be used when all nodes have release 0.6" in script.json()["detail"]
+        assert script.json().get("results") == [1], script.text
         # What this release defines, nodes of the previous one enforce.
         schema = {"propertyNames": {"pattern": "^(?!_)"}}
         body = {"schema": schema, "foreign_keys": [{"fields": ["thing"], "references": "things"}]}

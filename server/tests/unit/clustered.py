@@ -19,6 +19,7 @@ from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.store import Delete, Listing, Put, Value
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology, TopologyView
+from themis_server.observability.history import HISTORY_METRICS
 from themis_server.peer.errors import PeerRefused
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.views import GroupStatus, GroupView
@@ -192,9 +193,7 @@ class Clustered:
             return f'{{"node_id":"{to.node_id}"}}'.encode()
 
         if method == "node.named_history":  # the others are older, and have one row of 13 figures
-            raise PeerRefused("unknown_method", f"this node has no method {method}", {})
-        if method == "node.history":
-            return msgspec.msgpack.encode([[5000, list(range(13))]])
+            return msgspec.msgpack.encode({"names": list(HISTORY_METRICS)[:13], "rows": [[5000, list(range(13))]]})
         caller = Identity("themis", "node-1", RAFT["node-1"], f"{1:032x}", 42, "0.2.0")
         try:
             return await self.machines[to.node_id].service.handlers(metrics)[method](caller, payload)

@@ -25,7 +25,6 @@ from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import WriteLimits
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.metadata_group import MetadataGroup
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.routing.changes import RoutingChanges
@@ -308,7 +307,6 @@ class InProcess:
             lambda: self.controller,
             lambda node_id: self.topology.current.node(node_id) is not None,
             lambda node_id: self.down(node_id),
-            lambda: self.router.has(Feature.JOBS),
         )
         return Gateway(
             self.catalog_sync,

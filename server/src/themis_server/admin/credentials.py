@@ -14,7 +14,6 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.access import AccessEvent
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.metadata.access import CHANGED, TOKENS, TokenRecord, UserRecord
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.limits import batches
@@ -124,7 +123,6 @@ class Credentials:
 
     async def _pinned(self, caller: Principal, namespace: str, query: QueryScope) -> QueryScope:
         """Bind the scope of a new token to its saved query as that is now."""
-        self._gateway.require(Feature.QUERY_TOKENS)
         await self._access.require(caller, "reader", namespace)
         await self._gateway.catalog_sync.confirm_all()
         catalog = self._gateway.catalog_sync.catalog
@@ -219,7 +217,6 @@ class Credentials:
         return Issued(id_of_hash(digest), secret, TokenRecord(digest, name, user.id, self._now_ms(), expires_ms))
 
     async def _commit(self, ops: Sequence[Put | Delete]) -> None:
-        self._gateway.require(Feature.ACCESS)
         await self._gateway.catalog_sync.catalog.commit({}, [*ops, Put(CHANGED, b"{}")], NO_EXTRAS)
 
 

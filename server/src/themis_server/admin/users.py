@@ -14,7 +14,6 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.access import AccessEvent
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.metadata.access import (
     CHANGED,
     GRANTS_MAX,
@@ -68,8 +67,6 @@ class Users:
 
     async def create(self, caller: Principal, name: str, password: str | None) -> UserRecord:
         """Create a user without grants."""
-        if "@" in name:  # an older node could neither log it in nor remove it
-            self._gateway.require(Feature.EMAIL_USER_NAMES)
         hashed = None if password is None else await self._hasher.hash(password)
         user = UserRecord(secrets.token_hex(_ID_BYTES), self._clock.unix_ms(), hashed)
 
@@ -233,7 +230,6 @@ class Users:
 
     async def _change(self, plan: Callable[[], Sequence[Put | Delete]], mode: Mode | None = None) -> None:
         """Commit what `plan` returns, provided that no user, grant or mode has changed since it was called."""
-        self._gateway.require(Feature.ACCESS)
         catalog_sync, records = self._gateway.catalog_sync, self._records
         async with self._changing:
             for attempt in range(1, _ATTEMPTS_MAX + 1):

@@ -17,7 +17,6 @@ from themis_server.coordinator.documents.statements import DocumentStatement, Pa
 from themis_server.coordinator.documents.updater import DocumentUpdate
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import QualifiedName
 from themis_server.query.update_operators import UpdateOperatorError, parse_changes, with_array_matching
 
@@ -61,8 +60,6 @@ class DocumentRequestParser:
         else:
             after = None if body.after is UNSET else body.after
             statement = statements.find(selection, sort, projection, body.limit or None, after, skip)
-        if projection is not None and (projection.excluded or projection.slices):
-            statement = statement._replace(feature=Feature.ARRAY_OPERATORS)
         options = models.QueryOptions(consistency=body.consistency, max_lag_ms=body.max_lag_ms)
         return statement, self._request(statement, options, token)
 
@@ -119,10 +116,7 @@ def _update(body: models.DocumentWrite, selection: Selection) -> DocumentStateme
     if not body.upsert and any([change.operator == "set_on_insert" for change in changes]):
         raise _invalid("set_on_insert has no effect without upsert: set upsert, or use set", "changes")
     if body.op == "update_where":
-        statement = statements.update_where(selection, json)
-        # The query may run on an older node, which would take a condition for an element.
-        is_new = any([change.edit and change.operand.startswith(b"{") for change in changes])
-        return statement._replace(feature=Feature.ARRAY_OPERATORS) if is_new else statement
+        return statements.update_where(selection, json)
     if body.key is UNSET:
         raise _invalid("update needs the key of a document", "key")
     if_match = None if body.if_match is UNSET else body.if_match

@@ -48,7 +48,7 @@ _REQUEST_ID: Final = re.compile(r"[A-Za-z0-9._-]{1,128}")
 _log = get_logger(__name__)
 _UNMATCHED: Final = "unmatched"
 _SAFE_METHODS: Final = frozenset(("GET", "HEAD", "OPTIONS"))
-_PROBES: Final = frozenset(("getLive", "getMetrics"))
+PROBES: Final = frozenset(("getLive", "getMetrics"))
 _CONSOLE_PREFIXES: Final = frozenset(("/", "/console"))
 """The first eight characters of paths that may be the console's; a cheap pre-check."""
 _OIDC_HEADER_BYTES: Final = 32 << 10
@@ -92,7 +92,8 @@ class Edge:
         self._listener: Listener | None = None
         self._server: Server | None = None
         self.refusal: str | None = None
-        """While set, why this node answers nothing but its probes."""
+        """While set, why this node answers nothing but the `exempt` operations."""
+        self.exempt = PROBES
         self.in_flight = 0
         self.job_requests = 0
         """How many requests of the child processes of jobs it has served."""
@@ -201,7 +202,7 @@ class Edge:
                 route, parameters = self._routes.find(request.method, path)
                 operation, handler, metrics, defaults = route
                 metrics.begin()
-                if self.refusal is not None and operation.operation_id not in _PROBES:
+                if self.refusal is not None and operation.operation_id not in self.exempt:
                     raise not_ready(self.refusal)
                 if ANY_MEDIA_TYPE in operation.request_media_types:
                     self._cors.check_write(request, takes_any_type=True)

@@ -26,7 +26,6 @@ from themis_server.backup.stream import Begin, Content, End, Frame, Heartbeat
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.metadata import releases
@@ -160,8 +159,7 @@ async def _open(gateway: Gateway, store: MetadataStore, clock: Clock) -> AsyncIt
             whole = [one.drop for one in await drops.retained(store) if one.revision in fenced]
             await catalog_sync.confirm_all()
             if catalog_sync.catalog.revision == revision:
-                has_access = is_enabled(Feature.COMPLETE_BACKUPS, snapshot.topology)
-                access = describe_access(catalog_sync.catalog.access, clock.unix_ms()) if has_access else None
+                access = describe_access(catalog_sync.catalog.access, clock.unix_ms())
                 yield snapshot, replace(describe(catalog_sync.catalog), access=access, drops=whole)
                 return
     detail = f"the catalog changed during each of {_ATTEMPTS} attempts to take a snapshot; retry when it is calmer"

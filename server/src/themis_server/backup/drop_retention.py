@@ -20,7 +20,6 @@ from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.catalog_broadcast import CatalogBroadcast
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.metadata.catalog import NO_EXTRAS, TransactionExtras
 from themis_server.metadata.store import MetadataStore
 from themis_server.observability.log import get_logger
@@ -110,8 +109,6 @@ class ScheduledDropRetention:
     async def is_scheduled(self) -> bool:
         """Whether some node takes scheduled backups that include drops."""
         topology, me = self._gateway.routing.topology.current, self._gateway.routing.me
-        if not is_enabled(Feature.COMPLETE_BACKUPS, topology):
-            return False
         if self._schedule is not None:
             return True
         registered = (await self._store.list(_SCHEDULERS)).values

@@ -23,7 +23,6 @@ from themis_server.config import Backup
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.jobs.record import Job, job_conflict, job_id
 from themis_server.metadata.store import MetadataStore
 
@@ -39,13 +38,13 @@ class RestoreStatus(NamedTuple):
     state: Literal["loading", "indexing", "done"]
     chunks: list[int]
     """How many each collection has."""
-    job_id: str | None
+    job_id: str
     indexed: float = 0.0
     notes: Sequence[str] = ()
 
 
 class Restorer:
-    """Event loop only. A restore has no state and no job while nodes of release 0.5 could take its steps unfenced.
+    """Event loop only.
 
     Methods raise `ThemisServerError` (restore_conflict, job_conflict while the job is paused, or the cluster is
     unavailable), or `BackupError` for an invalid plan or chunk.
@@ -89,31 +88,24 @@ class Restorer:
                 return RestoreStatus("done", expected, restore.state.job_id, 1.0, restore.state.notes)
             _require_wanted(restore.state)
         inventory = await self._staging.inventory(plan, overwrite=overwrite, is_first=is_first)
-        if is_enabled(Feature.JOBS, self._gateway.routing.topology.current):
-            if restore is None or restore.state.ended_ms or is_first:
-                state = RestoreState(
-                    "", _describe(plan, overwrite=overwrite), sum(expected), overwrite, inventory.replaced
-                )
-                restore = await self._begin(restore_id, restore, state)
-            await self._ensure_job(restore)
-            if plan.files_digest and not restore.state.plan_parts:
-                restore = await self._states.save_plan(restore, plan)
-        if restore is not None and restore.state.phase == "publishing":
+        if restore is None or restore.state.ended_ms or is_first:
+            state = RestoreState("", _describe(plan, overwrite=overwrite), sum(expected), overwrite, inventory.replaced)
+            restore = await self._begin(restore_id, restore, state)
+        await self._ensure_job(restore)
+        if plan.files_digest and not restore.state.plan_parts:
+            restore = await self._states.save_plan(restore, plan)
+        if restore.state.phase == "publishing":
             (plan, progress), chunks = remaining(plan, inventory, restore), expected
         else:
-            progress = await self._staging.stage(plan, inventory, {} if restore is None else restore.fence)
+            progress = await self._staging.stage(plan, inventory, restore.fence)
             chunks = self._staging.next_chunks(restore_id, progress)
-        job = None if restore is None else restore.state.job_id
+        job = restore.state.job_id
         notes: list[str] = []
         indexed = await self._staging.index(plan, progress, notes) if chunks == expected else 0.0
         await self._beat(restore, indexed)
         if indexed < 1:
             return RestoreStatus("indexing" if chunks == expected else "loading", chunks, job, indexed)
-        if restore is None:
-            notes += await self._staging.publish(restore_id, plan, progress, overwrite=overwrite)
-            await self._staging.forget(restore_id, {})
-        else:
-            notes = await self._jobs.publish(restore, plan, progress, notes, overwrite=overwrite)
+        notes = await self._jobs.publish(restore, plan, progress, notes, overwrite=overwrite)
         return RestoreStatus("done", chunks, job, 1.0, notes)
 
     async def load(self, restore_id: str, position: int, number: int, data: bytes) -> None:

@@ -26,7 +26,6 @@ from themis_server.clock import Clock
 from themis_server.errors import not_ready
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Collection, TransactionExtras, stored_ids
@@ -72,13 +71,8 @@ class Staging:
 
     def check(self, plan: Plan) -> None:
         """Raise `ThemisServerError` if the cluster cannot restore a plan now, or `BackupError` if that is invalid."""
-        self._gateway.require(Feature.SNAPSHOTS)
         if self._gateway.unique.is_recovering:
             raise not_ready("the recovery from quorum loss has not yet discarded what earlier restores had loaded")
-        if any([one.record.options.change_images for one in plan.definitions.collections]):
-            self._gateway.require(Feature.CHANGE_IMAGES)
-        if any([one.options.defaults_to_snapshot for one in plan.definitions.namespaces.values()]):
-            self._gateway.require(Feature.SNAPSHOT_DEFAULT)
         check_release(plan.release, self._gateway.routing.topology.current.release)
         check_definitions(plan)
 

@@ -214,7 +214,7 @@ class Converter:
     def _moved(self, record: NamespaceRecord, slot: int | None) -> NamespaceRecord:
         retention_ms = self._gateway.transaction_service.limits.idempotency_retention_ms
         moved = record.moved_to(slot, self._clock.unix_ms(), retention_ms)
-        return replace(moved, colocates_keys=record.colocates_keys or self._catalog.colocates_keys())
+        return replace(moved, colocates_keys=True)
 
     def _converted(self, original: Collection, conversion: Conversion) -> ConversionHistory:
         now_ms, earlier = self._clock.unix_ms(), original.record.converted or ConversionHistory(original.id, 0, ())

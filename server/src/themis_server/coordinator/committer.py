@@ -17,7 +17,6 @@ from themis_server.coordinator.unlocked_reads import UnlockedReadValidator
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.idempotency_keys import IdempotencyKey
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.provenance import Provenance
@@ -109,15 +108,10 @@ class Committer:
         self.on_cascade: Callable[[int], None] = lambda documents: None
         """Told of the progress of a large delete that the query waits for."""
 
-    def limits(self, row_bytes_max: int) -> TransactionLimits | None:
-        """Return what one transaction may hold; None if some node's release has no transactions."""
-        if not self._gateway.router.has(Feature.TRANSACTIONS):
-            return None
+    def limits(self, row_bytes_max: int) -> TransactionLimits:
+        """Return what one transaction may hold."""
         limits = self._service.limits
-        validates_upserts = self._gateway.router.has(Feature.VALIDATED_UPSERTS)
-        return TransactionLimits(
-            WRITES_MAX, limits.atomic_bytes_max, limits.document_bytes_max, row_bytes_max, validates_upserts
-        )
+        return TransactionLimits(WRITES_MAX, limits.atomic_bytes_max, limits.document_bytes_max, row_bytes_max)
 
     def close(self) -> None:
         """Release the reservation, and start no further commit."""
@@ -171,7 +165,6 @@ class Committer:
 
     async def last_write(self, request: LastWriteRequest) -> int:
         """Return the digest of a collection's last writes."""
-        self._gateway.require(Feature.TRANSACTION_QUERIES)
         handle = await self.resolve(request.collection, Action.READ)
         return await self._gateway.scanner.last_write(handle.collection.id)
 

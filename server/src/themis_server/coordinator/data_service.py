@@ -27,7 +27,6 @@ from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.derived.search_indexes import IndexMarks, SearchIndexes
 from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, namespace_converted
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.graphs import find_graph
 from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.read_session import ReadSession, query_collection
@@ -36,7 +35,6 @@ from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.series import executor
 from themis_server.gateway.snapshots.manager import Lease
 from themis_server.indexes.secondary.routes import RoutedMatches
-from themis_server.metadata import releases
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.log import get_logger
 from themis_server.query.commit import Atomicity
@@ -103,8 +101,6 @@ from themis_server.worker.write_messages import (
 _PAGE_ITEMS: Final = 500
 _PAGE_BYTES: Final = 256 << 10
 """A page takes the event loop about half a millisecond."""
-_FRAGMENTS_SINCE: Final = "0.3"
-"""The release from which nodes run fragments safely and serve index lookups."""
 _INDEX_ENTRIES_MAX: Final = 2000
 """This many index entries of a shard take the event loop about a millisecond."""
 _WRITES: Final = frozenset(
@@ -177,11 +173,7 @@ class QueryDataService:
         """Keeps the query's snapshot of all shards open, if it has one."""
         self._fragments: Fragments | None = None
         self._search: Fragments | None = None
-        if (
-            runner is not None
-            and not request.fragment_shards
-            and releases.at_least(routing.topology.current.release, _FRAGMENTS_SINCE)
-        ):
+        if runner is not None and not request.fragment_shards:
             places = shards_by_node(routing, placements, request.consistency.snapshot)
             self.fragment_count = max(len(places), 1)
             pinned = msgspec.structs.replace(request, table_epoch=reads.shard_map.epoch)
@@ -402,7 +394,7 @@ class QueryDataService:
 
     async def _open_fallback(self, _: OpenFallbackSnapshot) -> tuple[int, ...] | str | None:
         """A snapshot needs a leader. Weak reads must not, and a node with failing storage must go on serving reads."""
-        if not self.reads.is_strong or not self._services.gateway.router.has(Feature.SNAPSHOTS):
+        if not self.reads.is_strong:
             return None
         if not self.reads_files:  # unlike a snapshot, single reads can turn to another replica
             return "it has met damaged files"
@@ -435,8 +427,6 @@ class QueryDataService:
         await self._fallback.reads_of(request.collection.id).end_scan(request.collection, self.shards)
 
     async def _find_entries(self, request: FindEntries) -> bytes | None:
-        if not releases.at_least(self._services.gateway.routing.topology.current.release, _FRAGMENTS_SINCE):
-            return None
         return await self._fallback.reads_of(request.collection).index_lookup(
             request.collection, request.shards, request.index, request.spans, _INDEX_ENTRIES_MAX
         )

@@ -21,7 +21,6 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.entities import NotWritten, Written
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.retry import is_rejection
@@ -203,7 +202,7 @@ class InlineCommitter:
         if handle is None or handle.collection.id != collection.id:
             return False
         self._handle = handle
-        return gateway.router.has(Feature.TRANSACTIONS) and not gateway.writes.constrained.covers(handle.collection)
+        return not gateway.writes.constrained.covers(handle.collection)
 
     async def _write_plainly(self, write: Write) -> CommitResult | None:
         """Return None if the write is refused: in a transaction another error may take precedence."""

@@ -46,7 +46,6 @@ from themis_server.errors import (
 from themis_server.gateway import session
 from themis_server.gateway.bindings import is_collection_replaced
 from themis_server.gateway.collection_usage import tracking
-from themis_server.gateway.features import Feature
 from themis_server.gateway.read_session import ReadSession
 from themis_server.ids import RequestIds
 from themis_server.lru import LruCache
@@ -190,8 +189,7 @@ class QueryManager:
     ) -> FirstResponse:
         if self.is_closing:
             raise shutting_down()
-        is_atomic = request.atomic and not (request.explain or request.fragment_shards)
-        if is_atomic and self._data.gateway.router.has(Feature.TRANSACTION_QUERIES):
+        if request.atomic and not (request.explain or request.fragment_shards):
             request = serializable(request, self._data.gateway)
         if request.namespace in self._snapshot_namespaces:
             request = with_snapshot_default(request, self._data.gateway)
@@ -317,8 +315,6 @@ class QueryManager:
         return query
 
     def _start(self, request: QueryRequest, token: str, reads: ReadSession) -> RunningQuery:
-        if request.atomic:
-            self._data.gateway.require(Feature.TRANSACTIONS)
         query = RunningQuery(request, token, QueryDataService(self._data, request, reads, self.runner), self._services)
         if not request.fragment_shards:
             self._data.gateway.request_quotas.begin_query(token, request.principal, request.namespace)

@@ -19,7 +19,6 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.piece_runs import Piece, write_piece
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.run_loader import RunLoader
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
@@ -62,7 +61,6 @@ class ImportJobs(InProcessJobs):
         """Refuse a staged import that could not be published."""
         await self._gateway.access.require(principal, "admin", namespace)
         await self._gateway.resolver.require_namespace(principal, namespace)
-        self._gateway.require(Feature.SORTED_RUNS)
         await self._gateway.catalog_sync.confirm_all()
         if name in self._catalog.collections.get(namespace, ()):
             detail = f"a staged import creates its collection, but {name!r} exists; drop it, or leave out `staged`"

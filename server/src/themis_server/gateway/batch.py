@@ -18,10 +18,8 @@ from themis_server.gateway.batch_writes import INVALID_DOCUMENT, BatchWriter, Wr
 from themis_server.gateway.bindings import batch_bindings
 from themis_server.gateway.commands import outcome_error
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
-from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.foreign_keys.write_order import prerequisites
 from themis_server.gateway.urn_columns import UrnColumns
@@ -105,7 +103,6 @@ class Batches:
     def __init__(
         self,
         resolver: Resolver,
-        router: Router,
         shards: Shards,
         writer: BatchWriter,
         clock: Clock,
@@ -114,7 +111,6 @@ class Batches:
     ) -> None:
         """Reading stops once the entities of a batch have `response_bytes_max` bytes."""
         self._resolver = resolver
-        self._router = router
         self._shards = shards
         self._writer = writer
         self._now_s = clock.monotonic_s
@@ -372,8 +368,6 @@ class Batches:
         self, context: RequestContext, op: WriteOp, items: Sequence[WriteItem], key: str | None
     ) -> tuple[list[ItemResult], bool, Provenance]:
         """Write entities independently; return the results, whether all were replayed, and the shards' versions."""
-        if any([item.name for item in items]):
-            self._router.require(Feature.NAMES)
         context, urns = msgspec.structs.replace(context, bindings=batch_bindings()), UrnColumns()
         for start in range(0, len(items), SLICE):
             if start:

@@ -14,12 +14,10 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
-from themis_server.gateway.features import Feature
 from themis_server.gateway.idempotency_keys import origin_of, pool_id
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import Records
 from themis_server.gateway.resolve import CollectionHandle, Resolver
-from themis_server.gateway.routing.router import Router
 from themis_server.gateway.transactions.foreign_keys.write_order import Stages, in_stages
 from themis_server.gateway.transactions.service import TransactionService, not_attempted
 from themis_server.gateway.transactions.transaction import Item
@@ -72,10 +70,9 @@ class BatchWriter:
     """Writes the items of batches. Event loop only."""
 
     def __init__(
-        self, resolver: Resolver, router: Router, writes: WritePath, transactions: TransactionService, records: Records
+        self, resolver: Resolver, writes: WritePath, transactions: TransactionService, records: Records
     ) -> None:
         self._resolver = resolver
-        self._router = router
         self._writes = writes
         self._transactions = transactions
         self._records = records
@@ -86,10 +83,6 @@ class BatchWriter:
     ) -> Results:
         """Apply writes of one kind. `prefixes` are the collections that the request names, also missing ones."""
         batch = _Batch({group.handle.collection.id: group for group in groups}, key, provenance, {})
-        if key is not None and not self._router.has(Feature.DEFERRED_ITEMS):
-            for stage in self._stages(batch):
-                await asyncio.gather(*[self._write_undeferred(batch, component) for component in stage])
-            return batch.results
         await asyncio.gather(*[self._write_or_defer(batch, group) for group in groups])
         if deferred := batch.deferred(list(batch.groups)):
             try:
@@ -98,14 +91,6 @@ class BatchWriter:
                 return batch.results | dict.fromkeys(deferred, error)
             await self._run_stages(batch, stages)
         return batch.results
-
-    async def _write_undeferred(self, batch: _Batch, component: Sequence[int]) -> None:
-        """Write as release 0.4 does, since one of its nodes may get the retry."""
-        for collection in component:
-            handle, positions, mutations = batch.groups[collection]
-            options = WriteOptions(batch.key, independent=True)
-            written = await self._writes.write(handle, mutations, options, batch.provenance)
-            batch.results.update(zip(positions, written, strict=True))
 
     async def _write_or_defer(self, batch: _Batch, group: WriteGroup) -> None:
         handle, positions, mutations = group

@@ -13,7 +13,6 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import digest
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
 from themis_server.metadata.catalog_keys import namespace_key
@@ -208,8 +207,7 @@ class CatalogChanges:
 
     async def retains_replaced(self) -> bool:
         """Whether the data of a truncated or overwritten collection waits for a backup."""
-        is_supported = is_enabled(Feature.RETAINED_TRUNCATES, self._shards.routing.topology.current)
-        return is_supported and self._drops is not None and await self._drops.is_scheduled()
+        return self._drops is not None and await self._drops.is_scheduled()
 
     async def finish_drops(self) -> None:
         """Finish drops that a crash or an unavailable shard interrupted, or that have waited for a backup."""

@@ -19,9 +19,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.coalescing import Coalescer
-from themis_server.gateway.features import Feature
 from themis_server.gateway.routing.rerouting import repeat_after_moves
-from themis_server.gateway.routing.router import Router
 from themis_server.gateway.routing.trace import untraced
 from themis_server.metadata.catalog import Collection
 
@@ -34,12 +32,9 @@ _CLOCK_DRIFT: Final = 1.1
 class CatalogLease:
     """A lease counts from the start of the request that renews it. Event loop only."""
 
-    def __init__(
-        self, catalog_sync: CatalogSync, router: Router, read_fence: Callable[[int], Awaitable[int]], clock: Clock
-    ) -> None:
+    def __init__(self, catalog_sync: CatalogSync, read_fence: Callable[[int], Awaitable[int]], clock: Clock) -> None:
         self._catalog_sync = catalog_sync
         self._catalog = catalog_sync.catalog
-        self._router = router
         self._read_fence = read_fence
         self._now_s = clock.monotonic_s
         self._coalescer = Coalescer[None](clock)
@@ -53,10 +48,11 @@ class CatalogLease:
     def covers(self, collection: int) -> bool:
         """Whether this node has seen every acknowledged rename of a collection."""
         now_s = self._now_s()
-        return now_s < self._until_s or now_s < self._collection_until_s.get(collection, now_s) or not self._is_needed()
-
-    def _is_needed(self) -> bool:
-        return not self._catalog_sync.is_current and self._router.has(Feature.TRUNCATE_AND_RENAME)
+        return (
+            now_s < self._until_s
+            or now_s < self._collection_until_s.get(collection, now_s)
+            or self._catalog_sync.is_current
+        )
 
     async def run(self) -> None:
         """Keep the lease until canceled. It begins expired."""
@@ -74,7 +70,7 @@ class CatalogLease:
     async def renew(self) -> None:
         """Catch up with the metadata store; raises `ThemisServerError`."""
         began_s = self._now_s()
-        if self._is_needed():
+        if not self._catalog_sync.is_current:
             await self._catalog.confirm_all()  # not in a round of `CatalogSync`, which an outage would keep busy
         self._until_s = began_s + _LEASE_S
         self._collection_until_s.clear()

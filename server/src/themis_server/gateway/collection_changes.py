@@ -13,7 +13,6 @@ from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.catalog_broadcast import CatalogBroadcast
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.index_progress import SearchStatus
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.metadata import collection_changes, indexes
@@ -97,7 +96,6 @@ class CollectionChanges:
     async def _resolve(self, name: QualifiedName, principal: Principal) -> Collection:
         """Resolve a collection whose shards are all available: it is unusable until each has the fence."""
         gateway = self._gateway
-        gateway.require(Feature.TRUNCATE_AND_RENAME)
         handle = await gateway.resolve(name, Action.ALTER, principal=principal)
         await gateway.scanner.count(handle)
         return (await gateway.resolver.refresh(handle)).collection

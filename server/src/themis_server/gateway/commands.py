@@ -86,7 +86,7 @@ class CommandBuilder:
             writes: what to write. A name that is too long would stop every replica, so it is rejected here.
             key: the idempotency key, if any.
             part: distinguishes the commands of one request under a key.
-            atomic: apply all writes or none. This, names and checks need `features.require`.
+            atomic: apply all writes or none.
             table_epoch: `Router.table_epoch` from before the shard was looked up; without it the shard checks every
                 key.
             validation: the schema revision that the writes were validated against.

@@ -11,7 +11,6 @@ from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import key_in_collection, outcome_error
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.features import Feature
 from themis_server.gateway.idempotency_keys import origin_of, pool_id
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
@@ -139,8 +138,6 @@ class Entities:
             NotWritten: the shard processed the write and did not apply it.
             ThemisServerError: the collection cannot be resolved, or the shard cannot be reached.
         """
-        if name:
-            self._router.require(Feature.NAMES)
 
         async def attempt(handle: CollectionHandle, table_epoch: int) -> _Result:
             collection, target = handle.collection, uuid
@@ -227,8 +224,7 @@ class Entities:
             write = await validate_put(collection, requested, commands.now_ms(), bytes_max)
             return write, Validation(revision_of(collection), requested=(requested,))
         found = await self._read(handle, uuid, STRONG)
-        stores_nulls = self._router.has(Feature.PATCHED_NULLS)
-        return await validate_patch(collection, requested, found.stored, bytes_max, stores_nulls=stores_nulls)
+        return await validate_patch(collection, requested, found.stored, bytes_max)
 
 
 _Result = tuple[Written | ThemisServerError, ThemisServerError | None]

@@ -83,7 +83,6 @@ class Gateway:
         request_timeout_s: float,
         default_placement: PlacementMode = "hashed",
     ) -> None:
-        self._shards = shards
         self._now_s = clock.monotonic_s
         self._request_timeout_s = request_timeout_s
         self.catalog_sync = catalog_sync
@@ -93,10 +92,8 @@ class Gateway:
         self.router = router = Router(shards.routing.topology)
         self.placement = NamespacePlacement(catalog_sync.catalog, shards.routing.topology, default_placement)
         catalog_sync.catalog.default_slot = self.placement.new_slot
-        catalog_sync.catalog.colocates_keys = lambda: self.router.has(Feature.COLOCATED_KEYS)
-        catalog_sync.catalog.barrier.all_write_marker = lambda: router.has(Feature.CHANGE_MARKER)
         self.access = AccessControl(catalog_sync, clock)
-        self.catalog_lease = lease = CatalogLease(catalog_sync, router, shards.write_fence, clock)
+        self.catalog_lease = lease = CatalogLease(catalog_sync, shards.write_fence, clock)
         self.resolver = resolver = Resolver(catalog_sync, self.access, clock, self._complete_fence, lease)
         self.request_quotas = RequestQuotas(catalog_sync.catalog, self.access, clock)
         growth = GrowthEstimator(router, shards)
@@ -120,13 +117,13 @@ class Gateway:
         self.entities = Entities(resolver, router, shards, self.writes)
         self.constraint_inspector = ConstraintInspector(catalog_sync, retrier, shards, service)
         self.records = Records(router, self.writes)
-        writer = BatchWriter(resolver, router, self.writes, service, self.records)
-        self.batches = Batches(resolver, router, shards, writer, clock, response_bytes_max=response_bytes_max)
+        writer = BatchWriter(resolver, self.writes, service, self.records)
+        self.batches = Batches(resolver, shards, writer, clock, response_bytes_max=response_bytes_max)
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
         replay = ReplayContext(resolver, service, foreign_keys, commands, self.scanner.last_write)
         self.write_sets = WriteSetCache(replay, clock)
         context = JobContext(catalog_sync, cascades, service, self.constraint_inspector, clock, jobs)
-        self.cascades = CascadeManager(context, router, self.records, self.scanner)
+        self.cascades = CascadeManager(context, self.records, self.scanner)
         service.delete_in_parts = self.cascades.delete
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)
         self.pinned_snapshots = PinnedSnapshots(self.snapshots, shards.routing, catalog_sync, clock)

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from typing import Literal, TypeAlias
 
-from themis_server.gateway import features
-from themis_server.gateway.features import Feature
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.topology import TopologyView
 from themis_server.storage.placement import slot_key
@@ -32,7 +30,6 @@ class NamespacePlacement:
         if (mode or self.default) == "hashed":
             return None
         topology, shard_map = self._topology.current, self._topology.shard_map
-        features.require(Feature.COLOCATION, topology)
         shared = [shard for shard in topology.shards_in_service if shard.dedicated is None]
         return self._ids.choose_slot([shard_map.slots(shard.shard_id) for shard in shared])
 

@@ -19,7 +19,6 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.bindings import Bindings
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.local_state import LocalState, intact_shards
 from themis_server.gateway.provenance import Provenance, ServedBy, advance_session
 from themis_server.gateway.resolve import Action, QualifiedName, Resolver
@@ -405,10 +404,8 @@ class ReadSession(msgspec.Struct, eq=False):
 
     @property
     def scatters(self) -> bool:
-        """Whether it reads indexes by probes: this node's state does not suffice, and all nodes know them."""
-        if self._requested.snapshot is None and self.has_local_replicas:
-            return False
-        return is_enabled(Feature.PROBES, self._shards.routing.topology.current)
+        """Whether it reads indexes by probes, because this node's state does not suffice."""
+        return self._requested.snapshot is not None or not self.has_local_replicas
 
     @property
     def has_synced_all(self) -> bool:

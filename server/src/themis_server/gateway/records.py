@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.commands import digest, rules_too_old
-from themis_server.gateway.features import Feature
 from themis_server.gateway.idempotency_keys import SERVER_POOL
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.transactions.service import Identity, unwrap_value, wrap_value
@@ -43,9 +42,6 @@ class Records:
         Raises:
             ThemisServerError: idempotency_key_reused, if it was created with another fingerprint; or the shard's error.
         """
-        if expected is None and not self._router.has(Feature.RECORDS):
-            return b""  # none can exist yet, and a read-only query needs none
-        self._router.require(Feature.RECORDS)
         (place, _, anchor), limits = identity_of(name, fingerprint, slot), self._writes.commands.limits
         swap = CompareAndSwap(b"" if expected is None else checksum(wrap_value(expected)), wrap_value(wanted))
 

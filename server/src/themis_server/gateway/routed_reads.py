@@ -11,7 +11,6 @@ from functools import partial
 
 from themis_server.gateway.claim_reads import ClaimReader
 from themis_server.gateway.copy_reads import CopyReader
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
@@ -36,8 +35,6 @@ class RoutedReader:
             return 0
         if not reads.is_strong or reads.context.consistency.level_at_floor is not None:
             return 0
-        if not is_enabled(Feature.GLOBAL_INDEXES, self._shards.routing.topology.current):
-            return 0  # older nodes write without waiting for the drop marks of an index
         for index in collection.unique if route.is_unique else collection.global_indexes:
             if index.number == route.index.number:
                 return index.claims if route.is_unique else index.copies

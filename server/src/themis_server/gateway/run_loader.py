@@ -15,7 +15,6 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.entity_runs import Entity, ShardRun, Source, write_runs
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.validation import revision_of
 from themis_server.indexes.secondary.entries import Index
@@ -56,7 +55,7 @@ class RunLoader:
 
     def suits(self, entities: int) -> bool:
         """Whether a collection of this size should be loaded as runs."""
-        return entities >= COLLECTION_ENTITIES_MIN and self._gateway.router.has(Feature.SORTED_RUNS)
+        return entities >= COLLECTION_ENTITIES_MIN
 
     async def load(
         self, handle: CollectionHandle, key: str, source: Source, size_bytes: int, indexes: Sequence[Index] = ()
@@ -124,8 +123,6 @@ class RunLoader:
     async def _ingest(
         self, handle: CollectionHandle, shard_map: ShardMap, name: str, run: ShardRun, indexes: Sequence[Index]
     ) -> bool:
-        if not self._gateway.router.has(Feature.SORTED_RUNS):
-            return False
         if run.size_bytes < RUN_BYTES_MIN or run.largest_bytes > _ROW_BYTES_MAX:
             return False
         collection, group = handle.collection, shard_map.groups[run.shard_id]

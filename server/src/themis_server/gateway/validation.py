@@ -104,7 +104,6 @@ async def validate_patch(
     bytes_max: int,
     *,
     enforce: bool = True,
-    stores_nulls: bool = True,
 ) -> tuple[Write, Validation]:
     """Validate a patch against a stored entity, and return it with the defaults of the objects that it creates.
 
@@ -125,7 +124,6 @@ async def validate_patch(
         changes=write.document,
         uuid=uuid,
         bytes_max=bytes_max,
-        stores_nulls=stores_nulls,
     )
     try:
         prepared = await schema_calls.call(collection.namespace, schema, document + write.document, work)

@@ -13,7 +13,6 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
-from themis_server.gateway.features import Feature
 from themis_server.gateway.former_keys import FormerKeys
 from themis_server.gateway.idempotency_keys import origin_of, pool_id
 from themis_server.gateway.provenance import Provenance
@@ -180,15 +179,7 @@ class WritePath:
     async def write(
         self, handle: CollectionHandle, mutations: Sequence[Write], options: WriteOptions, provenance: Provenance
     ) -> list[Applied | ThemisServerError]:
-        """Apply mutations, those of one entity in order; return a result for each.
-
-        Raises:
-            ThemisServerError: not_ready, if some node's release lacks a feature that the mutations need.
-        """
-        if options.atomic:
-            self._router.require(Feature.ATOMIC)
-        if any([mutation.name for mutation in mutations]):
-            self._router.require(Feature.NAMES)
+        """Apply mutations, those of one entity in order; return a result for each."""
         results: dict[int, Applied | ThemisServerError] = {}
         pending = list(range(len(mutations)))
         is_keyed_batch = options.idempotency_key is not None and (len(mutations) > 1 or options.defers)

@@ -37,8 +37,6 @@ class Membership(NamedTuple):
     controller: Callable[[], str | None]
     is_member: Callable[[str], bool]
     is_down: Callable[[str], bool]
-    all_have_registry: Callable[[], bool]
-    """Until then nothing is stored: a node of release 0.5 would neither obey a record nor end it."""
 
 
 class Ownership:

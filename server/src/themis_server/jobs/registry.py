@@ -124,7 +124,7 @@ class JobRegistry:
             await self.flush_briefly()
 
     async def _record(self, jobs: list[Job]) -> None:
-        while jobs and self.membership.all_have_registry():
+        while jobs:
             await self._table.swap(jobs[:BATCH_JOBS])
             jobs = [job for job in jobs if job.id not in self._table.jobs]
 
@@ -145,7 +145,7 @@ class JobRegistry:
             return job
         if job.state not in ("running", "paused"):
             raise job_conflict(f"cannot {action} the job {job_id}: it is {job.state}")
-        if (resumer := self.resumers.get(job.kind)) is None or not self.membership.all_have_registry():
+        if (resumer := self.resumers.get(job.kind)) is None:
             raise job_conflict(f"cannot {action} the job {job_id} during an upgrade; finish the upgrade first")
         can_cancel = resumer.can_cancel(job)
         await _steer_kind(resumer, job, action)  # first, because its refusals name the remedy
@@ -263,8 +263,6 @@ class JobRegistry:
             if now_s >= self._expiry_due_s:
                 self._expiry_due_s = now_s + _EXPIRE_EVERY_S
                 await self._expire()
-            if not self.membership.all_have_registry():
-                return
             if with_progress := now_s >= self._progress_due_s:
                 self._progress_due_s = now_s + PROGRESS_EVERY_S
             due = [*self.executions, *self._unrecorded_since_s]

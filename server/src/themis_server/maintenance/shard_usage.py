@@ -19,7 +19,6 @@ from themis_server.gateway.routing.router import Router
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.gateway.shards import Shards
 from themis_server.maintenance.point_usage import PointScan, PointUsage
-from themis_server.metadata import releases
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.rebalance.planner import Usage
 from themis_server.metadata.rebalance.tenants import Measurement
@@ -35,7 +34,6 @@ _SAMPLE_EVERY_S: Final = 10.0
 _SAMPLES: Final = 30
 _ITEM_BYTES: Final = 1024
 """So many bytes of points count as one item."""
-_POINTS_SINCE: Final = "0.5"
 
 
 class UsageMeter:
@@ -117,8 +115,7 @@ class UsageMeter:
                         add(job.place.group, number, size or 0, count)
                         if count and number in series:
                             with_points.setdefault((job.node_id, job.place.group), []).append(number)
-        if releases.at_least(self._health.topology.release, _POINTS_SINCE):
-            await asyncio.gather(*[add_points(*leader, numbers) for leader, numbers in with_points.items()])
+        await asyncio.gather(*[add_points(*leader, numbers) for leader, numbers in with_points.items()])
         return Measurement(hashed, slots)
 
     async def loads(self, topology: Topology) -> Measurement:

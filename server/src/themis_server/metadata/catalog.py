@@ -98,7 +98,6 @@ class Catalog:
         self.ids = IdAllocator(store)
         self.default_slot: Callable[[], int | None] = lambda: None
         """Chooses the slot of a namespace that its first collection creates; None for a hashed one."""
-        self.colocates_keys: Callable[[], bool] = lambda: False
         self.changed_at = 0
         """The revision of its last change, which every node reaches. `revision` may be that of other metadata."""
         self.generation = 0
@@ -399,7 +398,7 @@ class Catalog:
         return self.namespace(name)
 
     def _put_new(self, name: str, record: NamespaceRecord) -> Put:
-        record = msgspec.structs.replace(record, colocates_keys=record.slot is not None and self.colocates_keys())
+        record = msgspec.structs.replace(record, colocates_keys=record.slot is not None)
         return Put(NAMESPACES + name, msgspec.json.encode(record))
 
     def _check_namespace_absent(self, name: str) -> None:

@@ -1,7 +1,7 @@
 """Read barriers of the catalog: waits until this node's copy has caught up with the metadata store.
 
 Every catalog transaction ends by writing the key `CHANGED`, so a barrier for the whole catalog reads one key. Releases
-before 0.5 do not write it; until all their changes have been seen, a barrier lists the catalog.
+before 0.5 did not write it, so a node's first barrier lists the catalog.
 """
 
 from __future__ import annotations
@@ -30,8 +30,6 @@ class CatalogBarrier:
         self._changed = asyncio.Event()
         self._trusts_marker = False
         self.revision = 0
-        self.all_write_marker: Callable[[], bool] = lambda: False
-        """Whether every node's release writes `CHANGED`. It needs the topology, so it is set after construction."""
 
     def advance(self, revision: int) -> None:
         """Record that a change has been applied."""
@@ -70,13 +68,12 @@ class CatalogBarrier:
         if self._trusts_marker:
             await self.confirm_marker(CHANGED)
             return
-        is_last_listing = self.all_write_marker()
         listing = await self._store.list(root)
         stored = {key: value.revision for key, value in listing.values.items()}
         # A key that is newer than the listing is missing from it without having been deleted.
         older = [key for key in cached_keys() if (self._revision_of(key) or 0) <= listing.revision]
         await self._wait_for_keys({**dict.fromkeys(older), **stored})
-        self._trusts_marker |= is_last_listing
+        self._trusts_marker = True
 
     async def _wait_for_keys(self, values: Mapping[str, int | None]) -> None:
         """Wait until this node has seen each key at the given revision, or its deletion (None)."""

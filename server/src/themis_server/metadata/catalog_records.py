@@ -152,7 +152,7 @@ class CascadeRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     documents: int = 0
     delay: str = ""
     renewals: int = 0
-    """The progress and the lease as release 0.5 reads them. They change only while a node runs that release."""
+    """The progress and the lease as release 0.5 stored them. The record of the job has them now."""
     is_canceled: bool = False
     """It excludes the decision."""
 

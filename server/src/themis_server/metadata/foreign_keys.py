@@ -51,11 +51,6 @@ class Reference(NamedTuple):
     id: str
     """The parent's `_id`, as the document writes it."""
 
-    @property
-    def is_hashed(self) -> bool:
-        """Whether the parent's primary key is not a valid name, so that release 0.4 would not find this child."""
-        return hashed_uuid(self.id.partition("/")[2]) == uuid_from_bytes(self.parent[4:])
-
 
 @dataclass(frozen=True, eq=False)
 class ForeignKey:

@@ -280,10 +280,8 @@ class Schema:
         name = row_key(parsed, self.primary_key).name if self.primary_key and not violations else ""
         return PreparedDocument(document, name, violations)
 
-    def prepare_patch(
-        self, stored: bytes, changes: bytes, uuid: str, bytes_max: int, *, stores_nulls: bool = True
-    ) -> PreparedPatch:
-        """Complete and validate a merge patch. For `stores_nulls` see `schema.nulls`.
+    def prepare_patch(self, stored: bytes, changes: bytes, uuid: str, bytes_max: int) -> PreparedPatch:
+        """Complete and validate a merge patch. For nulls see `schema.nulls`.
 
         Raises:
             TooLarge: the defaults exceed `bytes_max`.
@@ -297,7 +295,7 @@ class Schema:
                 changes = with_additions(changes, given, extended)
                 merged = orjson.loads(patch.merge(stored, changes))
         violations = self.violations(merged, uuid)
-        if not stores_nulls or b"null" not in changes or (self.record.schema or {}).get(NULL_REMOVES) is True:
+        if b"null" not in changes or (self.record.schema or {}).get(NULL_REMOVES) is True:
             return PreparedPatch(changes, violations)
         keys = [key for key in self.record.foreign_keys if key.on_delete == OnDelete.SET_NULL]
         references = {tuple(field.split(".")) for key in keys for field in key.fields}  # they stay cleared anyway

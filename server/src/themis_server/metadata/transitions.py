@@ -16,7 +16,7 @@ from msgspec.structs import replace
 
 from themis_server.config.addresses import parse_host_port
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.ids import machine_of, raft_id
+from themis_server.ids import machine_of
 from themis_server.metadata import releases
 from themis_server.metadata.topology import Node, NodeState, ReplicaPlacement, Shard, Topology
 
@@ -35,12 +35,6 @@ def admit(topology: Topology, node: Node) -> Topology:
     """
     _check_address(node)
     _check_release(node, releases.skew_error(topology.release, topology.release, node.version))
-    if (
-        node.instance
-        and node.raft_id == raft_id(node.node_id, node.instance)
-        and not releases.at_least(topology.release, "0.6")
-    ):
-        _check_release(node, "a node can join through cluster.seeds once all nodes run release 0.6")
     if node.instance and node.instance in topology.removed:
         raise node_removed(node.node_id)
     known = topology.node(node.node_id)

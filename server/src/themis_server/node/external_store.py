@@ -10,11 +10,9 @@ from typing import TYPE_CHECKING, Final
 from themis_server.admin.node_status import MetadataSeen
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata import catalog
 from themis_server.metadata.catalog_barrier import CHANGED
-from themis_server.metadata.fencing import Fence
 from themis_server.metadata.local_cache import CachingStore, LocalCache
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import KEY, Topology, TopologyView
@@ -48,24 +46,19 @@ class EtcdFactory:
             local,
             node_id=node_id,
             tracked=(CHANGED, KEY),
-            may_overflow=lambda: _may_overflow(Fence(local).seen),
         )
 
-    def unfenced_store(self, topology: Topology) -> EtcdStore:
+    def unfenced_store(self) -> EtcdStore:
         """Return the store without a high-water mark, so that it accepts a restored state."""
         from themis_server.metadata.etcd import EtcdStore
 
-        return EtcdStore(self._settings, self._prefix, may_overflow=partial(_may_overflow, topology))
+        return EtcdStore(self._settings, self._prefix)
 
-    def rewriter(self, topology: Topology) -> EtcdRewriter:
+    def rewriter(self) -> EtcdRewriter:
         """Return a client that can rewrite the store while the nodes reject it."""
         from themis_server.metadata.etcd import EtcdRewriter
 
-        return EtcdRewriter(self._settings, self._prefix, partial(_may_overflow, topology))
-
-
-def _may_overflow(topology: Topology | None) -> bool:
-    return topology is None or is_enabled(Feature.METADATA_OVERFLOW, topology)
+        return EtcdRewriter(self._settings, self._prefix)
 
 
 class EtcdService:

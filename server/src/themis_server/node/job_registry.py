@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.jobs.ownership import Membership
 from themis_server.jobs.registry import JobRegistry
 
@@ -20,7 +19,6 @@ def build_registry(components: Components) -> JobRegistry:
         components.coordinator,
         is_member=lambda node_id: topology.current.node(node_id) is not None,
         is_down=lambda node_id: components.standing.report(node_id) is None,
-        all_have_registry=lambda: is_enabled(Feature.JOBS, topology.current),
     )
     pacer = components.shards.routing.pacer
     return JobRegistry(components.store, components.catalog, membership, pacer, components.clock)

@@ -18,7 +18,7 @@ from themis_server.admin.cluster import ClusterOperations
 from themis_server.admin.join_tokens import JoinTokens
 from themis_server.admin.node_status import MetadataSeen, StatusService
 from themis_server.admission.probes import LoopProbe
-from themis_server.api.edge import Edge
+from themis_server.api.edge import PROBES, Edge
 from themis_server.clock import SystemClock
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError, disk_full, not_ready, shutting_down
@@ -40,7 +40,7 @@ from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import Node as Entry
 from themis_server.metadata.topology import NodeReport, Topology, TopologyView
 from themis_server.metadata.topology_manager import load_or_create
-from themis_server.node import descriptors
+from themis_server.node import descriptors, upgrade_gate
 from themis_server.node.admin_reset import AdminReset
 from themis_server.node.catalog_cleanup import clean_catalog
 from themis_server.node.cluster_gauges import ClusterSources
@@ -136,7 +136,7 @@ class Node:
                 raise StartRefusedError(f"the node's metadata cannot be used: {error.detail}") from error
             self._split_brain = await self._membership.await_former_peers()
             self._edge = self._serve()
-            self._edge.refusal = self._split_brain
+            self._update_refusal(self._edge)
             await self._first_start.secure(self._catalog, self._admin, is_alone=len(self._view.current.nodes) == 1)
             self._spawn("admin-reset", run_forever("admin-reset", self._admin.run))
             await self._wait_for_scopes()
@@ -157,7 +157,7 @@ class Node:
         self._monitors.start(HistoryFile(self._stores.directory.path, self._stores.keys))
         self._watchdog.start()
         self._why_not_ready = None
-        self._instruments.ready.set(0 if self._split_brain else 1)
+        self._instruments.ready.set(0 if self._unready() else 1)
         _log.info(
             "node.ready",
             endpoint=self.endpoint,
@@ -492,7 +492,7 @@ class Node:
             self._replicas, self._view, self._catalog, self._clock, state, storage, services.expiry.delete
         )
         local_jobs = storage_jobs(self._stores, self._catalog, storage, self._clock, self._replication.thread, services)
-        jobs = {**maintenance.tasks(), **local_jobs, **services.jobs}
+        jobs = {**upgrade_gate.gated(self._view, maintenance.tasks()), **local_jobs, **services.jobs}
         jobs["certificate-renewal"] = partial(renew_certificate, self.config, self._stores.keys, services.edge)
         if self._etcd is not None:
             jobs |= self._etcd.tasks(lambda: self._metadata.is_controller)
@@ -533,7 +533,11 @@ class Node:
         return topology_entry(self.config, self._me, endpoint=self.endpoint, peer=peer, instance=instance)
 
     def _unready(self) -> str | None:
-        return self._why_not_ready or self._split_brain
+        return self._why_not_ready or self._split_brain or upgrade_gate.reason(self._view.current)
+
+    def _update_refusal(self, edge: Edge) -> None:
+        edge.refusal = self._split_brain or upgrade_gate.reason(self._view.current)
+        edge.exempt = PROBES if self._split_brain else upgrade_gate.OPERATIONS
 
     def _report(self) -> NodeReport:
         """Return this node's current report."""
@@ -587,7 +591,8 @@ class Node:
             self._why_not_ready = why
             self.removed.set()
         assert self._edge is not None
-        self._split_brain = self._edge.refusal = self._membership.split_brain_reason()
+        self._split_brain = self._membership.split_brain_reason()
+        self._update_refusal(self._edge)
         self._instruments.ready.set(0 if self._unready() or self._repair.why_not_ready() else 1)
 
     def _spawn(self, name: str, work: object) -> None:

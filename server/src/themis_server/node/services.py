@@ -115,6 +115,7 @@ from themis_server.node.key_management import build_key_management
 from themis_server.node.resharding import build_resharding
 from themis_server.node.shard_jobs import build_shard_jobs
 from themis_server.node.transaction_metrics import watch_transactions
+from themis_server.node.upgrade_gate import gated
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.observability.monitors import Monitors
@@ -412,13 +413,8 @@ def build_services(components: Components) -> Services:
     }
     jobs: dict[str, Callable[[], Awaitable[None]]] = {
         "jobs": gateway.jobs.run,
-        "catalog-lease": gateway.catalog_lease.run,
         **resharding.jobs,
         "min-version": partial(conversions.versions.restore, components.catalog),
-        **access.jobs,
-        **key_management.jobs,
-        "admission": admission.run,
-        **governance.jobs,
         "revoked-queries": queries.stop_revoked,
         "token-sweep": partial(access.credentials.sweep, lambda: components.coordinator() == me),
         "drop-retention": partial(retention.run, changes.finish_drops),
@@ -431,6 +427,14 @@ def build_services(components: Components) -> Services:
     }
     if schedule is not None:
         jobs["backups"] = schedule.run
+    jobs = {
+        **gated(components.topology, jobs),
+        "catalog-lease": gateway.catalog_lease.run,
+        **access.jobs,
+        **key_management.jobs,
+        "admission": admission.run,
+        **governance.jobs,
+    }
     columns = DerivedFileRecovery(
         data.columns, components.state, _local_shards(components, data.local_state).generations
     )

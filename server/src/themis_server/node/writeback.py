@@ -140,7 +140,7 @@ async def _compare(config: Config, cached: CachedMetadata, calls: NodeCalls, wit
     statuses = await _fetch_statuses(calls, cached.topology, config.node.id)
     etcd = configured_etcd(config)
     assert etcd is not None
-    store = etcd.unfenced_store(cached.topology)
+    store = etcd.unfenced_store()
     try:
         topology, entries = await store.get(KEY), await store.list(catalog.ROOT)
         stored = StoreState(
@@ -192,7 +192,7 @@ def _print_comparison(me: str, comparison: Comparison, output: Output) -> None:
 async def _rewrite(config: Config, comparison: Comparison, output: Output) -> None:
     etcd = configured_etcd(config)
     assert etcd is not None
-    rewriter = etcd.rewriter(comparison.cached.topology)
+    rewriter = etcd.rewriter()
     try:
         await rewriter.raise_revision(comparison.revision, lambda at: output(f"revision {at} of {comparison.revision}"))
         for prefix in (NODES, controller.KEY, join_tokens.PREFIX):
@@ -200,7 +200,7 @@ async def _rewrite(config: Config, comparison: Comparison, output: Output) -> No
         await rewriter.change(comparison.catalog())
     finally:
         await rewriter.close()
-    store = etcd.unfenced_store(comparison.cached.topology)
+    store = etcd.unfenced_store()
     try:
         topology = comparison.topology()
         expected = {KEY: comparison.stored.topology_revision}

@@ -92,7 +92,6 @@ class TransactionLimits(msgspec.Struct, frozen=True, array_like=True):
     document_bytes_max: int
     row_bytes_max: int
     """The largest result row that can be sent."""
-    validates_upserts: bool = False
 
 
 class Receipt(msgspec.Struct, frozen=True, array_like=True):

@@ -208,17 +208,6 @@ class CompiledSchema:
         return _truncate(message)
 
 
-def is_usable_by_0_3(schema: dict[str, Any]) -> bool:
-    """Whether nodes of release 0.3 can compile a schema: they know neither `$id` nor all patterns."""
-    if any(not reference.startswith("#") for _, _, reference in references(schema)):
-        return False
-    try:
-        jsonschema_rs.Draft202012Validator(schema, offline=True, pattern_options=jsonschema_rs.RegexOptions())
-    except (jsonschema_rs.ReferencingError, ValueError):
-        return False
-    return True
-
-
 def _allow_system_attributes(schema: dict[str, Any], system: Collection[str]) -> set[str]:
     """Allow the system attributes that the schema names; return the others, which are hidden from it."""
     text = orjson.dumps(schema)

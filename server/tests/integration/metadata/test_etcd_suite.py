@@ -11,7 +11,6 @@ import pytest
 from server.tests.etcd import EtcdCluster, Release, running
 from server.tests.unit.inprocess import prefix as urn_prefix
 from server.tests.unit.metadata.store_suite import LEASE_S, StoreSuite, watched
-from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.etcd import EtcdRewriter, EtcdStore
 from themis_server.metadata.etcd.connection import Member, rpc
@@ -92,16 +91,9 @@ class TestEtcdStore(StoreSuite):
         assert await store.transaction({}, [Put("/a", LARGE)]) is None
         assert await other.get("/a") is None
 
-    async def test_no_pointer_is_written_while_a_node_cannot_read_it(self, cluster, harness):
-        store = EtcdStore(cluster.settings(), harness.prefix, may_overflow=lambda: False)
-        with pytest.raises(ThemisServerError, match="finish the upgrade"):
-            await store.put("/a", LARGE)
-        assert not (await store.list("/")).values
-        await store.close()
-
     async def test_a_large_catalog_is_written_back(self, cluster, harness):
         values = {f"/c/{number}": bytes([number]) * 20_000 for number in range(130)} | {"/c/large": LARGE}
-        rewriter = EtcdRewriter(cluster.settings(), harness.prefix, lambda: True)
+        rewriter = EtcdRewriter(cluster.settings(), harness.prefix)
         await rewriter.change([Put(key, data) for key, data in values.items()])
         await rewriter.close()
         assert {key: one.data for key, one in (await harness.store.list("/c/")).values.items()} == values

@@ -1,4 +1,4 @@
-"""The status and a rotation in a cluster whose nodes are plaintext, older, down or silent."""
+"""The status and a rotation in a cluster whose nodes are plaintext, down or silent."""
 
 from __future__ import annotations
 
@@ -15,8 +15,6 @@ from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.topology import Node, Shard, Topology, TopologyView
 from themis_server.peer.errors import PeerLost, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
-
-VERSIONS = {"me": __version__, "good": __version__, "down": __version__, "silent": __version__, "old": "0.3.0"}
 
 
 class Peers:
@@ -35,8 +33,8 @@ class Peers:
 
 def cluster(path: Path, peers: Peers) -> ClusterEncryption:
     nodes = [
-        Node(name, number, "", "", "", "up", version, "127.0.0.1:1")
-        for number, (name, version) in enumerate(VERSIONS.items(), 1)
+        Node(name, number, "", "", "", "up", __version__, "127.0.0.1:1")
+        for number, name in enumerate(("me", "good", "down", "silent"), 1)
     ]
     view = TopologyView(Topology(1, tuple(nodes), (Shard("shard_001", 1, ()),), (("0" * 16, "shard_001"),)))
     local = PlaintextNode(config.Config(node=config.Node(id="me", data_dir=str(path))))
@@ -52,7 +50,6 @@ async def test_the_status_names_every_node(tmp_path: Path) -> None:
         "good": "encrypted",
         "down": "unreachable",
         "silent": "unreachable",
-        "old": "unsupported",
     }
 
 
@@ -67,7 +64,6 @@ async def test_a_rotation_tells_a_failure_from_an_unknown_outcome(tmp_path: Path
         "good": "rotated",
         "down": "failed",
         "silent": "unknown",
-        "old": "failed",
     }
 
 

@@ -7,7 +7,6 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
-from msgspec.structs import replace
 
 from server.tests.unit.inprocess import InProcess, refused
 from themis_server.admin import passwords
@@ -68,13 +67,6 @@ async def test_a_password_is_not_set_for_a_caller_who_was_removed_during_the_has
 
     monkeypatch.setattr(passwords.PasswordHasher, "hash", hash_slowly)
     await refused(cluster.users.set_password(ann, "root", PASSWORD, None, ""), ErrorCode.FORBIDDEN)
-
-
-async def test_email_addresses_wait_for_the_upgrade(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
-    await cluster.user("ann@example.org")
-    monkeypatch.setattr(cluster.node.topology, "current", replace(cluster.node.topology.current, release="0.4"))
-    await refused(cluster.user("bob@example.org"), ErrorCode.NOT_READY)
-    await cluster.user("bob")
 
 
 async def test_nobody_can_try_the_password_of_another_user(cluster: Cluster) -> None:

@@ -149,8 +149,8 @@ async def test_the_history_is_exchanged_with_nodes_that_have_fewer_metrics(conso
     assert (mine["lag_entries"], older["lag_entries"], older["event_loop_lag_p99_ms"]) == ([13], [None], [12])
 
     caller = Identity("themis", "node-2", 2, f"{2:032x}", 42, "0.3.0")
-    told = await console.handlers.methods()["node.history"](caller, msgspec.msgpack.encode(15))
-    assert msgspec.msgpack.decode(told) == [[now_ms, list(range(13))]]
+    told = await console.handlers.methods()["node.named_history"](caller, msgspec.msgpack.encode(15))
+    assert msgspec.msgpack.decode(told)["rows"] == [[now_ms, list(range(14))]]
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,6 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 
 import pytest
-from msgspec.structs import replace
 
 from server.tests.unit.api.test_catalog import run_operation
 from server.tests.unit.backup.test_moves import Node as MovingNode
@@ -195,15 +194,6 @@ async def test_drops_cause_a_limited_number_of_backups(tmp_path: Path) -> None:
             await schedule.run_once()
             node.clock.advance(1)
     assert len(open_repository(str(tmp_path)).finished()) == 10
-
-
-async def test_nothing_is_retained_while_an_older_node_could_remove_it(tmp_path: Path) -> None:
-    async with InProcess() as node:
-        _schedule(node, tmp_path)
-        await put(node, 1)
-        node.topology.update(replace(node.topology.current, release="0.4", epoch=node.topology.current.epoch + 1))
-        await node.changes.drop_collection("app", "users", NO_EXTRAS)
-        assert not await node.catalog.unfinished_drops()
 
 
 async def test_without_a_schedule_the_error_names_the_last_backup_with_the_collection(tmp_path: Path) -> None:

@@ -6,7 +6,6 @@ import asyncio
 from itertools import count, cycle
 
 import pytest
-from msgspec.structs import replace
 
 from server.tests.unit.backup.transfer import EVERYTHING, back_up, documents, id_of, restore
 from server.tests.unit.inprocess import InProcess, refused, urn
@@ -166,16 +165,6 @@ async def test_an_invalid_chunk_fails_its_batch(target, planned, invalid):
 
     await send(planned, lambda: node)
     assert await documents(target) == USERS
-
-
-async def test_nothing_is_ingested_beside_nodes_of_release_0_5(target, planned, ingested):
-    (plan, chunks), node, topology = planned, restorer(target), target.topology.current
-    target.topology.update(replace(topology, epoch=topology.epoch + 1, release="0.5"))
-
-    await send((replace(plan, release="0.5.0"), chunks), lambda: node)
-
-    assert await documents(target) == USERS
-    assert not ingested
 
 
 async def test_the_target_of_a_move_builds_indexes_that_the_catalog_still_lacks(source):

@@ -14,9 +14,7 @@ from server.tests.unit.inprocess import InProcess, refused
 from themis_server.coordinator import committer
 from themis_server.coordinator.committer import Committer
 from themis_server.errors import ErrorCode, outcome_unknown
-from themis_server.gateway.features import Feature
 from themis_server.gateway.read_session import ReadSession
-from themis_server.gateway.routing.router import Router
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -172,13 +170,11 @@ async def test_each_insert_is_validated_once_and_no_update_at_all(app, monkeypat
     assert (len(ranges), sum([len(read.spans) for read in ranges])) == (3 if rest else 1, rows)
 
 
-@pytest.mark.parametrize("reason", ["unique", "option", "upgrade"])
-async def test_no_range_is_validated_where_that_is_needless_or_impossible(app, monkeypatch, reason):
-    c, requests, has = await app.bookings(), before_commits(monkeypatch, nothing), Router.has
+@pytest.mark.parametrize("reason", ["unique", "option"])
+async def test_no_range_is_validated_where_that_is_needless(app, monkeypatch, reason):
+    c, requests = await app.bookings(), before_commits(monkeypatch, nothing)
     if reason == "unique":
         await app.unique(c["@c"], "room")
-    elif reason == "upgrade":
-        monkeypatch.setattr(Router, "has", lambda router, one: one != Feature.VALIDATED_UPSERTS and has(router, one))
     await app.nodes[4].run(upsert("prefix", 2, "OPTIONS {allowPhantoms: true}" * (reason == "option")), c)
     assert [one.reads for one in requests] == [None]
 

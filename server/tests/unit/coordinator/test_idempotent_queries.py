@@ -6,6 +6,7 @@ from itertools import count
 from types import SimpleNamespace
 from unittest.mock import AsyncMock
 
+import msgspec
 import pytest
 import pytest_asyncio
 
@@ -18,7 +19,8 @@ from themis_server.backup.repository import open_repository
 from themis_server.backup.selection import Selection
 from themis_server.errors import ErrorCode, outcome_unknown
 from themis_server.gateway.records import identity_of
-from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog import NAMESPACES, NO_EXTRAS
+from themis_server.metadata.store import Put
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys
 from themis_server.worker.pool import WorkerPool
@@ -164,10 +166,10 @@ async def test_a_commit_whose_answer_is_lost_ends_without_a_worker(server, monke
     assert server.count("ended") == on_workers
 
 
-async def test_a_namespace_from_before_the_upgrade_keeps_the_records_where_the_previous_release_looks(
-    server, monkeypatch
-):
-    monkeypatch.setattr(server.node.catalog, "colocates_keys", lambda: False)
+async def test_a_namespace_of_release_0_5_keeps_its_records_by_the_hash_of_the_key(server, monkeypatch):
+    monkeypatch.setattr(
+        server.node.catalog, "_put_new", lambda name, new: Put(NAMESPACES + name, msgspec.json.encode(new))
+    )
     app = await App(server).create("colocated")
     monkeypatch.undo()
 

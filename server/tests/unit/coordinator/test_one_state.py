@@ -11,12 +11,11 @@ from msgspec.structs import replace
 from server.tests.unit.api.test_catalog import run_operation
 from server.tests.unit.coordinator.database import ServedState
 from server.tests.unit.coordinator.test_colocated_queries import INCREMENT, tenant_and_twin
-from server.tests.unit.inprocess import InProcess, refused
+from server.tests.unit.inprocess import InProcess
 from themis_server.api.query_requests import QueryRequestParser
 from themis_server.config import Config
 from themis_server.coordinator.atomic_requests import with_snapshot_default
 from themis_server.coordinator.statements import StatementCache
-from themis_server.errors import ErrorCode
 from themis_server.gateway.read_session import ReadSession
 from themis_server.metadata.access import UserRecord
 from themis_server.metadata.catalog_records import NamespaceOptions
@@ -93,12 +92,7 @@ async def test_a_node_without_the_shard_reads_one_state_of_a_tenant(tenant, scat
     assert await states_seen(tenant, request, first) == 1
 
 
-async def test_the_default_waits_for_the_last_node_of_an_upgrade():
-    def create(level):
-        return run_operation(node, "createNamespace", body={"name": "app", "options": {"query_consistency": level}})
-
+async def test_the_default_level_is_not_stored():
     async with InProcess() as node:
-        node.topology.update(replace(node.topology.current, release="0.5", epoch=node.topology.current.epoch + 1))
-        await refused(create("snapshot"), ErrorCode.NOT_READY)
-        await create("strong")
+        await run_operation(node, "createNamespace", body={"name": "app", "options": {"query_consistency": "strong"}})
         assert node.catalog.namespace("app").record.options == NamespaceOptions()

@@ -8,7 +8,6 @@ from functools import partial
 from itertools import count
 from random import Random
 
-import msgspec
 import pytest
 import pytest_asyncio
 
@@ -347,17 +346,6 @@ async def test_an_index_that_is_incomplete_on_one_node_is_not_used(five):
 
     for text in ["FOR d IN late FILTER d.n == 1 RETURN d.n", "FOR d IN late SORT d.n DESC LIMIT 20 RETURN d.n"] * 2:
         assert (await nodes[4].run(text))["results"] == [1] * 20
-
-
-async def test_no_probe_is_sent_while_a_node_may_run_the_previous_release(five, monkeypatch):
-    cluster, nodes, _ = five
-    view, calls, text = nodes[4].node.topology, cluster.wires["node-5"].calls, f"RETURN SUM({OWNED} RETURN t.n)"
-    monkeypatch.setattr(view, "current", msgspec.structs.replace(view.current, release="0.4"))
-    calls.clear()
-
-    for _ in range(2):
-        assert_same(await nodes[4].run(text), await on_one_node(cluster, text))
-    assert {method for _, method in calls} == {"shard.found", "shard.read"}
 
 
 async def test_the_time_limit_ends_a_query_that_waits_for_a_silent_node(five, monkeypatch):

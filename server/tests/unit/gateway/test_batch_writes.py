@@ -11,10 +11,11 @@ from server.tests.unit.gateway.test_unique import unique
 from server.tests.unit.inprocess import InProcess, refused
 from server.tests.unit.moving import moving
 from themis_server.errors import ErrorCode, not_ready
+from themis_server.gateway import batch_writes
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.features import Feature
 from themis_server.gateway.transactions import service
+from themis_server.gateway.write import WriteOptions
 from themis_server.statemachine.command import WriteOp
 
 RULES = {
@@ -86,12 +87,12 @@ async def test_a_repeat_completes_a_batch_that_one_shard_missed_under_other_cons
 
 
 @pytest.mark.parametrize(("rules", "count"), list(product(["none", "foreign key"], [1, 30])))
-async def test_a_batch_from_before_the_upgrade_is_replayed(shop, rules, count):
+async def test_a_batch_that_release_0_4_recorded_is_replayed(shop, rules, count, monkeypatch):
     await RULES[rules](shop)
-    rows, router = [(f"users/u{n}", {}) for n in range(count)], shop.node.gateway.router
-    router.has = lambda feature: feature is not Feature.DEFERRED_ITEMS
-    first = await put(shop, rows)
-    del router.has
+    rows = [(f"users/u{n}", {}) for n in range(count)]
+    with monkeypatch.context() as patch:
+        patch.setattr(batch_writes, "WriteOptions", lambda key, **_: WriteOptions(key, independent=True))
+        first = await put(shop, rows)
     assert await put(shop, rows) == await put(shop, rows) == first
 
 

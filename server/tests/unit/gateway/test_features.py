@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from enum import Enum
+
 import msgspec
 import pytest
 from msgspec.structs import replace
@@ -10,10 +12,14 @@ from server.tests.unit.inprocess import InProcess, prefix, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.features import Feature, is_enabled, require
+from themis_server.gateway.features import is_enabled, require
 from themis_server.metadata import topology as topologies
 from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.storage import values
+
+
+class Gated(Enum):
+    NAMES = "names of entities", "0.2"
 
 
 def test_a_feature_is_refused_with_the_nodes_that_have_to_be_upgraded_first() -> None:
@@ -21,21 +27,19 @@ def test_a_feature_is_refused_with_the_nodes_that_have_to_be_upgraded_first() ->
     cluster = replace(topologies.initial(nodes[0], 2, 1), nodes=nodes, release="0.1")
 
     with pytest.raises(ThemisServerError) as refused:
-        require(Feature.NAMES, cluster)
+        require(Gated.NAMES, cluster)
 
     assert refused.value.code == ErrorCode.NOT_READY
     assert "release 0.2" in refused.value.detail
     assert "n002 runs 0.1.7" in refused.value.detail
     assert "n001" not in refused.value.detail
-    assert not is_enabled(Feature.NAMES, cluster)
-    require(Feature.NAMES, replace(cluster, release="0.2"))
-    assert is_enabled(Feature.NAMES, replace(cluster, release="0.2"))
+    assert not is_enabled(Gated.NAMES, cluster)
+    require(Gated.NAMES, replace(cluster, release="0.2"))
+    assert is_enabled(Gated.NAMES, replace(cluster, release="0.2"))
 
 
 async def test_a_new_cluster_takes_names_and_atomic_writes_at_once() -> None:
     async with InProcess() as one:
-        one.router.require(Feature.NAMES)
-        one.router.require(Feature.ATOMIC)
         collection = await one.catalog.ensure(prefix(), 5)
         write = Write(WriteOp.PUT, collection.id, bytes.fromhex(uuid(1).replace("-", "")), b"{}", name="alice")
         absent = msgspec.structs.replace(write, op=WriteOp.CHECK, uuid=b"x" * 16, document=b"", expect=(0,))

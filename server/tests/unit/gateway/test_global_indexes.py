@@ -349,15 +349,6 @@ async def test_no_write_is_acknowledged_before_every_shard_knows_of_a_dropped_in
         await cluster.until(lambda: not node.gateway.transaction_service.covers(users(node)))
 
 
-async def test_claims_are_not_read_during_a_rolling_upgrade(monkeypatch):
-    async with InProcess() as node:
-        await declare(node, "owner", unique=True, is_global=False)
-        await build(node)
-        assert (await look_up(node, 1)).pairs == []
-        monkeypatch.setattr(node.topology, "current", replace(node.topology.current, release="0.4"))
-        assert await look_up(node, 1) is None
-
-
 async def test_a_colocated_collection_keeps_the_scope_without_copies():
     async with InProcess() as node:
         await node.catalog.ensure(prefix(namespace="hashed"), 0)

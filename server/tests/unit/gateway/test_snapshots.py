@@ -7,7 +7,6 @@ import itertools
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 
-import msgspec
 import orjson
 import pytest
 
@@ -15,7 +14,7 @@ from server.tests.unit.inprocess import InProcess, prefix, refused, urn, uuid
 from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, document, get, leads_all, put
 from server.tests.unit.series_node import DAY_MS, SeriesNode
 from themis_server._generated.urn import split_urn, uuid_to_bytes
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.snapshots.pacing import Pacer
 from themis_server.gateway.snapshots.snapshot import Snapshot
@@ -350,12 +349,3 @@ async def test_the_number_of_open_snapshots_is_limited():
         error = await refused(snapshots.acquire(), ErrorCode.TOO_MANY_REQUESTS)
         assert error.fields["limit"] == len(leases)
         await put(node, 1)
-
-
-async def test_a_cluster_with_an_older_node_names_it():
-    async with InProcess() as node:
-        current = node.topology.current
-        older = (msgspec.structs.replace(current.nodes[0], version="0.3.0"),)
-        node.topology.update(msgspec.structs.replace(current, epoch=current.epoch + 1, nodes=older, release="0.3"))
-        with pytest.raises(ThemisServerError, match=r"snapshot reads.*release 0\.4: node-1 runs 0\.3\.0"):
-            await node.gateway.snapshots.acquire()

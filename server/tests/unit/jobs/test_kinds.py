@@ -11,7 +11,6 @@ from server.tests.unit.jobs.test_contract import finish, steer
 from server.tests.unit.jobs.world import simulate
 from server.tests.unit.maintenance.test_constraint_recovery import marked, started
 from themis_server.errors import ErrorCode
-from themis_server.gateway.transactions.cascades import job as cascade_job
 from themis_server.jobs.record import job_conflict
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
@@ -113,17 +112,14 @@ def test_a_cascade_cannot_be_canceled_after_its_decision():
     simulate(Cascade(), run)
 
 
-@pytest.mark.parametrize("is_upgraded", [True, False])
-def test_a_cascade_renews_its_catalog_record_only_for_older_nodes(is_upgraded, monkeypatch):
+def test_a_cascade_keeps_its_progress_out_of_the_catalog():
     async def run(world):
-        world.jobs.membership = world.jobs.membership._replace(all_have_registry=lambda: is_upgraded)
         revisions = set()
         while (teams := world.catalog.collection("app", "teams")).record.cascades:
             revisions.add(teams.revision)
             await asyncio.sleep(0.01)
-        assert (len(revisions) == 2) == is_upgraded  # its start and its decision
+        assert len(revisions) == 2  # its start and its decision
 
-    monkeypatch.setattr(cascade_job, "_RENEW_S", 0)
     simulate(Cascade(), run)
 
 

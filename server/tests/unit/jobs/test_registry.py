@@ -36,12 +36,12 @@ class Cluster:
     """The nodes a, b and c; c is the controller."""
 
     def __init__(self, node):
-        self.node, self.kind, self.members, self.running, self.is_upgraded = node, Counting(), set("abc"), {}, True
+        self.node, self.kind, self.members, self.running = node, Counting(), set("abc"), {}
         self.a, self.b, self.c = map(self.start, "abc")
 
     def start(self, name):
         node, is_down = self.node, lambda one: one not in self.running
-        membership = Membership(name, lambda: "c", self.members.__contains__, is_down, lambda: self.is_upgraded)
+        membership = Membership(name, lambda: "c", self.members.__contains__, is_down)
         jobs = self.running[name] = registry.JobRegistry(
             node.store, node.catalog, membership, node.routing.pacer, node.clock
         )
@@ -193,15 +193,6 @@ async def test_a_job_runs_while_the_store_takes_nothing(cluster):
     cluster.node.release()
     await flush
     assert (await cluster.settle()).state == "done"
-
-
-async def test_nothing_is_stored_or_steered_until_the_upgrade_has_ended(cluster):
-    cluster.is_upgraded = False
-    cluster.a.start(JOB)
-    assert await cluster.settle(None) is None
-    await refused(cluster.a.steer(JOB.id, "pause"), ErrorCode.JOB_CONFLICT)
-    cluster.is_upgraded = True
-    assert (await cluster.settle()).done == 1
 
 
 async def test_a_busy_tenant_displaces_only_its_own_finished_jobs(cluster, monkeypatch):

@@ -4,10 +4,9 @@ import asyncio
 from collections import Counter
 
 import pytest
-from msgspec.structs import replace
 
 from server.tests.unit.inprocess import SHARDS, InProcess, colocate, prefix, refused
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import NamespaceOptions, NamespaceRecord
 from themis_server.metadata.collection_ids import SKIPPED, skip_ids
@@ -75,24 +74,14 @@ async def test_ids_never_spill_into_the_next_slot(node):
     await node.changes.drop_namespace("app", force=True, extras=NO_EXTRAS)
 
 
-async def test_colocation_waits_for_the_upgrade(node):
-    node.topology.update(replace(node.topology.current, epoch=99, release="0.4"))
-
-    with pytest.raises(ThemisServerError, match="colocated namespaces can be used when all nodes have release"):
-        await node.catalog.ensure(prefix(), 5)
-    assert node.gateway.placement.new_slot("hashed") is None
-
-
-@pytest.mark.parametrize(("release", "listings"), [("0.4", 3), ("0.5", 1)])
-async def test_barriers_list_the_catalog_only_until_every_node_writes_the_marker(node, release, listings):
-    node.topology.update(replace(node.topology.current, epoch=99, release=release))
+async def test_only_the_first_barrier_lists_the_catalog(node):
     listed, real = [], node.store.list
     node.store.list = lambda root: listed.append(root) or real(root)
 
     for _ in range(3):
         await node.catalog.confirm_all()
 
-    assert len(listed) == listings
+    assert len(listed) == 1
 
 
 async def test_background_jobs_look_only_at_what_has_changed_and_only_in_its_shard(node):

@@ -50,7 +50,7 @@ class Etcd:
 
 async def test_a_concurrent_change_is_not_mistaken_for_a_rollback(monkeypatch: pytest.MonkeyPatch) -> None:
     etcd = Etcd()
-    monkeypatch.setattr(writeback, "configured_etcd", lambda _: SimpleNamespace(unfenced_store=lambda _: etcd))
+    monkeypatch.setattr(writeback, "configured_etcd", lambda _: SimpleNamespace(unfenced_store=lambda: etcd))
 
     found = await writeback._compare(Config(), CachedMetadata(_TOPOLOGY, {}, 50, 50), etcd, frozenset())  # type: ignore[arg-type]
 

@@ -10,7 +10,7 @@ import pytest
 
 from themis_server.schema import patterns
 from themis_server.schema.subschemas import InvalidSchema
-from themis_server.schema.validator import CompiledSchema, is_usable_by_0_3
+from themis_server.schema.validator import CompiledSchema
 
 PRODUCT = {
     "type": "object",
@@ -220,9 +220,3 @@ def test_an_end_that_the_schema_names_is_checked() -> None:
         ("/_to", "pattern"),
         ("/x", "additionalProperties"),
     }
-
-
-def test_schemas_that_release_0_3_cannot_compile_are_detected() -> None:
-    assert is_usable_by_0_3(PRODUCT)
-    assert not is_usable_by_0_3({"pattern": "(?=a)"})
-    assert not is_usable_by_0_3({"items": {"$ref": "urn:a:b"}, "$defs": {"a": {"$id": "urn:a:b"}}})

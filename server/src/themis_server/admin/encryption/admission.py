@@ -60,5 +60,5 @@ class PlaintextGuard:
             return False
         others = await asyncio.gather(*[self._status_of(node) for node in members if node.node_id != self._me])
         # A member that does not respond counts as encrypted.
-        plaintext = {other.node_id for other in others if other.state in ("plaintext", "unsupported")}
+        plaintext = {other.node_id for other in others if other.state == "plaintext"}
         return not plaintext & regular and (self._is_encrypted or len(plaintext) < len(others))

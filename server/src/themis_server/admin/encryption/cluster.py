@@ -17,14 +17,12 @@ from themis_server._generated import models
 from themis_server.admin.encryption.status import cluster_status
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata import releases
 from themis_server.metadata.topology import Node, TopologyView
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 
 STATUS: Final = "encryption.status"
 ROTATE: Final = "encryption.rotate"
-_FIRST_RELEASE: Final = "0.4"
 _TIMEOUT_S: Final = 8.0
 """Below the ten seconds that clients wait for an attempt."""
 
@@ -82,8 +80,6 @@ class ClusterEncryption:
     async def _rotate_on(self, node: Node, kind: models.EncryptionKeyKind) -> models.NodeKeyRotation:
         if node.node_id == self._me:
             return await self._local.rotate(kind)
-        if problem := _why_unsupported(node):
-            return models.NodeKeyRotation(node_id=node.node_id, outcome="failed", detail=problem)
         payload = msgspec.msgpack.encode(models.KeyRotationRequest(kind=kind))
         try:
             response = await self._calls.call(node, ROTATE, payload, timeout_s=_TIMEOUT_S)
@@ -95,16 +91,8 @@ class ClusterEncryption:
 
 async def remote_status(calls: NodeCalls, node: Node) -> models.NodeEncryption:
     """Describe another node, also if it does not respond."""
-    if problem := _why_unsupported(node):
-        return models.NodeEncryption(node_id=node.node_id, state="unsupported", problem=problem)
     try:
         response = await calls.read(node, STATUS, b"", timeout_s=_TIMEOUT_S)
     except ThemisServerError as error:
         return models.NodeEncryption(node_id=node.node_id, state="unreachable", problem=error.detail)
     return msgspec.msgpack.decode(response, type=models.NodeEncryption)
-
-
-def _why_unsupported(node: Node) -> str | None:
-    if releases.at_least(node.version, _FIRST_RELEASE):
-        return None
-    return f"it runs release {node.version}, and encryption needs {_FIRST_RELEASE}"

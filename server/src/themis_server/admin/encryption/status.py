@@ -75,7 +75,7 @@ def cluster_status(nodes: Sequence[models.NodeEncryption]) -> models.EncryptionS
     if any([node.keys for node in nodes]):
         warn(
             "The cluster is only partly encrypted: replicas on {} are plaintext.",
-            lambda node: node.state in ("plaintext", "unsupported"),
+            lambda node: node.state == "plaintext",
         )
     warn("The coverage of {} is unknown.", lambda node: node.state == "unreachable")
     warn("There are plaintext files on {}.", lambda node: node.state == "partial")

@@ -11,8 +11,6 @@ from msgspec.structs import replace
 from themis_server._generated.placement import TokenTable
 from themis_server.admin.rebalance.records import RebalanceRecords
 from themis_server.clock import Clock
-from themis_server.gateway import features
-from themis_server.gateway.features import Feature
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.maintenance.shard_usage import UsageMeter
 from themis_server.metadata import shard_changes, transitions
@@ -215,7 +213,6 @@ class RebalanceOperations:
     async def _measurable(self, *names: str) -> Topology:
         """Return the latest topology; raises what would refuse the request anyway, before any shard is asked."""
         topology = await self._records.topology()
-        features.require(Feature.RESHARDING, topology)
         for name in names:
             require_shard(topology, name)
         jobs.require_ended(await self._records.read())
@@ -226,7 +223,6 @@ class RebalanceOperations:
         slots = await self._usage.slots()
 
         def started(topology: Topology, last: Job | None) -> tuple[Topology, Job | None]:
-            features.require(Feature.RESHARDING, topology)
             released = dedication.release_vacant(topology, _owned(topology), slots)
             changed, job = plan(replace(released, epoch=topology.epoch), last)  # both changes share one epoch
             changed = replace(changed, epoch=max(changed.epoch, released.epoch))
@@ -239,11 +235,7 @@ class RebalanceOperations:
         return planned[-1]
 
     async def _change_topology(self, transition: Callable[[Topology], Topology]) -> Topology:
-        def gated(topology: Topology, job: Job | None) -> tuple[Topology, Job | None]:
-            features.require(Feature.RESHARDING, topology)
-            return transition(topology), job
-
-        return (await self._records.change(gated))[0]
+        return (await self._records.change(lambda topology, job: (transition(topology), job)))[0]
 
     def _running(self, topology: Topology) -> set[str]:
         return {node.node_id for node in topology.nodes if self._health.health(node.node_id).health != "down"}

@@ -30,10 +30,7 @@ from themis_server.replication.views import GroupStatus
 
 _encode = msgspec.json.Encoder().encode
 _DATABASES = ("raft", "data")
-HISTORY: Final = "node.history"
 NAMED_HISTORY: Final = "node.named_history"
-_LEGACY_COLUMNS: Final = list(HISTORY_METRICS)[:13]
-"""The columns of `node.history`; callers of that older method cannot decode any others."""
 _MINUTES_OF: Final = {"m": 1, "h": 60, "d": 1440}
 _DIGITS: Final = 3
 _MINUTES: Final = 15
@@ -47,7 +44,7 @@ class _NamedRows(msgspec.Struct):
     rows: tuple[Row, ...]
 
 
-_decode_history: Final = msgspec.msgpack.Decoder(_NamedRows | tuple[Row, ...]).decode
+_decode_history: Final = msgspec.msgpack.Decoder(_NamedRows).decode
 
 
 class AdminHandlers:
@@ -97,15 +94,12 @@ class AdminHandlers:
         return {"adminTopology": self.topology, "adminMetrics": self.metrics, "adminHistory": self.history}
 
     def methods(self) -> Mapping[str, Callable[[Identity, bytes], Awaitable[bytes]]]:
-        """Return the peer RPC handlers: the metrics history, without and with column names."""
-
-        async def history(_: Identity, payload: bytes) -> bytes:
-            return _encode_pack(remap_columns(self._rows(_minutes(payload)), list(HISTORY_METRICS), _LEGACY_COLUMNS))
+        """Return the peer RPC handlers: the metrics history."""
 
         async def named(_: Identity, payload: bytes) -> bytes:
             return _encode_pack(_NamedRows(list(HISTORY_METRICS), self._rows(_minutes(payload))))
 
-        return {HISTORY: history, NAMED_HISTORY: named}
+        return {NAMED_HISTORY: named}
 
     async def topology(self, call: Call) -> Response:
         """Return the shards with their replicas, token ranges and key counts."""
@@ -192,7 +186,7 @@ class AdminHandlers:
 
     async def _history(self, minutes: int, *, only: str | None = None) -> models.AdminHistory:
         others = [node for node in self._others() if only in (None, node.node_id)]
-        known = await self._calls.read_each(others, NAMED_HISTORY, _encode_pack(minutes), _rows, formerly=HISTORY)
+        known = await self._calls.read_each(others, NAMED_HISTORY, _encode_pack(minutes), _rows)
         if only in (None, self._node_id):
             known[self._node_id] = self._rows(minutes)
         return models.AdminHistory(
@@ -238,8 +232,7 @@ class AdminHandlers:
 
 
 def _rows(payload: bytes) -> tuple[Row, ...]:
-    decoded = _decode_history(payload)
-    named = decoded if isinstance(decoded, _NamedRows) else _NamedRows(_LEGACY_COLUMNS, decoded)
+    named = _decode_history(payload)
     return remap_columns(named.rows, named.names, list(HISTORY_METRICS))
 
 

@@ -22,7 +22,6 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.security.rights import ALL
 
 _SCOPE: Final = "audit"
@@ -39,7 +38,6 @@ class AuditHandlers:
     """Serves the audit log."""
 
     def __init__(self, gateway: Gateway, audit: ClusterAudit) -> None:
-        self._gateway = gateway
         self._access = gateway.access
         self._audit = audit
 
@@ -67,7 +65,6 @@ class AuditHandlers:
             {} if self._sees_all(call) else dict(map(self._access.namespace_id, namespaces or ())),
         )
         positions = _positions(str(query["page"])) if "page" in query else {}
-        self._gateway.require(Feature.AUDIT)
         page = await self._audit.search(wanted, int(query["limit"]), positions)
         cursor = None if page.positions is None else encode_cursor(_SCOPE, _encode(page.positions).decode())
         items = [_event(event) for event in page.events]
@@ -90,7 +87,6 @@ class AuditHandlers:
     async def verify(self, call: Call) -> Response:
         """Verify the chains of all nodes."""
         heads = _heads(str(call.query().get("heads", "")))
-        self._gateway.require(Feature.AUDIT)
         verdicts, missing = await self._audit.verify(heads)
         items = [
             models.AuditChain(

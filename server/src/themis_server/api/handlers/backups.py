@@ -33,7 +33,6 @@ from themis_server.clock import Clock
 from themis_server.config import Config, Limits
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.resumer import JobFailedError
 from themis_server.metadata.store import MetadataStore
@@ -130,7 +129,6 @@ class BackupHandlers:
             raise ThemisServerError(ErrorCode.BACKUP_KEY_REQUIRED, detail)
         if call.request.version < HttpVersion11:
             raise ThemisServerError(ErrorCode.BAD_REQUEST, "a backup needs HTTP/1.1, also through proxies")
-        self._gateway.require(Feature.SNAPSHOTS)
         response = Response(200, media_type="application/octet-stream")
         response.stream = partial(self._stream, call, basis)
         return response

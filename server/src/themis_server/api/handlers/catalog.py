@@ -23,7 +23,6 @@ from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.collection_changes import CollectionChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.sampling import ANY_REPLICA, sample_fields_of
 from themis_server.gateway.scan import Page
@@ -146,7 +145,6 @@ class CatalogHandlers:
         options: NamespaceOptions = _merge_options(old, change)
         if not options.defaults_to_snapshot:
             return msgspec.structs.replace(options, query_consistency=msgspec.UNSET)
-        self._gateway.require(Feature.SNAPSHOT_DEFAULT)
         return options
 
     async def _announced(self, name: str, response: Response) -> Response:
@@ -253,7 +251,6 @@ class CatalogHandlers:
     def _check_images(self, model: str, options: CollectionOptions) -> None:
         if not options.change_images:
             return
-        self._gateway.require(Feature.CHANGE_IMAGES)
         if model == "timeseries":
             raise ThemisServerError(ErrorCode.INVALID_BODY, "time series have no change feed; leave out change_images")
         if not options.change_feed:

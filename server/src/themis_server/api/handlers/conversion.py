@@ -18,7 +18,6 @@ from themis_server.conversion.records import ConversionRecords, Progress
 from themis_server.conversion.resumer import conversion_job_id
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 
 _setting: Final = msgspec.json.Decoder(models.PlacementSetting)
 
@@ -50,7 +49,6 @@ class ConversionHandlers:
         call.query()
         (name,) = call.path_values()
         body = decode_body(_setting, await call.body(), strict=self._strict_json)
-        self._gateway.require(Feature.COLOCATION)
         await self._change(partial(self._records.start, name, body.placement))
         return await self._describe(name)
 

@@ -20,7 +20,6 @@ from themis_server.coordinator.documents.updater import DocumentUpdate
 from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway import session
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.idempotency_keys import origin_of
 from themis_server.gateway.resolve import Action
 
@@ -70,15 +69,12 @@ class DocumentHandlers:
 
     async def respond(self, statement: DocumentStatement, call: Call, raw: bytes, request: QueryRequest) -> Response:
         """Run a statement that was parsed from the body `raw`."""
-        if statement.result != "translation":  # the console's filters also work during a rolling upgrade
-            self._gateway.require(statement.feature)
         return query_response(await self._runner.run(statement, request, partial(await_worker, call, raw)))
 
     async def next_value(self, call: Call) -> Response:
         """Return the next number of a sequence."""
         call.query()
         namespace, name = call.path_values()
-        self._gateway.require(Feature.DOCUMENT_OPERATIONS)
         context = self._gateway.context(principal=call.principal)
         value, replayed = await self._sequences.next_value(context, namespace, parse_key(name), call.idempotency_key())
         return Response(200, b'{"value":%d}' % value, "Idempotency-Replayed: true\r\n" if replayed else "")

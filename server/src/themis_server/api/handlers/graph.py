@@ -19,7 +19,6 @@ from themis_server.coordinator.graph_search import GraphSearch
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.graphs import GraphChanges, find_graph
 from themis_server.metadata.graphs import EdgeDefinition, Graph, GraphRecord
 from themis_server.storage import exact_json
@@ -82,7 +81,6 @@ class GraphHandlers:
         edges = [EdgeDefinition(edge.collection, tuple(edge.from_), tuple(edge.to)) for edge in body.edge_definitions]
         if integrity := body.integrity is True:
             _check_enforceable(edges)
-            self._gateway.require(Feature.FOREIGN_KEYS)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             await self._gateway.resolver.require_namespace(call.principal, namespace)

@@ -30,7 +30,6 @@ from themis_server.coordinator.search_index_status import SearchIndexStatus
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.sampling import sample_fields_of
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
@@ -193,11 +192,7 @@ class IndexHandlers:
         stored = () if body.stored is msgspec.UNSET else _validate_stored(body.stored, kind)
         if is_global := body.scope == "global":
             _check_global(kind, fields)
-            self._gateway.require(Feature.GLOBAL_INDEXES)
-        if dimensions or analyzer:
-            self._gateway.require(Feature.SEARCH_INDEXES)
-        self._gateway.require(Feature.UNIQUE_INDEXES if is_unique else Feature.INDEXES)
-        requested = IndexRecord(
+        return IndexRecord(
             number=0,
             name=definition.default_name if body.name is msgspec.UNSET else body.name,
             type=kind,
@@ -213,9 +208,6 @@ class IndexHandlers:
             where=definition.where,
             inputs=definition.inputs,
         )
-        if requested.index.is_computed:
-            self._gateway.require(Feature.COMPUTED_INDEXES)
-        return requested
 
     async def get_index(self, call: Call) -> Response:
         """Describe an index."""

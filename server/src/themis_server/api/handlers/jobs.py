@@ -14,7 +14,6 @@ from themis_server.api.catalog import time_of
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.jobs.record import Job, JobAction, job_not_found
 
 
@@ -57,7 +56,6 @@ class JobHandlers:
 
     async def _caller(self, call: Call) -> JobAccess:
         call.query()
-        self._gateway.require(Feature.JOBS)
         await self._gateway.catalog_sync.confirm_all()  # a job may be newer than this node's namespaces and grants
         return JobAccess(self._gateway.access, call.principal)
 

@@ -14,7 +14,6 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.quotas.meter import QuotaMeter
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.metadata.catalog import NO_EXTRAS
@@ -78,7 +77,6 @@ class QuotaHandlers:
         if not self._operates(call):
             self._access.check(call.principal, "reader", name)
         self._catalog.namespace(name)
-        self._gateway.require(Feature.QUOTAS)
         return Response(200, _encode((await self._describe([name]))[0]))
 
     async def set_quota(self, call: Call) -> Response:
@@ -107,7 +105,6 @@ class QuotaHandlers:
             await self._catalog.commit({key: old.revision}, [Put(key, _encode(record))], NO_EXTRAS)
             return 200, b""
 
-        self._gateway.require(Feature.QUOTAS)
         await self._changes.once(None, b"", change)
 
     async def _describe(self, names: Sequence[str]) -> list[models.Quota]:

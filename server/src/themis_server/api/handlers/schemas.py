@@ -20,7 +20,6 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.schemas import SchemaStatus
 from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
@@ -31,7 +30,6 @@ from themis_server.metadata.schemas import Schema, SchemaRecord
 from themis_server.schema.generated import NOW, UUID
 from themis_server.schema.nulls import NULL_REMOVES
 from themis_server.schema.subschemas import InvalidSchema
-from themis_server.schema.validator import is_usable_by_0_3
 from themis_server.shard.schema_validation import FIRST_MAX
 from themis_server.storage import exact_json
 from themis_server.worker.offload import OffloadLimitError
@@ -145,23 +143,16 @@ class SchemaHandlers:
             await self._gateway.references.activate([collection], collection.schema.revision)
 
     async def _usable_record(self, queue: str, raw: bytes) -> SchemaRecord:
-        """Parse a schema change; raises invalid_body, or not_ready if some node is too old for it."""
-        record, is_usable_by_all = await self._record(queue, raw)
-        self._gateway.require(Feature.SCHEMAS)
-        if not is_usable_by_all:
-            self._gateway.require(Feature.SCHEMA_SYNTAX)
-        if record.foreign_keys:
-            self._gateway.require(Feature.FOREIGN_KEYS)
+        """Parse a schema change; raises invalid_body."""
+        record = await self._record(queue, raw)
         null_removes = (record.schema or {}).get(NULL_REMOVES, False)
         if not isinstance(null_removes, bool):
             detail = f"{NULL_REMOVES} must be true or false, not {null_removes!r:.100}"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/schema/{NULL_REMOVES}")
-        if null_removes:
-            self._gateway.require(Feature.NULL_REMOVES)
         return record
 
-    async def _record(self, queue: str, raw: bytes) -> tuple[SchemaRecord, bool]:
-        """Parse and validate a schema change, and tell whether release 0.3 can use it; raises invalid_body."""
+    async def _record(self, queue: str, raw: bytes) -> SchemaRecord:
+        """Parse and validate a schema change; raises invalid_body."""
         _reject_unsupported(raw)
         body = decode_body(_change, raw, strict=self._strict_json)
         check_integers(raw)
@@ -185,10 +176,9 @@ class SchemaHandlers:
             raise _invalid(f"compiling takes more than {error}; simplify the schema or its checks", "/schema") from None
 
 
-def _compile(keys: Sequence[models.ForeignKeyDefinition], schema: Schema) -> tuple[SchemaRecord, bool]:
+def _compile(keys: Sequence[models.ForeignKeyDefinition], schema: Schema) -> SchemaRecord:
     schema.compile()
-    record = msgspec.structs.replace(schema.record, foreign_keys=tuple(parse_foreign_keys(keys, schema)))
-    return record, is_usable_by_0_3(record.schema or {})
+    return msgspec.structs.replace(schema.record, foreign_keys=tuple(parse_foreign_keys(keys, schema)))
 
 
 def _reject_unsupported(raw: bytes) -> None:

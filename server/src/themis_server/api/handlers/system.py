@@ -19,7 +19,6 @@ from themis_server.api.codec import matches_etag
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.metadata import packed_tokens
 from themis_server.metadata.topology import Node, Shard, Topology, TopologyView
@@ -39,6 +38,7 @@ FEATURES = (
     "cluster",
     "query",
     "files",
+    "names",
 )
 
 # A parameter of Accept, because earlier releases reject unknown query parameters and, under CORS, unknown headers.
@@ -144,9 +144,7 @@ class SystemHandlers:
     async def version(self, call: Call) -> Response:
         """Return the server and API versions."""
         call.query()
-        names = ["names"] if is_enabled(Feature.NAMES, self._topology.current) else []
-        features = [*FEATURES, *names]
-        return Response(200, _encode(models.VersionInfo(server=__version__, api=API_VERSION, features=features)))
+        return Response(200, _encode(models.VersionInfo(server=__version__, api=API_VERSION, features=list(FEATURES))))
 
     async def live(self, call: Call) -> Response:
         """Liveness probe: the process is running."""

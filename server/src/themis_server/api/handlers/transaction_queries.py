@@ -22,7 +22,6 @@ from themis_server.config import Limits
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, body_too_large
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.idempotency_keys import origin_of
 from themis_server.gateway.transactions.tokens import SnapshotToken, decode_token
 from themis_server.query.transactions.pending import OpenTransaction
@@ -71,7 +70,6 @@ class TransactionQueryHandlers:
         call.query()
         raw, key = await call.body(), call.idempotency_key()
         request = await self._queries.parser.run(call, raw, partial(QueryRequestParser.parse, raw=raw, token=None))
-        self._gateway.require(Feature.SCRIPTS)
         call.use_for_query(request.namespace)
         request = replace(
             request,
@@ -90,7 +88,6 @@ class TransactionQueryHandlers:
         call.query()
         raw = await call.body()
         body = decode_body(_decoder, raw, strict=self._rules.strict, by_item=True)
-        self._gateway.require(Feature.TRANSACTION_QUERIES)
         request, respond = await self._parse(call, body)
         call.use_for_query(request.namespace)
         if body.token is msgspec.UNSET or not isinstance(token := decode_token(body.token), SnapshotToken):

@@ -27,7 +27,6 @@ from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import invalid_urn
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.transactions.reservations import lease_terms
 from themis_server.gateway.transactions.tokens import (
     ReservationToken,
@@ -52,7 +51,6 @@ class TransactionHandlers:
         self._transactions = gateway.transactions
         self._reservations = gateway.reservations
         self._snapshots = gateway.pinned_snapshots
-        self._router = gateway.router
         self._context = gateway.context
         self._rules = rules
         self._document_bytes_max = limits.body_bytes_max
@@ -71,13 +69,6 @@ class TransactionHandlers:
         call.query()
         key = call.idempotency_key()
         request = decode_body(_decoder, await call.body(), strict=self._rules.strict, by_item=True)
-        feature = Feature.AUTO_TRANSACTION_MODE if request.mode == "auto" else Feature.TRANSACTION_MODES
-        if request.mode is not UNSET and not self._router.has(feature):
-            # As older releases refuse it. A client then commits without it, which is safe only if no node accepts it.
-            detail = f"the member 'mode' can be {request.mode} when all nodes have release {feature.value[1]}; omit it"
-            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/mode")
-        if request.reads or request.token is not UNSET:
-            self._router.require(Feature.TRANSACTION_QUERIES)
         token = None if request.token is UNSET else decode_token(request.token)
         if isinstance(token, SnapshotToken):
             detail = "a read-only transaction has nothing to commit; end it with a rollback"
@@ -120,11 +111,10 @@ class TransactionHandlers:
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/retry")
         handle = TransactionHandle()
         if request.read_only:
-            self._router.require(Feature.TRANSACTION_QUERIES)
             handle = TransactionHandle(
                 token=encode_token(SnapshotToken(await self._snapshots.open(call.principal.user)))
             )
-        elif request.retry is not UNSET and self._router.has(Feature.TRANSACTION_QUERIES):
+        elif request.retry is not UNSET:
             handle = await self._reserve(call, request.retry)
         return Response(200, msgspec.json.encode(handle))
 
@@ -152,7 +142,6 @@ class TransactionHandlers:
         if not isinstance(token, ReservationToken):
             detail = "a read-only transaction has no reservation; its reads renew its snapshot"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/token")
-        self._router.require(Feature.TRANSACTION_QUERIES)
         await self._reservations.renew(token)
         return Response(204)
 

@@ -28,7 +28,6 @@ from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, shutting_down
 from themis_server.gateway.commands import digest
-from themis_server.gateway.features import Feature
 from themis_server.gateway.idempotency_keys import origin_of, query_pool_id
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.peer.identity import Identity
@@ -83,7 +82,6 @@ class DetachedQueries:
 
     async def start(self, request: QueryRequest, key: str | None) -> tuple[DetachedStatus, bool]:
         """Start a query, once per idempotency key. Return its status, and whether an earlier request started it."""
-        self._gateway.require(Feature.DETACHED_QUERIES)
         await self._access.require(request.principal, "reader", request.namespace)
         with suppress(ThemisServerError):  # it cannot start again, but runs on the cached catalog during an outage
             await self._gateway.resolver.await_current()

@@ -11,7 +11,6 @@ from themis_server.coordinator import document_filters
 from themis_server.coordinator.documents.keyset import KeysetOrder, SortField
 from themis_server.coordinator.documents.projection import Projection
 from themis_server.coordinator.documents.updater import DocumentUpdate
-from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import QualifiedName
 from themis_server.query.filters.aql import BindParameters, conjunction, filter_clauses
 from themis_server.query.filters.conditions import Condition
@@ -59,7 +58,6 @@ class DocumentStatement(NamedTuple):
     """The filter, if the caller has not chosen how it matches arrays."""
     rows_max: int | None = None
     """The number of matches after which the query stops."""
-    feature: Feature = Feature.DOCUMENT_OPERATIONS
 
 
 def find(

@@ -28,7 +28,6 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, shutting_down
 from themis_server.gateway.access import AccessControl
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, BatchBuilder, ChangeFilter
 from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
@@ -79,7 +78,6 @@ class FeedReader:
     ) -> None:
         self._resolver = resolver
         self._access = access
-        self._router = router
         self._shards = shards
         self._now_s = clock.monotonic_s
         self._watcher = WriteWatcher(shards.routing)
@@ -115,8 +113,6 @@ class FeedReader:
         """
         if self._watcher.is_closed:
             raise shutting_down()
-        self._router.require(Feature.CHANGE_FEED)
-        suffixes = suffixes and is_enabled(Feature.POSITION_SUFFIXES, self._shards.routing.topology.current)
         names = sorted({name.collection, *others})
         if len(names) > COLLECTIONS_MAX:
             detail = f"the feed has {len(names)} collections (limit {COLLECTIONS_MAX}); split it into several"

@@ -124,25 +124,13 @@ class NodeCalls:
         decode: Callable[[bytes], T],
         *,
         timeout_s: float = STATUS_TIMEOUT_S,
-        formerly: str | None = None,
     ) -> dict[str, T | None]:
-        """Make a read-only call to several nodes; None for one that fails or sends an undecodable response.
-
-        A node that rejects the method is sent `formerly`, its name in older releases.
-        """
+        """Make a read-only call to several nodes; None for one that fails or sends an undecodable response."""
         targets = list(nodes)
-
-        async def answer(node: Node) -> bytes:
-            try:
-                return await self.read(node, method, payload, timeout_s=timeout_s)
-            except ThemisServerError as error:
-                if formerly is None or error.code == ErrorCode.NODE_UNREACHABLE:
-                    raise
-            return await self.read(node, formerly, payload, timeout_s=timeout_s)
 
         async def ask(node: Node) -> T | None:
             try:
-                return decode(await answer(node))
+                return decode(await self.read(node, method, payload, timeout_s=timeout_s))
             except (ThemisServerError, msgspec.MsgspecError):
                 self.mark_unreachable(node.node_id)
                 return None

@@ -18,7 +18,6 @@ from themis_server.gateway.bindings import batch_bindings
 from themis_server.gateway.commands import ABSENT, rules_too_old
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.metadata.catalog import Collection
@@ -147,7 +146,6 @@ class PointWriter:
             ThemisServerError: none or only some were written.
             msgspec.DecodeError: the tags are invalid, and nothing was written.
         """
-        self._router.require(Feature.POINTS)
         prefix = UrnPrefix(MODEL, namespace, collection).text
         context = msgspec.structs.replace(context, bindings=batch_bindings())
         handle = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)

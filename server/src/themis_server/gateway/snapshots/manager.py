@@ -8,7 +8,6 @@ from contextlib import asynccontextmanager, suppress
 from typing import Any, Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.features import Feature
 from themis_server.gateway.routing.rerouting import repeat_after_moves
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards import Shards
@@ -95,9 +94,8 @@ class Snapshots:
         """Return a snapshot that has every write acknowledged before this call. The caller must release it.
 
         Raises:
-            ThemisServerError: a shard is unavailable, too many snapshots are open, or a node has an older release.
+            ThemisServerError: a shard is unavailable, or too many snapshots are open.
         """
-        self._router.require(Feature.SNAPSHOTS)
         waiter: asyncio.Future[Lease] = asyncio.get_running_loop().create_future()
         self._waiting.append(waiter)
         if not self._is_running:

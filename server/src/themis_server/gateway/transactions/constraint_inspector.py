@@ -9,7 +9,6 @@ from typing import Final
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.retry import Retrier
 from themis_server.gateway.shards import Shards
@@ -61,8 +60,7 @@ class ConstraintInspector:
     def cached_constraints(self, collections: Sequence[int]) -> list[Constraints]:
         """Like `constraints`, for a caller that knows the node's catalog to be current."""
         keys, found = self._catalog.foreign_keys, []
-        has_large = is_enabled(Feature.LARGE_CASCADES, self._shards.routing.topology.current)
-        has_large &= self._service.limits.allows_large_cascades
+        has_large = self._service.limits.allows_large_cascades
         for number in collections:
             collection = self._catalog.by_id.get(number)
             fields = [] if collection is None else list(map(constraint_fields, collection.constraining_indexes))

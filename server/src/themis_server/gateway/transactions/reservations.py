@@ -15,7 +15,6 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, is_reservation_timeout
 from themis_server.gateway.access import AccessControl
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.resolve import Action, Resolver
 from themis_server.gateway.retry import Retrier
 from themis_server.gateway.routing.replica_selection import Routing
@@ -130,8 +129,6 @@ class Reservations:
         earlier: ReservationToken | None = None,
     ) -> ReservationToken | None:
         """Reserve reads and entities that the caller may write, as old as an `earlier` one; None if that fails."""
-        if not is_enabled(Feature.TRANSACTION_QUERIES, self._topology.current):
-            return None
         seed, deadline_s = self._driver.new_id(), min(context.deadline_s, self._now_s() + _WAIT_S)
         if earlier is not None:
             seed = earlier.seed[:_TIME_BYTES] + seed[_TIME_BYTES:]

@@ -22,7 +22,6 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.commands import CommandBuilder, digest, fingerprint, key_in_collection, rules_too_old
 from themis_server.gateway.context import BACKGROUND, RequestContext
-from themis_server.gateway.features import Feature
 from themis_server.gateway.former_keys import FormerKeys
 from themis_server.gateway.idempotency_keys import SERVER_POOL, origin_of, pool_id
 from themis_server.gateway.provenance import Provenance
@@ -185,7 +184,6 @@ class TransactionService:
         self._retrier = retrier
         self._former_keys = FormerKeys(retrier, shards)
         self._now_ms = clock.unix_ms
-        self._router = router
         self.shards = shards
         self.quotas = quotas
         self._now_s = clock.monotonic_s
@@ -205,7 +203,6 @@ class TransactionService:
 
     def begin(self, context: RequestContext, anchor: PlacementKey, lease_ms: int = LEASE_MS) -> Transaction:
         """Begin an attempt in order to take locks early. It must be passed to `run`, or be released."""
-        self._router.require(Feature.TRANSACTIONS)
         return Transaction(self._environment, context, anchor, b"", lease_ms)
 
     async def _recover_from_race(self, attempts: Attempts, problem: Problem) -> None:
@@ -506,7 +503,6 @@ class TransactionService:
         Raises:
             ThemisServerError: not every shard has confirmed it.
         """
-        self._router.require(Feature.TRANSACTIONS)
         command = SetWriteFence(collection.id, revision)
 
         async def send(places: list[Placement]) -> None:

@@ -14,8 +14,6 @@ from xxhash import xxh3_64_hexdigest
 
 from themis_server._generated.placement import TokenTable
 from themis_server.errors import ErrorCode, ThemisServerError, no_leader, not_ready
-from themis_server.gateway import features
-from themis_server.gateway.features import Feature
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.maintenance.verify.replicas import OPEN, SCAN, Capture, Opened, ReplicaScans
 from themis_server.maintenance.verify.scan import ScanReport
@@ -62,7 +60,6 @@ class ShardVerifier:
             ThemisServerError: shard_not_found; not_ready, no_leader and others after which it may be repeated.
         """
         topology = await self._latest()
-        features.require(Feature.RESHARDING, topology)
         shard = require_shard(topology, name)
         leader = self._health.leader(shard.group)
         if leader is None:

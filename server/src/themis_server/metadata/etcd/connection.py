@@ -270,8 +270,7 @@ def unavailable(failed: EtcdError) -> ThemisServerError:
         detail += "; start etcd with a larger --max-txn-ops, of at least 128"
     elif any(sign in failed.detail for sign in _TOO_LARGE):
         detail += (
-            "; finish the upgrade of the cluster, drop some collections before their namespace, "
-            "or raise etcd's --max-request-bytes (1.5 MiB by default)"
+            "; drop some collections before their namespace, or raise etcd's --max-request-bytes (1.5 MiB by default)"
         )
     return ThemisServerError(ErrorCode.METADATA_UNAVAILABLE, detail, retry_after_s=1)
 

@@ -9,7 +9,7 @@ garbage collector requires that the key is unchanged, so only one of the two suc
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any, Final
 
 from themis_server.metadata.etcd.connection import EtcdConnection
@@ -26,11 +26,9 @@ _CHUNK_BYTES: Final = 1 << 20
 class OverflowValues:
     """Writes, reads and collects them. Event loop only; methods raise `ThemisServerError`."""
 
-    def __init__(self, connection: EtcdConnection, keys: Keyspace, is_enabled: Callable[[], bool]) -> None:
-        """`is_enabled` tells whether every node can read pointers."""
+    def __init__(self, connection: EtcdConnection, keys: Keyspace) -> None:
         self._connection = connection
         self._keys = keys
-        self._is_enabled = is_enabled
         self._unreferenced: set[str] = set()
 
     async def shrink(
@@ -39,7 +37,7 @@ class OverflowValues:
         """Store the largest values apart until a transaction fits; return its extra conditions and its operations."""
         keys = self._keys
         excess = request_bytes(compared, ops, keys.prefix) - REQUEST_BYTES_MAX
-        if excess <= 0 or not self._is_enabled():
+        if excess <= 0:
             return [], ops
         large = [op for op in ops if isinstance(op, Put) and len(op.data) > INLINE_BYTES_MAX]
         large.sort(key=lambda op: len(op.data))

@@ -26,10 +26,10 @@ _PROGRESS_EVERY: Final = 10_000
 class EtcdRewriter:
     """Rewrites the keys under a prefix. Event loop only; must be closed."""
 
-    def __init__(self, settings: EtcdSettings, prefix: str, may_overflow: Callable[[], bool]) -> None:
+    def __init__(self, settings: EtcdSettings, prefix: str) -> None:
         self._connection = EtcdConnection(settings)
         self._keys = Keyspace(prefix)
-        self._overflow = OverflowValues(self._connection, self._keys, may_overflow)
+        self._overflow = OverflowValues(self._connection, self._keys)
 
     async def close(self) -> None:
         """Close the connections."""

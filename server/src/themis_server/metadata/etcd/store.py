@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Sequence
 from typing import Any, Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -57,7 +57,6 @@ class EtcdStore:
         local: Persists the high-water mark.
         node_id: The node whose marker it keeps.
         tracked: The keys whose changes the marker follows.
-        may_overflow: Returns whether every node can read values that are stored out of line.
     """
 
     def __init__(
@@ -68,11 +67,10 @@ class EtcdStore:
         *,
         node_id: str = "",
         tracked: tuple[str, ...] = (),
-        may_overflow: Callable[[], bool] = lambda: True,
     ) -> None:
         self._connection = EtcdConnection(settings)
         self._keys = Keyspace(prefix)
-        self._overflow = OverflowValues(self._connection, self._keys, may_overflow)
+        self._overflow = OverflowValues(self._connection, self._keys)
         self._local: LocalCache = InMemoryCache() if local is None else local
         self._marker = MARKERS + node_id
         self._tracked = tracked

@@ -146,8 +146,7 @@ class StreamedWrites(WriteSet):
         return outcomes
 
     def _is_reserved_after(self, conflicts: int) -> bool:
-        limits = self._query.limits
-        return conflicts > 0 and not conflicts % _RESERVE_EVERY and limits is not None and limits.validates_upserts
+        return conflicts > 0 and not conflicts % _RESERVE_EVERY and self._query.limits is not None
 
     def _reserve_unwritten(
         self, collection: Collection, batch: Sequence[PendingWrite], outcomes: Sequence[WriteOutcome]

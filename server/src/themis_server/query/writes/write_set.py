@@ -120,7 +120,7 @@ class WriteSet(ABC):
     def validates_searches(self) -> bool:
         """Whether the inserts of an UPSERT need their searches. A serializable query validates all reads anyway."""
         limits, allows_phantoms = self._query.limits, self._query.summary.allows_phantoms
-        return limits is not None and limits.validates_upserts and self._run.recorder is None and not allows_phantoms
+        return limits is not None and self._run.recorder is None and not allows_phantoms
 
     def target(self, collection: Collection) -> WrittenCollection:
         """Return the entry of a collection, which is added if necessary."""

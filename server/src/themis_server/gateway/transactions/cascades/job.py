@@ -39,7 +39,6 @@ from themis_server.storage import values
 from themis_server.storage.placement import slot_of
 
 FINGERPRINT: Final = b"cascading delete"
-_RENEW_S: Final = 5.0
 UNPACED_MS: Final = 10_000
 """For this long a delete counts as its client's request, not as background work."""
 _TRANSACTIONS_MAX: Final = 2
@@ -98,7 +97,6 @@ class CascadeJob:
         self._catalog = context.catalog_sync.catalog
         self._root = root
         self._first = record
-        self._renewed_s = context.clock.monotonic_s() - (_RENEW_S if execution.job.error else 0)
         self._fenced: set[int] = set()
         self._failure = ""
 
@@ -206,10 +204,6 @@ class CascadeJob:
         execution, clock, record = self._execution, self._context.clock, self._record()
         job, phase = execution.job, phase_of(record)
         execution.report(documents + (job.done if job.phase in ("", phase) else 0), phase=phase)
-        if not self._context.jobs.membership.all_have_registry() and clock.monotonic_s() >= self._renewed_s + _RENEW_S:
-            # A node of release 0.5 takes over a record that stays unchanged.
-            job, self._renewed_s = execution.job, clock.monotonic_s()
-            await self._store(replace(record, documents=job.done, delay=job.error, renewals=record.renewals + 1))
         if not documents:
             await asyncio.sleep(0)
         elif clock.unix_ms() < record.started_ms + UNPACED_MS:

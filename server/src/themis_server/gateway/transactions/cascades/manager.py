@@ -9,10 +9,8 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
-from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import Records
-from themis_server.gateway.routing.router import Router
 from themis_server.gateway.scan import Scanner
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of
 from themis_server.gateway.transactions.cascades.job import JobContext, final_options, phase_of
@@ -41,10 +39,9 @@ class CascadeError(ThemisServerError):
 class CascadeManager:
     """The large deletes of a node. Event loop only."""
 
-    def __init__(self, context: JobContext, router: Router, receipts: Records, scanner: Scanner) -> None:
+    def __init__(self, context: JobContext, receipts: Records, scanner: Scanner) -> None:
         self.context = context
         self._records = context.records
-        self._router = router
         self._resumer = CascadeResumer(context, receipts)
         self._scanner = scanner
         self._me = context.service.shards.routing.me
@@ -77,7 +74,7 @@ class CascadeManager:
         """
         version, root = error.fields.get("version"), item.entity_key
         is_large = error.code == ErrorCode.TRANSACTION_TOO_LARGE and item.write.op == WriteOp.DELETE
-        is_allowed = self.context.service.limits.allows_large_cascades and self._router.has(Feature.LARGE_CASCADES)
+        is_allowed = self.context.service.limits.allows_large_cascades
         if not is_large or not isinstance(version, int) or not is_allowed:
             return error
         await self.context.catalog_sync.confirm_all()

@@ -20,7 +20,6 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import PRESENT
-from themis_server.gateway.features import Feature, is_enabled, require
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady
@@ -199,9 +198,6 @@ class _Enforcement:
                     continue
                 if reference is not None and not key.holds(reference, child.before):
                     references.append((child, key, reference))
-        topology = self._shards.routing.topology.current
-        if not is_enabled(Feature.HASHED_ROW_KEYS, topology) and any(one.is_hashed for _, _, one in references):
-            require(Feature.HASHED_ROW_KEYS, topology)
         return references
 
 

@@ -1,0 +1,48 @@
+"""Holds a node back while its cluster is more than one release behind it.
+
+A stopped cluster may restart on any later release, but the code has fallbacks only for the previous one. So until all
+nodes have started, none serves data or runs tasks that write it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Mapping
+from functools import partial
+from typing import Final
+
+from themis_server import __version__
+from themis_server.metadata import releases
+from themis_server.metadata.topology import Topology, TopologyView
+
+RELEASE_MIN: Final = "0.6"
+"""The previous release. Its features are used without a gate."""
+OPERATIONS: Final = frozenset(
+    {
+        *("getLive", "getMetrics", "getVersion", "getTopology"),
+        *("getLoginMethods", "logIn", "logInWithOidc", "logOut", "whoAmI"),
+        *("adminStatus", "adminNodes", "adminNode", "adminShards", "adminDrainNode", "adminRemoveNode"),
+    }
+)
+"""Served meanwhile, so that an operator can find and remove a node that will not return."""
+
+_Task = Callable[[], Awaitable[None]]
+
+
+def reason(topology: Topology) -> str | None:
+    """Return why the node must wait; None if it need not."""
+    if releases.at_least(topology.release, RELEASE_MIN):
+        return None
+    missing = [node.node_id for node in topology.nodes if not releases.at_least(node.version, RELEASE_MIN)]
+    remedy = f"start {', '.join(missing)} on it, or remove those that will not return" if missing else "retry shortly"
+    return f"the upgrade skips a release, so all nodes must first run {__version__}; {remedy}"
+
+
+def gated(view: TopologyView, tasks: Mapping[str, _Task]) -> dict[str, _Task]:
+    """Return background tasks that begin once the node need not wait."""
+
+    async def run(task: _Task) -> None:
+        while reason(view.current) is not None:
+            await view.newer(view.epoch)
+        await task()
+
+    return {name: partial(run, task) for name, task in tasks.items()}
