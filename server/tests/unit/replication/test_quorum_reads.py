@@ -97,6 +97,20 @@ def test_a_leader_skips_its_round_only_with_a_quorum_or_a_lease(
     assert bool(polls_of(leader)) != at_once
 
 
+def test_a_leader_whose_lease_has_run_out_answers_a_follower_only_after_a_round() -> None:
+    network = settled(5, leases=True)
+    leader = network.leader(1)
+    group = leader.driver.groups[1]
+    group.lease_until_s -= group.timing.lease_s + 0.001
+    assert group.lease_until_s > 0
+
+    request = ReadIndexRequest(1, 1, [1], {1: group.raft.term})
+    tell(leader, followers(network)[0].node_id, Envelope(read_requests=[request]))
+
+    assert not any(decode(envelope).read_responses for _, envelope in leader.outbox.envelopes)
+    assert polls_of(leader)
+
+
 def test_no_message_leaves_before_the_view_has_its_term_and_commit(monkeypatch: pytest.MonkeyPatch) -> None:
     network, unapplied = settled(3), []
     for member in network.members.values():

@@ -53,6 +53,7 @@ def test_it_passes_exactly_if_every_replica_does() -> None:
         guard = Replicas(replicas).guard(SINCE, ())
 
         assert bool(guard and guard.has_leases()) == all_serve(replicas, Level.STRONG)
+        assert guard is None or guard.has_leases() == all(one.has_lease for one in replicas)
         assert bool(guard and guard.has_reached({"s1": 5, "s2": 5})) == all_serve(replicas, Level.EVENTUAL)
         assert guard is None or guard.versions() == {"s1": 6, "s2": 6}
 
