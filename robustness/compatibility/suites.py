@@ -20,12 +20,14 @@ FAST_JVM = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
 """These JVMs end before their optimizing compiler pays off."""
 _LINKED = (
     ".venv",
+    "benchmarks",
     "clients/java/target/classes",
     "clients/javascript/dist",
     "clients/javascript/node_modules",
     "clients/javascript/package.json",
     "robustness",
     "server/src",
+    "server/tests",
     "tools",
 )
 _JAVA_TESTS = "src/test/java"

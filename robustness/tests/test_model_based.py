@@ -46,4 +46,4 @@ def test_statements_and_sequences_outlast_changes_of_their_collections(nodes: in
 @pytest.mark.full
 def test_the_races_find_the_faults_of_release_0_5() -> None:
     with pytest.raises(Failure, match=r"no serial order|repeats a number|invalid_position"):
-        run(Options(SEED, length="races", program=previous.prepare().program))
+        run(Options(SEED, length="races", program=previous.prepare("0.5").program))

@@ -12,6 +12,7 @@ from server.tests.cluster.test_released_backups import _backup
 from server.tests.cluster.test_resharding import run
 from themis import ThemisClient, ThemisError, UniqueViolation
 from tools import previous
+from tools.cluster import process
 
 INDEXES = {
     "team": (["UPPER(team)", "(-n)"], {"where": "!gone", "scope": "global", "stored": ["mail"]}),
@@ -135,9 +136,12 @@ def test_an_index_of_release_0_4_keeps_its_meaning_and_new_kinds_wait_for_the_up
         until(lambda: cluster.ask(cluster.nodes[0], "POST", path, json={"fields": ["_key"]}).is_success, "the upgrade")
         for node in cluster.nodes:
             cluster.stop(node)
+        for node in cluster.nodes:
             cluster.install(node)
-            cluster.start(node)
-            cluster.whole()
+            process.spawn(node)
+        for node in cluster.nodes:
+            process.wait_ready(node)
+        cluster.whole()
         check_attribute_index(db)
         _backup(ADMIN, cluster, "restore", tmp_path / "backups", "--overwrite")
         check_attribute_index(db)

@@ -1,4 +1,4 @@
-"""Work that a real node of the release before has begun finishes as jobs after an upgrade."""
+"""Work that a real node of an earlier release has begun finishes as jobs after an upgrade; 0.5 had no jobs."""
 
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -14,8 +14,9 @@ _ROWS = 10_100
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("plaintext_nodes")
-def test_unfinished_work_becomes_jobs(tmp_path: Path) -> None:
-    with Cluster.formed(tmp_path / "cluster", nodes=1, program=str(previous.prepare().program)) as cluster:
+@pytest.mark.parametrize("release", [pytest.param("0.5", marks=pytest.mark.full), previous.PREVIOUS])
+def test_unfinished_work_becomes_jobs(tmp_path: Path, release: str) -> None:
+    with Cluster.formed(tmp_path / "cluster", nodes=1, program=str(previous.prepare(release).program)) as cluster:
         (node,) = cluster.nodes
         db, other = [ThemisClient([node.endpoint], namespace=name, timeout=200) for name in ("shop", "other")]
         with db, other, ThreadPoolExecutor() as pool:

@@ -183,7 +183,7 @@ def test_the_guide_leads_from_one_old_node_to_three_with_16_shards_and_back(tmp_
         with ThemisClient([guide.endpoint]) as db:
             assert db.get("document", "users", "users:123") == {"id": "users:123", "name": "Alice"}
 
-        guide.run("Return to 0.5")
+        guide.run("Return to 0.6")
         assert guide.releases() == [before.version]
         assert guide.documents("orders") == _ORDERS
         kept = guide.documents("patient")

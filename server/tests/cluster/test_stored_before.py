@@ -227,6 +227,35 @@ def test_a_cluster_that_was_stopped_as_a_whole_starts_as_the_new_release(tmp_pat
         _all_go_by_newest_rules(cluster)
 
 
+@pytest.mark.full
+@pytest.mark.parametrize("returns", [True, False])
+def test_a_cluster_that_skips_a_release_waits_for_its_last_node(tmp_path: Path, returns: bool) -> None:
+    program = str(previous.prepare(previous.RELEASES[-2]).program)
+    with Cluster.formed(tmp_path / "cluster", shards=_SHARDS, program=program) as cluster:
+        one, two, last = cluster.nodes
+        stored = fill(cluster, one)
+        for node in cluster.nodes:
+            cluster.stop(node)
+            cluster.install(node)
+        for node in (one, two):
+            process.spawn(node)
+        until(lambda: process.ask_json(one, "/topology"), "the node to listen", 60)
+        until(lambda: f"start {last.id} on it" in cluster.put(one, urn(0), {}).text, "the remedy", 60)
+        assert cluster.ask(one, "GET", "/health/ready").status_code == 503
+        assert last.id in cluster.admin("nodes").stdout
+
+        if returns:
+            process.spawn(last)
+        else:
+            until(lambda: cluster.admin("remove-node", last.id, "--force", "--yes").returncode == 0, "the removal", 60)
+            cluster.nodes.remove(last)
+
+        for node in cluster.nodes:
+            process.wait_ready(node)
+        is_whole(cluster, two, stored)
+        can_be_indexed(cluster, two)
+
+
 def _all_go_by_newest_rules(cluster: Cluster) -> None:
     """Stop the nodes when the shards have gone on, and look at each one's disk."""
     for node in cluster.nodes:

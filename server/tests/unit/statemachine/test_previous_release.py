@@ -92,6 +92,7 @@ sys.stdout.buffer.write(msgspec.msgpack.encode(list(engine.scan(b"", b"\\xff" * 
         (2, {b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"M", b"O", b"U", b"W"}),
         (3, {b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"M", b"O", b"U", b"W"}),
         (4, {b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"M", b"O", b"U", b"W"}),
+        (5, {b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"M", b"O", b"U", b"W"}),
     ],
 )
 def test_replicas_of_both_releases_end_up_with_the_same_bytes(tmp_path: Path, by_rules: int, kinds: set[bytes]) -> None:
