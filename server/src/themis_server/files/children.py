@@ -10,8 +10,6 @@ from __future__ import annotations
 import asyncio
 import os
 import socket
-import subprocess
-import sys
 from collections.abc import AsyncIterator, Callable
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
@@ -22,7 +20,7 @@ import msgspec
 from themis_server.files.messages import ChildTask, Start
 from themis_server.files.spool import Spool
 from themis_server.security.rights import Principal
-from themis_server.worker.pool import child_environment
+from themis_server.worker.launcher import ChildProcess
 
 _SDK: Final = Path(__file__).parent.parent / "_sdk"
 """The wheel's bundled copy of themis-python (hatch_build.py). A source tree uses the installed package instead."""
@@ -30,15 +28,11 @@ _LINE_BYTES_MAX: Final = 8 << 20
 
 
 class Child(NamedTuple):
-    """A process, with its standard output and input."""
+    """A process, with the streams of its socket."""
 
-    process: subprocess.Popen[bytes]
+    process: ChildProcess
     reader: asyncio.StreamReader
     writer: asyncio.StreamWriter
-
-    async def status(self) -> int:
-        """Wait for it to exit; return its exit code, or the negated signal number."""
-        return await asyncio.to_thread(self.process.wait)
 
 
 class ChildLauncher:
@@ -54,37 +48,27 @@ class ChildLauncher:
         """Run a task in a process, which is killed on exit from the context. Raises `OSError`."""
         loop = asyncio.get_running_loop()
         async with AsyncExitStack() as stack:
-            stdio, child_stdio = map(stack.enter_context, socket.socketpair())
             control, child_control = map(stack.enter_context, socket.socketpair())
-            with child_stdio, child_control:
-                process = self._spawn(child_stdio, child_control)
-            stack.push_async_callback(asyncio.to_thread, process.wait)
-            stack.callback(process.kill)
+            with child_control:
+                process = self._spawn(child_control)
+            stack.push_async_callback(process.end)
             loop.add_reader(control, self._accept, control, principal)
             stack.callback(loop.remove_reader, control)
-            # The loop closes the socket it is given, at a time of its choosing.
-            reader, writer = await asyncio.open_unix_connection(sock=stdio.dup(), limit=_LINE_BYTES_MAX)
-            stack.callback(writer.transport.abort)
+            reader, writer = await process.open_streams(_LINE_BYTES_MAX)
             writer.write(msgspec.json.encode(Start(task, self._spool.key)) + b"\n")
             yield Child(process, reader, writer)
 
-    def _spawn(self, stdio: socket.socket, control: socket.socket) -> subprocess.Popen[bytes]:
+    def _spawn(self, control: socket.socket) -> ChildProcess:
         # Arrow's own allocator reserves more at once than the memory limit allows.
-        environment = child_environment() | {
+        environment = {
             "TMPDIR": str(self._spool.ensure_dir()),
             "ARROW_DEFAULT_MEMORY_POOL": "system",
         }
         if _SDK.is_dir():
-            environment["PYTHONPATH"] = os.pathsep.join(filter(None, [str(_SDK), environment.get("PYTHONPATH")]))
-        numbers = (os.getpid(), control.fileno(), self._memory_bytes_max)
-        return subprocess.Popen(
-            # Keep library warnings about workbook styles out of the node's log.
-            [sys.executable, "-P", "-W", "ignore::UserWarning", "-m", "themis_server.files.child", *map(str, numbers)],
-            stdin=stdio.fileno(),
-            stdout=stdio.fileno(),
-            pass_fds=[control.fileno()],
-            env=environment,
-            process_group=0,  # only the node should handle Ctrl-C from its terminal
+            environment["PYTHONPATH"] = os.pathsep.join(filter(None, [str(_SDK), os.environ.get("PYTHONPATH")]))
+        arguments = (control.fileno(), self._memory_bytes_max)
+        return ChildProcess(
+            "themis_server.files.child", *arguments, environment=environment, pass_fds=[control.fileno()]
         )
 
     def _accept(self, control: socket.socket, principal: Principal) -> None:

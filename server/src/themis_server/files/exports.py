@@ -252,5 +252,5 @@ class Exports:
             child.writer.write_eof()
             while piece := await child.reader.read(_PIECE_BYTES):
                 await send(piece)
-            if status := await child.status():
+            if status := await child.process.wait():
                 raise ChildProcessError(f"the process writing the CSV file exited with status {status}")

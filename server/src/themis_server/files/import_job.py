@@ -230,7 +230,7 @@ class ImportJob:
                 while self.status.is_busy:
                     line = await child.reader.readline()
                     if not line.endswith(b"\n"):
-                        raise ChildProcessError(f"its process exited with status {await child.status()}")
+                        raise ChildProcessError(f"its process exited with status {await child.process.wait()}")
                     reply = await self._serve(_decode(line), task, principal)
                     if self._load is not None and self.status.is_busy:
                         await _checkpoint(self._load, time_limit)

@@ -7,6 +7,7 @@ not know: HTTP, replication, authorization.
     node ──(control socket: fork, kill)──> fork server ──fork──> worker, worker, ...
       └──────────(one socket per worker: commands, rows, data requests)──────┘
 
+    launcher              starts every kind of child process of a node; `child_setup` is the side of the child
     pool, connection      the node's side (asyncio): idle workers, and the connection to each
     fork_server           forks a worker in half a millisecond: single-threaded, with everything imported
     process               the worker's main loop, in blocking code

@@ -1,8 +1,7 @@
-"""`python -m themis_server.worker FD DATA [--encrypted]`: the fork server; FD is its control socket."""
+"""The entry point of the fork server. Its arguments are `DATA [--encrypted]`."""
 
 from __future__ import annotations
 
-import socket
 import sys
 from pathlib import Path
 from typing import Final
@@ -11,6 +10,7 @@ from themis_server.observability.confidential import hide_user_data
 from themis_server.query import engine
 from themis_server.query.values.patterns import set_match_timeout
 from themis_server.storage.binding import load_extension
+from themis_server.worker.child_setup import attach
 from themis_server.worker.fork_server import ENCRYPTED, ForkServer
 from themis_server.worker.process import run_worker
 
@@ -18,9 +18,10 @@ _RECURSION_LIMIT: Final = 10_000
 """Plans are walked recursively, and the parser accepts chains of 500 operators and 100 levels of nesting."""
 
 if __name__ == "__main__":
+    control, (data, *flags) = attach()
     sys.setrecursionlimit(_RECURSION_LIMIT)
     set_match_timeout(None)  # a query that times out is killed with its process
-    if ENCRYPTED in sys.argv[3:]:
+    if ENCRYPTED in flags:
         load_extension()
         hide_user_data()  # standard error is the node's log
-    ForkServer(socket.socket(fileno=int(sys.argv[1])), lambda sock: run_worker(sock, engine, Path(sys.argv[2]))).run()
+    ForkServer(control, lambda sock: run_worker(sock, engine, Path(data))).run()

@@ -12,8 +12,6 @@ import pickle
 import shutil
 import socket
 import struct
-import subprocess
-import sys
 import threading
 from collections.abc import Callable, Sequence
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
@@ -29,8 +27,9 @@ from themis_server.storage.runs.workspace import LocalWorkspace, Workspace
 from themis_server.worker import bulk_process
 from themis_server.worker.bulk import SMALL_BYTES, Session, WorkerLost
 from themis_server.worker.bulk_process import Setup, WorkerWorkspace, outcome_of, receive, result_of, send
+from themis_server.worker.launcher import ChildProcess
 from themis_server.worker.pinned_view import WorkerView
-from themis_server.worker.pool import IDLE_TIMEOUT_S, child_environment
+from themis_server.worker.pool import IDLE_TIMEOUT_S
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -60,26 +59,18 @@ class _Worker:
         self._timeout = timeout
         self._timeout_s = 0.0
         self._calling = threading.Lock()
-        self._socket, theirs = socket.socketpair()
         self.keys = _data_keys(state)
         self.lane: str | None = None
         self.users = 0
         self.is_retired = False
         self.idle_timer: threading.Timer | None = None
+        child = ChildProcess(bulk_process.__name__, logs=self.keys is None)  # a panic may quote a document
+        self.process, self._socket = child.process, child.socket
         try:
-            with theirs:
-                self._socket.setblocking(True)
-                send(self._socket, pickle.dumps(Setup(state.path, state.loads_path, state.run_files.path, self.keys)))
-                self.process = subprocess.Popen(
-                    [sys.executable, "-P", "-m", bulk_process.__name__, str(os.getpid())],
-                    stdin=theirs.fileno(),
-                    stdout=subprocess.DEVNULL,
-                    stderr=None if self.keys is None else subprocess.DEVNULL,  # a panic may quote a document
-                    env=child_environment(),
-                    process_group=0,
-                )
+            self._socket.setblocking(True)
+            send(self._socket, pickle.dumps(Setup(state.path, state.loads_path, state.run_files.path, self.keys)))
         except OSError:
-            self._socket.close()
+            self.end()
             raise
 
     @property
@@ -188,8 +179,6 @@ class BulkPool:
         self._waiters = ThreadPoolExecutor(TASKS_MAX, "bulk-task")
         self._small_tasks = ThreadPoolExecutor(1, "bulk-small")
         self._closer = ThreadPoolExecutor(1, "bulk-close")
-        self._parent = ThreadPoolExecutor(1, "bulk-parent")
-        """The kernel kills a worker when the thread ends that has started it."""
 
     @property
     def pids(self) -> list[int]:
@@ -273,7 +262,7 @@ class BulkPool:
 
     def _start(self) -> _Worker:
         try:
-            self._workers.append(self._parent.submit(_Worker, self._state, self._call_timeout).result())
+            self._workers.append(_Worker(self._state, self._call_timeout))
         except OSError as error:
             raise WorkerLost(f"the node cannot start a bulk worker: {error}") from error
         return self._workers[-1]
@@ -313,5 +302,5 @@ class BulkPool:
         self._is_closed = True
         for worker in self._retire_all():
             worker.end()
-        for threads in (self._waiters, self._small_tasks, self._closer, self._parent):
+        for threads in (self._waiters, self._small_tasks, self._closer):
             threads.shutdown(cancel_futures=True)

@@ -1,4 +1,4 @@
-"""`python -m themis_server.worker.bulk_process NODE_PID`: a bulk worker, whose standard input is a socket to the node.
+"""The main loop of a bulk worker.
 
     node                                     worker
     `Setup` ------------------------------->
@@ -14,11 +14,8 @@ from __future__ import annotations
 
 import gc
 import pickle
-import resource
-import signal
 import socket
 import struct
-import sys
 import threading
 import time
 import traceback
@@ -27,7 +24,6 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final, Literal, NamedTuple, TypeAlias
 
-from themis_server.portability import die_with, lower_priority, raise_oom_score
 from themis_server.security.data_keys import DataKeys
 from themis_server.storage.binding import Binding
 from themis_server.storage.bulk_loads import LoadDirectory
@@ -37,6 +33,7 @@ from themis_server.storage.rocks_load import RocksLoad
 from themis_server.storage.runs.files import RunDirectory
 from themis_server.storage.runs.store import RunStore
 from themis_server.storage.runs.workspace import Workspace
+from themis_server.worker.child_setup import attach
 
 Question: TypeAlias = Literal["sequence_number", "table_bytes"]
 Outcome: TypeAlias = tuple[Any, Exception | None]
@@ -177,14 +174,10 @@ def close_session(number: int, workspace: WorkerWorkspace) -> None:
 
 def main() -> None:
     """Serve calls until the node is gone."""
-    die_with(int(sys.argv[1]))
-    lower_priority()
-    raise_oom_score()
-    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-    signal.signal(signal.SIGTERM, signal.SIG_IGN)  # the node decides when its workers stop
+    node, _ = attach()
     gc.freeze()
     gc.set_threshold(_ALLOCATIONS_PER_COLLECTION)
-    with socket.socket(fileno=sys.stdin.fileno()) as node, suppress(ConnectionError):
+    with node, suppress(ConnectionError):
         workspace = WorkerWorkspace(pickle.loads(receive(node)), node)
         while True:
             send(node, outcome_of(lambda: pickle.loads(receive(node))(workspace)))

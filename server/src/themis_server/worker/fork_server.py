@@ -22,7 +22,7 @@ import sys
 from collections.abc import Callable
 from typing import Final, NamedTuple, NoReturn
 
-from themis_server.portability import die_with, lower_priority, raise_oom_score
+from themis_server.portability import die_with
 
 RECORD: Final = struct.Struct(">cIi")
 FORK: Final = b"F"
@@ -31,9 +31,6 @@ STARTED: Final = b"B"
 EXITED: Final = b"X"
 ENCRYPTED: Final = "--encrypted"
 """The flag that has the fork server load the encrypting binding, which would take each worker milliseconds."""
-
-_IGNORED_SIGNALS: Final = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
-"""A terminal or service manager sends these to the whole process group; the node decides when workers stop."""
 
 
 class Record(NamedTuple):
@@ -57,9 +54,6 @@ class ForkServer:
 
     def run(self) -> None:
         """Serve the control socket until the node is gone."""
-        lower_priority()
-        for number in _IGNORED_SIGNALS:
-            signal.signal(number, signal.SIG_IGN)
         self._wake.setblocking(False)
         signal.signal(signal.SIGCHLD, lambda *_: None)
         signal.set_wakeup_fd(self._wake.fileno(), warn_on_full_buffer=False)
@@ -98,7 +92,6 @@ class ForkServer:
         if pid == 0:
             try:
                 die_with(parent)
-                raise_oom_score()
                 signal.set_wakeup_fd(-1)
                 signal.signal(signal.SIGCHLD, signal.SIG_DFL)
                 for inherited in (self._control, self._woken, self._wake):

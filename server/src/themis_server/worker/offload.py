@@ -7,12 +7,8 @@ only the end of its process stops it. Each tenant has one call running at a time
 from __future__ import annotations
 
 import asyncio
-import os
 import pickle
 import signal
-import socket
-import subprocess
-import sys
 from collections.abc import Callable
 from functools import lru_cache
 from typing import Final, TypeVar, cast
@@ -20,8 +16,8 @@ from weakref import WeakValueDictionary
 
 from themis_server.errors import not_ready
 from themis_server.worker import offload_process
+from themis_server.worker.launcher import ChildProcess
 from themis_server.worker.offload_process import LENGTH
-from themis_server.worker.pool import child_environment
 
 T = TypeVar("T")
 
@@ -57,36 +53,15 @@ def _out_of_memory() -> OffloadLimitError:
 
 class _Process:
     def __init__(self) -> None:
-        self._socket, theirs = socket.socketpair()
-        with theirs:
-            self._process = subprocess.Popen(
-                [sys.executable, "-P", "-m", offload_process.__name__, str(os.getpid()), str(MEMORY_BYTES_MAX)],
-                stdin=theirs.fileno(),
-                stdout=theirs.fileno(),
-                stderr=subprocess.DEVNULL,  # a panic may quote a document
-                env=child_environment(),
-                process_group=0,
-            )
+        self.child = ChildProcess(offload_process.__name__, MEMORY_BYTES_MAX, logs=False)  # a panic may quote data
         self._streams: tuple[asyncio.StreamReader, asyncio.StreamWriter] | None = None
-
-    @property
-    def is_alive(self) -> bool:
-        return self._process.poll() is None
 
     async def exchange(self, request: bytes) -> bytes:
         if self._streams is None:
-            self._streams = await asyncio.open_unix_connection(sock=self._socket.dup())
+            self._streams = await self.child.open_streams()
         reader, writer = self._streams
         writer.write(LENGTH.pack(len(request)) + request)
         return await reader.readexactly(*LENGTH.unpack(await reader.readexactly(LENGTH.size)))
-
-    async def end(self) -> int:
-        """Kill it unless it has exited, and return its exit status."""
-        self._process.kill()
-        self._socket.close()
-        if self._streams is not None:
-            self._streams[1].transport.abort()
-        return await asyncio.to_thread(self._process.wait)
 
 
 class _Pool:
@@ -105,14 +80,14 @@ class _Pool:
             try:
                 reply = await process.exchange(request)
             except (OSError, EOFError):
-                status = await process.end()
+                status = await process.child.end()
                 if status == -signal.SIGPROF:
                     raise OffloadLimitError(f"{CPU_S_MAX:g} s of CPU time") from None
                 if status in _OUT_OF_MEMORY:
                     raise _out_of_memory() from None
                 raise not_ready(f"a helper process of the node exited with status {status}; retry") from None
             except BaseException:
-                await process.end()
+                await process.child.end()
                 raise
             self._idle[process] = asyncio.get_running_loop().time()
             if self._reaper is None or self._reaper.done():
@@ -122,9 +97,9 @@ class _Pool:
     async def _acquire(self) -> _Process:
         while self._idle:
             process, _ = self._idle.popitem()
-            if process.is_alive:
+            if process.child.is_alive:
                 return process
-            await process.end()
+            await process.child.end()
         try:
             return _Process()
         except OSError as error:
@@ -138,10 +113,10 @@ class _Pool:
                 await asyncio.sleep(used_s + _IDLE_S - asyncio.get_running_loop().time())
                 if self._idle.get(oldest) == used_s:
                     del self._idle[oldest]
-                    await oldest.end()
+                    await oldest.child.end()
         finally:
             while self._idle:
-                await self._idle.popitem()[0].end()
+                await self._idle.popitem()[0].child.end()
 
 
 @lru_cache(maxsize=1)

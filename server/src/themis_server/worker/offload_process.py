@@ -1,18 +1,16 @@
-"""`python -m themis_server.worker.offload_process NODE_PID MEMORY_BYTES`: a helper process of `offload`.
+"""A helper process of `offload`. Its argument is the memory limit in bytes.
 
-It reads pickled calls from its standard input, and answers each with (result, exception). Both follow their length.
+It reads pickled calls from the node, and answers each with (result, exception). Both follow their length.
 """
 
 from __future__ import annotations
 
 import pickle
-import resource
 import signal
 import struct
-import sys
 from typing import Final
 
-from themis_server.portability import die_with, lower_priority, raise_oom_score
+from themis_server.worker.child_setup import attach
 from themis_server.worker.memory import MemoryLimit, ProcessMemory
 
 LENGTH: Final = struct.Struct(">I")
@@ -20,14 +18,13 @@ LENGTH: Final = struct.Struct(">I")
 
 def main() -> None:
     """Serve calls until the node is gone."""
-    node, memory_bytes_max = map(int, sys.argv[1:])
-    die_with(node)
-    lower_priority()
-    raise_oom_score()
-    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-    signal.signal(signal.SIGTERM, signal.SIG_IGN)  # a node that is stopping still finishes its requests
-    requests = sys.stdin.buffer
-    with open(sys.stdout.fileno(), "wb", closefd=False) as replies, MemoryLimit(ProcessMemory(), memory_bytes_max):
+    node, (memory_bytes_max,) = attach()
+    descriptor = node.detach()  # open until the exit, so that the node sees no end before the exit status
+    with (
+        open(descriptor, "rb", closefd=False) as requests,
+        open(descriptor, "wb", closefd=False) as replies,
+        MemoryLimit(ProcessMemory(), int(memory_bytes_max)),
+    ):
         while header := requests.read(LENGTH.size):
             reply = _answer(requests.read(*LENGTH.unpack(header)))
             replies.write(LENGTH.pack(len(reply)) + reply)

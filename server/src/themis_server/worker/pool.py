@@ -3,10 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-import os
 import socket
-import subprocess
-import sys
 from collections.abc import Callable
 from pathlib import Path
 from typing import Final
@@ -18,22 +15,11 @@ from themis_server.observability.log import get_logger
 from themis_server.worker.connection import WorkerConnection
 from themis_server.worker.decrypted_copies import DecryptedCopies
 from themis_server.worker.fork_server import ENCRYPTED, FORK, KILL, RECORD, STARTED, Record
-
-FORK_SERVER: Final = "themis_server.worker"
-"""The module that runs as the fork server."""
+from themis_server.worker.launcher import ChildProcess
 
 IDLE_TIMEOUT_S: Final = 30.0
 _END_WAIT_S: Final = 5.0
-_SETTINGS_PREFIX: Final = "THEMIS_"
-"""The node's settings may contain secrets, so workers do not inherit them."""
-_ONE_THREAD: Final = {"OPENBLAS_NUM_THREADS": "1", "OMP_NUM_THREADS": "1", "MKL_NUM_THREADS": "1"}
-"""Multi-threaded BLAS would use twice the CPU time and leave no core for other requests."""
 _log = get_logger(__name__)
-
-
-def child_environment() -> dict[str, str]:
-    """Return the environment for a child process of the node."""
-    return _ONE_THREAD | {name: value for name, value in os.environ.items() if not name.startswith(_SETTINGS_PREFIX)}
 
 
 class WorkerPool:
@@ -46,7 +32,6 @@ class WorkerPool:
         idle_max: int,
         keep_bytes_max: int,
         idle_timeout_s: float = IDLE_TIMEOUT_S,
-        fork_server: str = FORK_SERVER,
         copies: DecryptedCopies | None = None,
         on_damage: Callable[[str], None] = lambda cause: None,
     ) -> None:
@@ -58,7 +43,6 @@ class WorkerPool:
             keep_bytes_max: a worker that holds more memory than this after its query is not reused. The idle ones
                 together hold up to twice as much.
             idle_timeout_s: an idle worker is killed after this time.
-            fork_server: the module that forks workers.
             copies: the decrypted files of an encrypted node. Workers get its data keys over their sockets.
             on_damage: called when a worker finds the state database damaged.
         """
@@ -70,8 +54,7 @@ class WorkerPool:
         self.files: DerivedFiles = PLAINTEXT_FILES if copies is None else copies.files
         """The node's access to the derived files that the workers write."""
         self._idle_timeout_s = idle_timeout_s
-        self._fork_server = fork_server
-        self._process: subprocess.Popen[bytes] | None = None
+        self._fork_server: ChildProcess | None = None
         self._control: socket.socket | None = None
         self._starting = asyncio.Lock()
         self._closed = False
@@ -93,37 +76,21 @@ class WorkerPool:
             if self._control is not None or self._closed:
                 return
             await self._reap()
-            ours, theirs = socket.socketpair()
-            with theirs:
-                try:
-                    self._process = await asyncio.to_thread(self._spawn, theirs)
-                except BaseException:
-                    ours.close()
-                    raise
-            ours.setblocking(False)
-            self._control = ours
-            asyncio.get_running_loop().add_reader(ours, self._on_readable, ours)
+            flags = [] if self._copies is None else [ENCRYPTED]
+            self._fork_server = await asyncio.to_thread(ChildProcess, "themis_server.worker", self._data, *flags)
+            self._control = control = self._fork_server.socket
+            control.setblocking(False)
+            asyncio.get_running_loop().add_reader(control, self._on_readable, control)
 
     async def _reap(self) -> None:
         """Wait for a disconnected fork server to exit, and kill it if it does not."""
-        process, self._process = self._process, None
-        if process is None:
-            return
-        ended = asyncio.ensure_future(asyncio.to_thread(process.wait))
-        in_time, _ = await asyncio.wait([ended], timeout=_END_WAIT_S)
-        if not in_time:
-            process.kill()
-        await ended
-
-    def _spawn(self, control: socket.socket) -> subprocess.Popen[bytes]:
-        flags = [] if self._copies is None else [ENCRYPTED]
-        return subprocess.Popen(
-            [sys.executable, "-P", "-m", self._fork_server, str(control.fileno()), str(self._data), *flags],
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL,
-            pass_fds=[control.fileno()],
-            env=child_environment(),
-        )
+        child, self._fork_server = self._fork_server, None
+        if child is not None:
+            try:
+                async with asyncio.timeout(_END_WAIT_S):
+                    await child.wait()
+            except TimeoutError:
+                await child.end()
 
     # Acquiring and releasing
 
