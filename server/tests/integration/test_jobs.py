@@ -141,10 +141,21 @@ def test_an_import_fails_when_its_collection_is_renamed_or_its_namespace_dropped
 def test_the_job_of_a_query_has_neither_its_text_nor_its_message(db: ThemisClient, jobs: Jobs) -> None:
     job = db.start_query("RETURN FAIL('s3cret')").query_id
 
-    assert "query_failed after at least 0 writes" in jobs("wait", job, code=1)["error"]
+    assert "query_failed without any write" in jobs("wait", job, code=1)["error"]
     assert "s3cret" in str(db.query_status(job).error)
     assert "s3cret" not in str(jobs())
     assert "there is no job" in jobs("wait", "absent", code=1)
+
+
+@pytest.mark.parametrize("rows", [3, 10_100])
+def test_a_failed_query_warns_only_of_writes_that_stay(db: ThemisClient, jobs: Jobs, rows: int) -> None:
+    name = f"failing{rows}"
+    db.put("document", name, "first", {})
+    query = f"FOR n IN 1..{rows} INSERT {{_key: n < {rows} ? TO_STRING(n) : 'first'}} INTO {name}"
+
+    error = jobs("wait", db.start_query(query).query_id, code=1)["error"]
+
+    assert ("not rolled back" in error) == (db.query(f"RETURN LENGTH({name})") != [1]) == (rows > 3)
 
 
 @pytest.mark.slow
@@ -153,11 +164,17 @@ def test_imports_and_queries_fail_with_their_node_and_say_what_they_wrote(
     node: Node, db: ThemisClient, jobs: Jobs, end: Callable[[Node], object]
 ) -> None:
     _, load = _paused_import(db, end.__name__)
-    query = db.start_query("RETURN SLEEP(60)").query_id
+    report = db.start_query("RETURN SLEEP(60)").query_id
+    query = db.start_query("INSERT {slept: SLEEP(60)} INTO naps").query_id
     end(node)
     node.start()
 
-    for job in (load, query):
+    # A node that stops cleanly records that the query had not written yet.
+    harmless, unknown = ([report], [load, query]) if end is Node.kill else ([report, query], [load])
+    for job in harmless:
+        assert "stopped without any write" in jobs("wait", job, code=1)["error"]
+        assert "rolled back" not in str(db.query_status(job).error)
+    for job in unknown:
         ended = jobs("wait", job, code=1)
         assert ended["state"] == "failed"
         assert f"stopped after at least {ended['done']:,} {ended['unit']}" in ended["error"]

@@ -13,7 +13,6 @@ Invariant: an error of the call itself, except outcome_unknown, means that the q
 from __future__ import annotations
 
 import asyncio
-import re
 import secrets
 from collections.abc import Coroutine
 from itertools import takewhile
@@ -47,7 +46,6 @@ _HOLD_S: Final = 300.0
 _GRACE_S: Final = 30.0
 """The time for a response to arrive, and for the next `query.await`."""
 _CATCH_UP_S: Final = 0.5
-_WRITE_KEYWORD: Final = re.compile(r"\b(?:insert|update|replace|remove|upsert)\b", re.IGNORECASE | re.ASCII)
 
 
 class _Request(msgspec.Struct, frozen=True, array_like=True):
@@ -110,7 +108,7 @@ class QueryForwarder:
         if (leader := routing.leader(place)) == routing.me:
             return []
         is_weak = request.consistency.level in (Level.BOUNDED, Level.EVENTUAL)
-        first = [] if leader is None or (is_weak and not _may_write(request)) else [leader]
+        first = [] if leader is None or (is_weak and not request.may_write) else [leader]
         return list(takewhile(routing.me.__ne__, dict.fromkeys([*first, *routing.nearest(place)])))
 
     async def _forward(self, request: QueryRequest, place: Placement, nodes: list[str]) -> FirstResponse | None:
@@ -129,7 +127,7 @@ class QueryForwarder:
 
     async def _send_watched(self, node: Node, place: Placement, request: QueryRequest) -> _Result | _Failure | None:
         """Like `_send`, but give up on a deposed leader. One that is alive may finish a write."""
-        may_write = _may_write(request)
+        may_write = request.may_write
         try:
             async with self._leader_watch.watch(node.node_id, [place], is_repeatable=not may_write):
                 return await self._send(node, request)
@@ -150,7 +148,7 @@ class QueryForwarder:
             try:
                 answer = await self._calls.call(node, method, payload, timeout_s=_HOLD_S + _GRACE_S, lane="bulk")
             except ThemisServerError as error:
-                if (method == AWAIT or error.code == ErrorCode.OUTCOME_UNKNOWN) and _may_write(request):
+                if (method == AWAIT or error.code == ErrorCode.OUTCOME_UNKNOWN) and request.may_write:
                     raise outcome_unknown(f"{error.detail}; the query may or may not have written") from None
                 return None
             response: _Result | _Failure | _PendingReply = _decode_response(answer)
@@ -160,11 +158,6 @@ class QueryForwarder:
                         usage.add(use.namespace, use.collection, is_write=use.is_write)
                 return response
             method, payload = AWAIT, response.ticket
-
-
-def _may_write(request: QueryRequest) -> bool:
-    """Whether a query has a write keyword, if only in a string: the rule by which the SDKs retry."""
-    return not request.explain and request.transaction is None and _WRITE_KEYWORD.search(request.text) is not None
 
 
 class _Execution:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
+from typing import Final
 
 import msgspec
 
@@ -10,6 +12,8 @@ from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.record_pools import KeyOrigin
+
+_WRITE_KEYWORD: Final = re.compile(r"\b(?:insert|update|replace|remove|upsert)\b", re.IGNORECASE | re.ASCII)
 
 
 class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -89,6 +93,11 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     def is_snapshot(self) -> bool:
         """Whether it reads from a snapshot of all shards."""
         return self.consistency.level == Level.SNAPSHOT
+
+    @property
+    def may_write(self) -> bool:
+        """Whether it has a write keyword, if only in a string: the rule by which the SDKs retry."""
+        return not self.explain and self.transaction is None and _WRITE_KEYWORD.search(self.text) is not None
 
 
 @dataclass(frozen=True, kw_only=True)

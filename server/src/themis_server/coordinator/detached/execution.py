@@ -21,6 +21,7 @@ from themis_server.jobs.execution import Execution
 from themis_server.observability.log import get_logger
 
 _CHECKPOINT_S: Final = 2.0
+_UNCERTAIN: Final = (ErrorCode.OUTCOME_UNKNOWN, ErrorCode.INTERNAL)
 _log = get_logger(__name__).limited()
 
 
@@ -45,6 +46,7 @@ class DetachedExecution:
         self._node_id = node_id
         self._now_s = now_s
         self._is_recorded = False
+        self._may_write = query.request.may_write
         self.job: Execution | None = None
         self.rows = rows
         self.user_id = query.request.principal.user_id
@@ -65,6 +67,7 @@ class DetachedExecution:
             max(query.documents_read, query.data.documents_read),
             query.data.written,
             frozenset(query.data.namespaces),
+            may_write=self._may_write,
         )
 
     def start(self, jobs: QueryJobs, record: StatusRecord) -> asyncio.Task[None]:
@@ -104,6 +107,7 @@ class DetachedExecution:
             query.stop(error, "failed")
             if "writes_executed" not in error.fields:
                 error = failures.after_writes(error, query.data.written, is_in_doubt=query.data.is_in_doubt)
+            self._may_write &= "writes_executed" in error.fields or error.code in _UNCERTAIN
             self.rows.close()
             state = "stopped" if error.code == ErrorCode.QUERY_STOPPED else "failed"
             place = " (line {line}, column {column})".format_map(error.fields) if "line" in error.fields else ""

@@ -64,9 +64,13 @@ def outcome_of(status: DetachedStatus, job: Job) -> Exception:
     """Return what ends the job of a query that no longer runs."""
     if status.state == "succeeded":
         return JobDoneError()
-    written = f"after at least {counted(job.done, job.unit)}, which {'is' if job.done == 1 else 'are'} not rolled back"
+    written, remedy = "without any write", "run it again"
+    if status.may_write:
+        verb = "is" if job.done == 1 else "are"
+        written = f"after at least {counted(job.done, job.unit)}, which {verb} not rolled back"
+        remedy = "check the data before running it again"
     if status.error is None or (status.state == "stopped" and job.has_failed):
-        return JobFailedError(f"its node {job.node} stopped {written}; check the data before running it again")
+        return JobFailedError(f"its node {job.node} stopped {written}; {remedy}")
     if status.state == "stopped":
         return JobCanceledError(f"it was stopped {written}")
     return JobFailedError(f"{status.error[0].value} {written}; the status of the query has the details")

@@ -28,6 +28,8 @@ class DetachedStatus(msgspec.Struct, frozen=True):
     """Where its rows, warnings and error may have data from."""
     warnings: tuple[tuple[int, str], ...] = ()
     error: tuple[ErrorCode, str] | None = None
+    may_write: bool = True
+    """False if it cannot write, or has ended with an error before any write."""
 
     @property
     def is_active(self) -> bool:
@@ -41,10 +43,12 @@ class DetachedStatus(msgspec.Struct, frozen=True):
             if state == "lost"
             else "does not respond, and may still be running the query"
         )
-        detail = (
-            f"{self.info.node_id} {cause}. It had written at least {self.writes_executed:,} documents, which is not "
-            "rolled back, and may have written more; check the data before running it again"
-        )
+        detail = f"{self.info.node_id} {cause}"
+        if self.may_write:
+            detail += (
+                f". It had written at least {self.writes_executed:,} documents, which is not rolled back, and may have "
+                "written more; check the data before running it again"
+            )
         return msgspec.structs.replace(self, state=state, error=(ErrorCode.OUTCOME_UNKNOWN, detail))
 
 
