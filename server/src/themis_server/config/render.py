@@ -26,6 +26,7 @@ _ESSENTIAL: Final = {
     "cluster.seeds": "List the peer addresses of three nodes.",
     "cluster.secret_file": "Give all nodes the same secret.",
     "memory.budget_bytes": "Set it if the node shares its machine.",
+    "limits.waiting_requests_max": "Set it to 128, so that an overloaded node refuses the excess and stays fast.",
     "backup.destination": "Without it, the cluster takes no backups by itself.",
     "encryption.key_file": "Set it to encrypt the data at rest. Backups then need `backup.key_file`.",
 }
