@@ -1,11 +1,12 @@
 # Three nodes in containers on one machine, for evaluation. Tests run these commands and settings, but not in containers.
 #
+#   ./themis package server encryption python
 #   docker compose -f deploy/compose/compose.yml up --build
 #   docker compose -f deploy/compose/compose.yml run --rm admin status
 #
 # The nodes serve HTTPS and require a client certificate. No port is published to the host.
 x-image: &image
-  build: {context: ../.., dockerfile: deploy/compose/Dockerfile}
+  build: {context: ../.., dockerfile: deploy/Dockerfile}
   image: themis-server
 
 x-node: &node
