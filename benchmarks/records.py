@@ -23,6 +23,8 @@ class MeasuredCommit:
     commit: str
     is_dirty: bool
     """Whether the tree differed from the commit, apart from results and generated tables."""
+    release: str = ""
+    """The `major.minor` that the commit was developed for."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -51,7 +51,9 @@ def commit(record: ScenarioRecord) -> str:
     """Describe the code that was measured."""
     if record.revision is None:
         return "commit not recorded"
-    return f"commit `{record.revision.commit[:8]}`{' with uncommitted changes' if record.revision.is_dirty else ''}"
+    release = f"release {record.revision.release}, " if record.revision.release else ""
+    changes = " with uncommitted changes" if record.revision.is_dirty else ""
+    return f"{release}commit `{record.revision.commit[:8]}`{changes}"
 
 
 def processor(record: ScenarioRecord) -> str:

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import shutil
 import subprocess
+from dataclasses import replace
 from pathlib import Path
 
 from benchmarks import pages, records
 from benchmarks.records import MeasuredCommit
+from themis_server import __version__
 
 
 def current(root: Path) -> MeasuredCommit | None:
     """Return the revision of a tree, or None if it is not a git checkout."""
     if not (root / ".git").exists() or shutil.which("git") is None:
         return None
-    return rechecked(root, MeasuredCommit(_git(root, "rev-parse", "HEAD").strip(), is_dirty=False))
+    commit = _git(root, "rev-parse", "HEAD").strip()
+    return rechecked(root, MeasuredCommit(commit, is_dirty=False, release=__version__.rpartition(".")[0]))
 
 
 def rechecked(root: Path, earlier: MeasuredCommit) -> MeasuredCommit:
@@ -23,7 +26,7 @@ def rechecked(root: Path, earlier: MeasuredCommit) -> MeasuredCommit:
     untracked = _git(root, "ls-files", "--others", "--exclude-standard", "-z")
     names = filter(None, (changed + untracked).split("\0"))
     is_dirty = earlier.is_dirty or not all(_only_results_differ(root, earlier.commit, name) for name in names)
-    return MeasuredCommit(earlier.commit, is_dirty)
+    return replace(earlier, is_dirty=is_dirty)
 
 
 def _only_results_differ(root: Path, commit: str, name: str) -> bool:

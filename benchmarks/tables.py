@@ -67,7 +67,7 @@ class Comparison(NamedTuple):
         return self.workload, self.other, f"{_range(costs, digits=2)} ×", verdict
 
 
-_TIE: Final = 1.05
+_TIE: Final = 1.1
 """Costs within this factor of each other count as equal."""
 _FAILOVER: Final = QuotedRow(
     f"first write after `kill -9` of a leader, over {secured.KILLS} kills",

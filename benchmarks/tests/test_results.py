@@ -17,6 +17,7 @@ from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.machine import Machine
 from benchmarks.records import CapacitySize, MeasuredCommit, ScenarioRecord
 from benchmarks.scenarios import capacity, points, vectors
+from themis_server import __version__
 from tools import node_keys, tree
 
 MACHINE = Machine(2, "AMD EPYC", 23.5, "Linux", "6.18.44", "CPython 3.11.7", 5_000, 0.3)
@@ -63,7 +64,9 @@ def test_a_run_continues_after_a_failure_and_keeps_its_results_when_interrupted(
     failed, measured = records.load(checkout / records.FOLDER).values()
     assert (failed.failure, failed.missed) == ("OSError: ./data is full", True)
     assert measured.figures == (INGESTION,)
-    assert measured.revision == MeasuredCommit(git(checkout, "rev-parse", "HEAD"), is_dirty=False)
+    assert measured.revision == MeasuredCommit(
+        git(checkout, "rev-parse", "HEAD"), False, __version__.rpartition(".")[0]
+    )
     assert "| 123,000 points per CPU-second |" in (checkout / "README.md").read_text()
     assert revision.current(checkout) == measured.revision
 
@@ -80,11 +83,11 @@ def test_a_quick_run_reports_a_missed_target_but_is_not_recorded(checkout, monke
 def test_any_other_change_makes_the_tree_dirty(checkout, name):
     before = revision.current(checkout)
     (checkout / name).write_text(PAGE + "changed")
-    assert revision.current(checkout) == MeasuredCommit(before.commit, is_dirty=True)
+    assert revision.current(checkout) == replace(before, is_dirty=True)
 
     git(checkout, "add", ".")
     git(checkout, "commit", "-qm", "During the run")
-    assert revision.rechecked(checkout, before) == MeasuredCommit(before.commit, is_dirty=True)
+    assert revision.rechecked(checkout, before) == replace(before, is_dirty=True)
 
 
 def test_an_unknown_or_dirty_revision_is_shown(tmp_path):
