@@ -23,8 +23,9 @@ _WRITES: Final[Mapping[str, Mapping[str, float]]] = {
     },
     "gateway.transactions.foreign_keys.validation": {"_ENTITIES": 2, "_PROVEN_BYTES_MAX": 500},
     "gateway.transactions.unique.aliases": {"_UNFILTERED_MAX": 3, "_READ_MAX": 3},
-    "gateway.transactions.global_indexes.builder": {"STEP_DOCUMENTS": 25},  # only `items` has them, with 1,300 rows
-    "gateway.transactions.unique.builder": {"STEP_DOCUMENTS": 5, "_STEP_VALUES": 4},
+    "gateway.transactions.index_builds.builder": {"STEP_DOCUMENTS": 5},
+    "gateway.transactions.index_builds.loader": {"DOCUMENTS_MIN": 100, "SHARD_DOCUMENTS_MIN": 1},
+    "gateway.transactions.index_builds.targets": {"_STEP_VALUES": 4},
     "shard.schema_validation": {"_ENTITIES": 3},
     "query.writes.write_log": {"BATCH_MAX": 3},
     "query.execution.journal": {"_BATCHES_MAX": 3},

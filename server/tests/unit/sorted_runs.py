@@ -21,3 +21,22 @@ def ingested(monkeypatch):
     monkeypatch.setattr(run_loader, "RUN_BYTES_MIN", 0)
     monkeypatch.setattr(run_loader, "BATCH_BYTES", 5000)
     return rows
+
+
+INDEX_LOADS = {
+    "gateway.run_loader.BATCH_BYTES": 2000,
+    "gateway.transactions.index_builds.builder.STEP_DOCUMENTS": 3,
+    "gateway.transactions.index_builds.builder.SCANNED_ROWS": 15,
+    "gateway.transactions.index_builds.loader.DOCUMENTS_MIN": 1,
+    "gateway.transactions.index_builds.loader.SHARD_DOCUMENTS_MIN": 0,
+    "gateway.transactions.index_builds.loader.TASK_BYTES": 200,
+    "gateway.transactions.index_builds.range_scan.PAGE_ROWS": 3,
+}
+
+
+@pytest.fixture
+def index_loads(ingested, monkeypatch):
+    """Like `ingested`; claims and copies are loaded too, in batches of about 10."""
+    for name, value in INDEX_LOADS.items():
+        monkeypatch.setattr(f"themis_server.{name}", value)
+    return ingested

@@ -23,6 +23,8 @@ class Feature(Enum):
     Features of earlier releases need no gate: see `node.upgrade_gate`.
     """
 
+    INDEX_LOADS = "bulk loads of unique and global indexes", "0.7"
+
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:
     """Whether a feature can be used."""

@@ -47,7 +47,8 @@ T = TypeVar("T")
 class RunLoader:
     """Event loop only."""
 
-    def __init__(self, gateway: Gateway) -> None:
+    def __init__(self, gateway: Gateway, *, ingests_small_runs: bool = False) -> None:
+        self._ingests_small_runs = ingests_small_runs
         self._gateway = gateway
         self._ingestion = gateway.ingestion
         self._commands = BulkLoader(gateway)
@@ -123,7 +124,7 @@ class RunLoader:
     async def _ingest(
         self, handle: CollectionHandle, shard_map: ShardMap, name: str, run: ShardRun, indexes: Sequence[Index]
     ) -> bool:
-        if run.size_bytes < RUN_BYTES_MIN or run.largest_bytes > _ROW_BYTES_MAX:
+        if (run.size_bytes < RUN_BYTES_MIN and not self._ingests_small_runs) or run.largest_bytes > _ROW_BYTES_MAX:
             return False
         collection, group = handle.collection, shard_map.groups[run.shard_id]
         purpose = NewEntities(

@@ -9,11 +9,10 @@ from typing import Final, Protocol
 from themis_server.clock import Clock
 from themis_server.derived.search_indexes import BuildStatus
 from themis_server.errors import ThemisServerError, not_ready
-from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, CollectionHandle
-from themis_server.gateway.transactions.global_indexes.builder import GlobalIndexBuilder
-from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
+from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.transactions.index_builds import builder
+from themis_server.gateway.transactions.index_builds.targets import handle_of
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, job_conflict, job_id
@@ -68,11 +67,9 @@ class IndexBuildResumer(Resumer):
         self._searches = searches
         self._remove_dropped = remove_dropped
         self._now_s = clock.monotonic_s
-        self._unique = UniqueIndexBuilder(catalog, gateway.transaction_service, gateway.scanner, remove_dropped)
-        self._copies = GlobalIndexBuilder(catalog, gateway.transaction_service, gateway.scanner)
+        self._gateway = gateway
         self._stepping, self._polling = asyncio.Semaphore(_PARALLEL_MAX), asyncio.Semaphore(_PARALLEL_MAX)
-        self._claiming = asyncio.Lock()
-        """The builds of unique indexes would race for the one record of their collection's indexes."""
+        self._catalog_lock = asyncio.Lock()
         self._unbuilt: dict[int, list[Job]] = {}
         """By collection, the jobs for its unfinished claims and copies."""
         self._changed = set(catalog.by_id)
@@ -103,6 +100,7 @@ class IndexBuildResumer(Resumer):
         if self._find(execution.job) is None:
             await self._catalog.confirm_all()
         measured_s = self._now_s()
+        builds: dict[int, builder.RoutedIndexBuild] = {}
         while (found := self._find(execution.job)) is not None:
             collection, index = found
             if (failure := index.failure or (index.violation if index.is_built else None)) is not None:
@@ -115,10 +113,13 @@ class IndexBuildResumer(Resumer):
                 continue
             async with self._stepping:
                 await execution.sleep(0)  # the wait for its turn was no work, and it may have been paused
-                if index.claims:
-                    async with self._claiming:
-                        await self._unique.step(collection.id, index.number)
-                await self._copies.step(collection.id, index.number)
+                for hidden_id in index.hidden_ids:
+                    if hidden_id not in builds:
+                        builds[hidden_id] = builder.RoutedIndexBuild(
+                            self._gateway, collection.id, hidden_id, self._catalog_lock, execution.checkpoint
+                        )
+                    if dropped := await builds[hidden_id].step():
+                        await self._remove_dropped(dropped)
                 if self._now_s() >= measured_s + _MEASURE_EVERY_S and self._find(execution.job) == found:
                     await self._measure(execution, collection, index)
                     measured_s = self._now_s()
@@ -154,16 +155,15 @@ class IndexBuildResumer(Resumer):
 
     async def progress(self, handle: CollectionHandle, index: IndexRecord, entries: float) -> float:
         """Return the built fraction of an index, given that of its local entries: 1 only if it is ready."""
-        claims = 1.0 if index.uniqueness is None else await self._unique.progress(handle, index)
-        return min(entries, claims, await self._copies.progress(handle, index) if index.copies else 1.0)
+        return min(entries, await builder.progress(self._gateway, handle.collection, index))
 
     async def _is_ready(self, collection: Collection, index: IndexRecord) -> bool:
         if index.is_search:
             return (await self._searches.of(collection.id, [index]))[index.number].progress == 1
-        return index.is_built and (await self._scanner.index_progress(_handle(collection))).get(index.number) == 1
+        return index.is_built and (await self._scanner.index_progress(handle_of(collection))).get(index.number) == 1
 
     async def _measure(self, execution: Execution, collection: Collection, index: IndexRecord) -> float:
-        handle = _handle(collection)
+        handle = handle_of(collection)
         entries: Mapping[int, float] = {}
         if index.is_search:
             fraction, problem = (await self._searches.of(collection.id, [index]))[index.number]
@@ -199,7 +199,3 @@ class IndexBuildResumer(Resumer):
             return None
         defined = indexes.indexes_of(self._catalog, collection)
         return next(((collection, index) for index in defined if index.number == number), None)
-
-
-def _handle(collection: Collection) -> CollectionHandle:
-    return CollectionHandle(BACKGROUND, collection.prefix.text, Action.READ, collection)

@@ -192,10 +192,14 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class Uniqueness(StrEnum):
-    """The state of a unique index (see `gateway.transactions.unique.builder`)."""
+    """The state of a unique index (see `gateway.transactions.index_builds`)."""
 
     RELEASING = "releasing"
     """Writers release claims, but make none."""
+    LOADING = "loading"
+    """Writers ignore the claims, which are loaded in bulk. A small collection skips this state and the next."""
+    PURGING = "purging"
+    """Writers release claims, and the builder deletes those that may be stale."""
     CLAIMING = "claiming"
     """Writers claim new values, and the builder claims the existing ones."""
     HOLDS = "holds"
@@ -208,6 +212,9 @@ class CopyState(StrEnum):
 
     DELETE_ONLY = "delete_only"
     """Writers delete the copies of the documents that they change, and make none."""
+    LOADING = "loading"
+    PURGING = "purging"
+    """Both as in `Uniqueness`."""
     BACKFILL = "backfill"
     """Writers maintain copies, and the builder copies the existing documents."""
     READY = "ready"
@@ -276,6 +283,11 @@ class IndexRecord(msgspec.Struct, frozen=True):
         if self.uniqueness == Uniqueness.HOLDS and self.violation is None and slot_of(self.claims) is None:
             routes.append(IndexRoute(self.index, is_unique=True))
         return routes
+
+    @property
+    def is_claiming(self) -> bool:
+        """Whether writers claim new values. Until then, a claim may be stale."""
+        return self.uniqueness in (Uniqueness.CLAIMING, Uniqueness.HOLDS)
 
     @property
     def is_rebuilding(self) -> bool:

@@ -46,7 +46,7 @@ class Tenant(Shop):
         self.converter = Converter(
             gateway, node.changes, self.records, versions, _NoDrain(), _no_search_indexes, node.clock
         )
-        self._unique = UniqueSteps(node.catalog, gateway.transaction_service, node.scanner, node.changes.remove_dropped)
+        self._unique = UniqueSteps(node)
 
     async def _change(self, transition):
         topology = transition(self.node.topology.current)

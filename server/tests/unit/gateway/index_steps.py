@@ -3,29 +3,40 @@
 import asyncio
 
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.transactions.global_indexes.builder import GlobalIndexBuilder
-from themis_server.gateway.transactions.unique.builder import UniqueIndexBuilder
+from themis_server.gateway.transactions.index_builds import builder
 from themis_server.metadata.catalog_records import CopyState, Uniqueness
 
 
-async def _step_each(builder, builds) -> bool:
-    for build in builds:
-        try:
-            await builder.step(*build)
-        except ThemisServerError:  # left for the next call
-            await asyncio.sleep(0.001)
-    return bool(builds)
+async def unpaced():
+    pass
 
 
-class UniqueSteps(UniqueIndexBuilder):
+class Steps:
+    def __init__(self, node):
+        self._node, self._builds = node, {}
+
     async def run_once(self) -> bool:
         """Advance each unfinished build by one step; return whether there was any."""
-        found = [(one.id, index) for one in self._catalog.by_id.values() for index in one.unique]
-        return await _step_each(self, [(n, index.number) for n, index in found if index.uniqueness != Uniqueness.HOLDS])
+        node = self._node
+        found = [(one.id, hidden_id) for one in node.catalog.by_id.values() for hidden_id in self.unfinished(one)]
+        for ids in found:
+            build = self._builds.setdefault(ids, builder.RoutedIndexBuild(node.gateway, *ids, asyncio.Lock(), unpaced))
+            try:
+                if dropped := await build.step():
+                    await node.changes.remove_dropped(dropped)
+            except ThemisServerError:  # left for the next call
+                await asyncio.sleep(0.001)
+        return bool(found)
+
+    async def progress(self, handle, index):
+        return await builder.progress(self._node.gateway, handle.collection, index)
 
 
-class GlobalSteps(GlobalIndexBuilder):
-    async def run_once(self) -> bool:
-        """Advance each unfinished build by one step; return whether there was any."""
-        found = [(one.id, index) for one in self._catalog.by_id.values() for index in one.global_indexes]
-        return await _step_each(self, [(n, index.number) for n, index in found if index.copy_state != CopyState.READY])
+class UniqueSteps(Steps):
+    def unfinished(self, collection):
+        return [index.claims for index in collection.unique if index.uniqueness != Uniqueness.HOLDS]
+
+
+class GlobalSteps(Steps):
+    def unfinished(self, collection):
+        return [index.copies for index in collection.global_indexes if index.copy_state != CopyState.READY]

@@ -30,9 +30,9 @@ from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.read_session import ReadSession, query_collection
 from themis_server.gateway.resolve import Action
-from themis_server.gateway.transactions.build_cursor import CURSOR_UUID
-from themis_server.gateway.transactions.global_indexes import builder
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
+from themis_server.gateway.transactions.index_builds import builder
+from themis_server.gateway.transactions.index_builds.cursor import CURSOR_UUID
 from themis_server.indexes.secondary.entries import equality_spans
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.metadata import indexes
@@ -58,7 +58,7 @@ async def declare(node, *fields, collection="users", name="g", unique=False, spa
 
 
 def copier(node):
-    return GlobalSteps(node.catalog, node.gateway.transaction_service, node.scanner)
+    return GlobalSteps(node)
 
 
 async def step(node, *others):

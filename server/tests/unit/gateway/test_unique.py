@@ -15,9 +15,10 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.resolve import Action
+from themis_server.gateway.transactions.index_builds import builder
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.transaction import Transaction
-from themis_server.gateway.transactions.unique import builder, constraint
+from themis_server.gateway.transactions.unique import constraint
 from themis_server.gateway.transactions.unique.claims import VALUES_MAX, IndexClaims
 from themis_server.gateway.transactions.unique.verifier import verify_claims
 from themis_server.indexes.secondary.routes import holder_of
@@ -38,7 +39,7 @@ VIOLATION = ErrorCode.UNIQUE_VIOLATION
 
 
 def builder_of(node):
-    return UniqueSteps(node.catalog, node.gateway.transaction_service, node.scanner, node.changes.remove_dropped)
+    return UniqueSteps(node)
 
 
 def users(node):

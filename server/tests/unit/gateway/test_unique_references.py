@@ -27,8 +27,7 @@ async def shop():
 async def unique(shop, name, *fields):
     node, wanted = shop.node, IndexRecord(0, "u", "persistent", fields, False, 0, uniqueness=Uniqueness.RELEASING)
     await indexes.create(node.catalog, await shop.collection(name), wanted, lambda _: NO_EXTRAS)
-    service = node.gateway.transaction_service
-    builder = UniqueSteps(node.catalog, service, node.scanner, node.changes.remove_dropped)
+    builder = UniqueSteps(node)
     while await builder.run_once():
         pass
     return indexes.get_index(node.catalog, await shop.collection(name), "u")

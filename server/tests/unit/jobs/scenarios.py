@@ -13,6 +13,7 @@ from typing import ClassVar
 from server.tests.unit.backup.transfer import EVERYTHING, back_up
 from server.tests.unit.gateway import test_global_indexes, test_unique
 from server.tests.unit.gateway.references import CASCADE, foreign_key
+from server.tests.unit.sorted_runs import INDEX_LOADS
 from themis_server.admin.rebalance.operations import RebalanceOperations
 from themis_server.admin.rebalance.records import RebalanceRecords
 from themis_server.admin.rebalance.resumer import RebalanceResumer
@@ -99,7 +100,7 @@ class LocalIndex(Scenario):
 
 
 class UniqueIndex(LocalIndex):
-    thresholds: ClassVar = {"gateway.transactions.unique.builder.STEP_DOCUMENTS": 6}
+    thresholds: ClassVar = {"gateway.transactions.index_builds.builder.STEP_DOCUMENTS": 6}
 
     async def declare(self, world):
         await test_unique.declare(world, "v", sparse=True)
@@ -109,13 +110,17 @@ class UniqueIndex(LocalIndex):
 
 
 class GlobalIndex(LocalIndex):
-    thresholds: ClassVar = {"gateway.transactions.global_indexes.builder.STEP_DOCUMENTS": 6}
+    thresholds: ClassVar = {"gateway.transactions.index_builds.builder.STEP_DOCUMENTS": 6}
 
     async def declare(self, world):
         await test_global_indexes.declare(world, "v")
 
     async def check_index(self, world):
         assert await test_global_indexes.check(world) == len(USERS)
+
+
+class LoadedIndex(UniqueIndex):
+    thresholds: ClassVar = INDEX_LOADS
 
 
 class SchemaValidation(Scenario):
@@ -269,6 +274,7 @@ SCENARIOS = [
     LocalIndex,
     UniqueIndex,
     GlobalIndex,
+    LoadedIndex,
     SchemaValidation,
     ReferenceValidation,
     Cascade,

@@ -18,7 +18,7 @@ from server.tests.unit.gateway.test_unique import (
 from server.tests.unit.inprocess import InProcess, refused, uuid
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode
-from themis_server.gateway.transactions.unique import builder
+from themis_server.gateway.transactions.index_builds import builder, targets
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery, ConstraintReport, mark_recovered
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
@@ -30,7 +30,7 @@ async def lose(node, collection_id, uuids):
     """Delete entities behind the back of the constraints."""
 
     async def delete(transaction):
-        transaction._catalog_revision = node.catalog.revision  # to pass the write fence
+        transaction.catalog_revision = node.catalog.revision  # to pass the write fence
         for one in uuids:
             transaction.stage(Write(DELETE, collection_id, one, b"", None, emit_event=False))
 
@@ -89,7 +89,7 @@ async def test_an_index_is_rebuilt_once_for_all_survivors_and_again_after_anothe
 
 async def test_duplicates_are_reported_until_repaired_and_no_more_come_in(monkeypatch):
     monkeypatch.setattr(builder, "STEP_DOCUMENTS", 4)
-    twins = range(1, builder.DUPLICATES_MAX + 3)
+    twins = range(1, targets.DUPLICATES_MAX + 3)
     async with InProcess() as node:
         index = await unique(node, "v", sparse=True)
         await write(node, 999, v=999)

@@ -24,7 +24,6 @@ from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.unique.aliases import AliasFinder
 from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, parse
 from themis_server.indexes.secondary.routes import holder_of
-from themis_server.metadata.catalog_records import Uniqueness
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
 from themis_server.query.constraint_values import constraint_fields
 from themis_server.query.constraints import Child, Claim, Constraints, Document, ParentReference, Requirements
@@ -82,7 +81,7 @@ class ConstraintInspector:
         found = [Requirements([], [], []) for _ in changes]
         parsed = [(needs, parse(old), parse(new)) for needs, (old, new) in zip(found, changes, strict=True)]
         for index in handle.collection.unique:
-            if index.uniqueness != Uniqueness.RELEASING:
+            if index.is_claiming:
                 await self._add_claims(IndexClaims(handle.collection, index), parsed)
         for key in self._catalog.foreign_keys.by_child.get(handle.collection.id, ()):
             await self._add_references(key, parsed)

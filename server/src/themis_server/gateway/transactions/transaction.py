@@ -177,7 +177,7 @@ class Transaction:
         self.anchor = anchor
         self._limits = environment.commands.limits
         self.table_epoch = environment.router.table_epoch
-        self._catalog_revision: int | None = None
+        self.catalog_revision: int | None = None
         self._stored: dict[bytes, bytes | None] = {}
         self._read_bytes = 0
         self._pinned: set[bytes] = set()
@@ -274,9 +274,9 @@ class Transaction:
         if validated:  # a schema does not concern removals
             validated &= {item.write.collection for item in items if item.write.op != WriteOp.DELETE}
         revisions = list(map(_catalog_revision, items))
-        if self._catalog_revision is not None:
-            revisions.append(self._catalog_revision)
-        self._catalog_revision = min(revisions, default=None)
+        if self.catalog_revision is not None:
+            revisions.append(self.catalog_revision)
+        self.catalog_revision = min(revisions, default=None)
         read = handles.keys() if is_evaluated else covered
 
         def must_read(write: Write) -> bool:
@@ -509,7 +509,7 @@ class Transaction:
         return {group: self._write_set(tuple(subset), checks.get(group)) for group, subset in by_group.items()}
 
     def _write_set(self, writes: tuple[Write, ...], reads: ReadChecks | None = None) -> WriteSet:
-        limits, revision = self._limits, self._catalog_revision or 0
+        limits, revision = self._limits, self.catalog_revision or 0
         return WriteSet(
             writes,
             limits.document_bytes_max,

@@ -74,6 +74,12 @@ class CopyExtractor:
         return Copy(own, uuid, msgspec.json.encode(kept), False)
 
 
+def source_of(stored: bytes) -> bytes:
+    """Return the uuid of a document, given the stored form of its copy."""
+    _, _, at = values.parse_header(stored)
+    return unhexlify(stored[at + _UUID_AT : at + _VERSION_AT])
+
+
 def original_of(stored: bytes) -> tuple[bytes, bytes, int]:
     """Return the uuid, stored form and version of a document, given the stored form of its copy."""
     _, name, at = values.parse_header(stored)

@@ -82,6 +82,9 @@ class EntryExtractor:
 
     def field_values(self, document: dict[str, Any]) -> list[tuple[Any, ...]] | None:
         """Return the values of the fields for each entry of a document; None if there are more than `ENTRIES_MAX`."""
+        if self._attribute is not None:
+            value = document.get(self._attribute)
+            return [] if value is None and self._sparse else [(value,)]
         found = self._indexed_values(document)
         return None if prod(map(len, found)) > ENTRIES_MAX else list(product(*found))
 

@@ -302,7 +302,8 @@ class ReferenceValidator:
     ) -> AsyncIterator[tuple[bytes, ForeignKey]]:
         """Yield the children that share a parent against a unique index, which is older than the foreign key."""
         for index in child.unique:
-            if not (within := [key for key in keys if is_within(key, index.fields)]):
+            within = [key for key in keys if is_within(key, index.fields)]
+            if not (within and index.is_claiming):  # before that state, its build will find them
                 continue
             claims = IndexClaims(child, index)
             held = {uuid: claims.values_of(document) or {} for uuid, document in documents.items()}

@@ -3,6 +3,5 @@
 Invariants: a copy agrees with its document; once an index is ready, every document has its copy.
 
     constraint    keeps the copies in step with every write
-    builder       copies the documents that existed before the index
     verifier      compares the copies with the documents
 """

@@ -38,9 +38,11 @@ class GlobalIndexConstraint:
 
 
 def _writes(transaction: Transaction, index: IndexRecord, entity_key: bytes, change: RowChange) -> list[DerivedWrite]:
+    if index.copy_state == CopyState.LOADING:
+        return []
     copy_of = _extractor(index.index, change.collection.namespace).copy_of
     old = copy_of(change.uuid, change.before)
-    new = None if index.copy_state == CopyState.DELETE_ONLY else copy_of(change.uuid, change.after)
+    new = None if index.copy_state in (CopyState.DELETE_ONLY, CopyState.PURGING) else copy_of(change.uuid, change.after)
     writes = []
     if old is not None and (new is None or new.uuid != old.uuid):
         writes.append(DerivedWrite(Write(WriteOp.DELETE, index.copies, old.uuid, b"", emit_event=False)))

@@ -5,6 +5,5 @@ Invariants: a claim names a document that has its value; once an index is ready,
     claims        the values of a document, their claims, and the error for a duplicate
     aliases       other spellings of a value that holds a foreign key
     constraint    keeps the claims in step with every write
-    builder       claims the values that existed before the index
     verifier      compares the claims with the documents
 """

@@ -161,7 +161,8 @@ def _delta(change: RowChange, indexes: Sequence[IndexClaims]) -> _Delta:
         if after is None:
             raise claims.too_many_values(delta.holder.key)
         delta.after.update(after)
-        delta.removed.update(before.keys() - after.keys())
-        if claims.index.uniqueness != Uniqueness.RELEASING or claims.index.is_rebuilding:
+        if claims.index.uniqueness != Uniqueness.LOADING:
+            delta.removed.update(before.keys() - after.keys())
+        if claims.index.is_claiming or claims.index.is_rebuilding:
             delta.added.update({key: value for key, value in after.items() if key not in before})
     return delta

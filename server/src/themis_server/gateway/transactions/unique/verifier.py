@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final, NamedTuple
 
 from themis_server.gateway.snapshots.snapshot import Snapshot
-from themis_server.gateway.transactions.build_cursor import CURSOR_UUID
+from themis_server.gateway.transactions.index_builds.cursor import CURSOR_UUID
 from themis_server.gateway.transactions.unique.claims import IndexClaims, parse
 from themis_server.indexes.secondary.routes import holder_of
 from themis_server.storage import values
