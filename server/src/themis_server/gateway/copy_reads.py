@@ -8,18 +8,21 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Sequence
+from functools import lru_cache
 from itertools import compress
 from typing import Final
 
 from msgspec.structs import replace
 
 from themis_server.gateway.read_session import ReadSession
-from themis_server.indexes.secondary.entries import ScanOrder
+from themis_server.indexes.secondary.digests import digest_of
+from themis_server.indexes.secondary.entries import Index, ScanOrder
 from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED
 from themis_server.indexes.secondary.ordered import position_of
-from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
+from themis_server.indexes.secondary.routes import CURSOR_UUID, RoutedLookup, RoutedMatches
 from themis_server.query.indexing.claims import value_digests
 from themis_server.query.indexing.copies import original_of
+from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.scatter.probes import IndexProbe, Matches, Status, merge_matches
 from themis_server.query.store import Collection
 from themis_server.storage.placement import placement_key
@@ -45,6 +48,13 @@ def _first_matches(found: Matches, order: ScanOrder | None) -> Matches:
     return replace(found, keys=keys, values=values, horizon=horizon)
 
 
+@lru_cache(1024)
+def _empty_key(index: Index, namespace: str) -> bytes:
+    """Return the routing key of a document without attributes; empty if the index omits it."""
+    found = EntryExtractor(index, namespace).field_values({})
+    return digest_of(found[0][:1]) if found else b""
+
+
 class CopyReader:
     """Strong reads of one global index for one query."""
 
@@ -62,7 +72,10 @@ class CopyReader:
 
     async def many(self, lookups: Sequence[RoutedLookup]) -> _Results:
         """Like `one`, with one request to each shard; without some lookups after the first, if they do not fit."""
-        wanted = {lookup: self._probes(lookup) for lookup in lookups}
+        results: _Results = {}
+        if lookups[0].route.index.inputs:
+            results = dict.fromkeys(filter(self._finds_cursor, lookups))
+        wanted = {lookup: self._probes(lookup) for lookup in lookups if lookup not in results}
         by_shard: dict[str, list[IndexProbe]] = {}
         for probes in wanted.values():
             for shard_id, probe in probes:
@@ -70,7 +83,6 @@ class CopyReader:
         calls = [self._reads.scatter(some, (shard_id,), _SHORT_BYTES_MAX) for shard_id, some in by_shard.items()]
         responses = [await calls[0]] if len(calls) == 1 else await asyncio.gather(*calls)
         answers = {shard_id: iter(found) for shard_id, found in zip(by_shard, responses, strict=True)}
-        results: _Results = {}
         long_lookups = 0
         for lookup, probes in wanted.items():
             parts = [next(answers[shard_id]) for shard_id, _ in probes]
@@ -86,6 +98,11 @@ class CopyReader:
         if self._partial:
             await self._add_documents(results)
         return results
+
+    def _finds_cursor(self, lookup: RoutedLookup) -> bool:
+        """Whether it may match the cursor of the build, for which an expression has the value of an empty document."""
+        key, owner = _empty_key(lookup.route.index, self._collection.namespace), self._reads.shard_map.owner
+        return key in lookup.keys and len({owner(placement_key(self._copies, one)) for one in (key, CURSOR_UUID)}) == 1
 
     def _probes(self, lookup: RoutedLookup) -> list[tuple[str, IndexProbe]]:
         by_shard: dict[str, list[int]] = {}

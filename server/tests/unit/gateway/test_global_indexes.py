@@ -32,8 +32,8 @@ from themis_server.gateway.read_session import ReadSession, query_collection
 from themis_server.gateway.resolve import Action
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
 from themis_server.gateway.transactions.index_builds import builder
-from themis_server.gateway.transactions.index_builds.cursor import CURSOR_UUID
-from themis_server.indexes.secondary.entries import equality_spans
+from themis_server.indexes.secondary.entries import equality_spans, expression_field
+from themis_server.indexes.secondary.routes import CURSOR_UUID
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
@@ -364,3 +364,19 @@ async def test_a_colocated_collection_keeps_the_scope_without_copies():
         await build(node)
 
         assert len(node.catalog.collection("hashed", "users").routes) == 2
+
+
+async def test_no_lookup_by_an_expression_finds_the_cursor_of_the_build():
+    async with InProcess() as node:
+        await batch(node, [(1, {}), (2, {"owner": 100})])
+        for value in range(indexes.GLOBAL_INDEXES_MAX):  # so that some value is in the cursor's shard
+            fields = (expression_field(f"owner + {value}"),)
+            wanted = IndexRecord(0, f"g{value}", "persistent", fields, False, 0, is_global=True, inputs=("owner",))
+            await indexes.create(node.catalog, users(node), wanted, lambda _: NO_EXTRAS)
+            await build(node)
+
+            counted = await look_up(node, value, needs="count")
+            assert counted is None or counted.count == 1
+            found = await look_up(node, value)
+            assert found is None or len(found.pairs) == 1
+            assert len((await look_up(node, 100 + value)).pairs) == 1

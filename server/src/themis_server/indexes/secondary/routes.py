@@ -21,6 +21,8 @@ from themis_server.storage.pages import Pair
 
 MATCHES_MAX: Final = 10_000
 """The most copies that one lookup reads in a shard."""
+CURSOR_UUID: Final = b"\xff" * 16
+"""Where the cursor of an index's build is stored among its claims or copies."""
 _NUMBER_LIMIT: Final = 1 << 63
 _DEPTH_MAX: Final = 16
 

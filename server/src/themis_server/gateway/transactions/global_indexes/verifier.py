@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final, NamedTuple
 
 from themis_server.gateway.snapshots.snapshot import Snapshot
-from themis_server.gateway.transactions.index_builds.cursor import CURSOR_UUID
+from themis_server.indexes.secondary.routes import CURSOR_UUID
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.query.indexing.copies import Copy, CopyExtractor

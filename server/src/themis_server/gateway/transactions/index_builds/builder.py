@@ -22,13 +22,14 @@ from typing import Final
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.transactions.index_builds.changes import UNKNOWN, ChangeFilter, changes_since, take_baseline
-from themis_server.gateway.transactions.index_builds.cursor import CURSOR_UUID, Cursor, Load, Pass
+from themis_server.gateway.transactions.index_builds.cursor import Cursor, Load, Pass
 from themis_server.gateway.transactions.index_builds.load_tasks import EVERYTHING, Gap
 from themis_server.gateway.transactions.index_builds.loader import EntryLoader
 from themis_server.gateway.transactions.index_builds.range_scan import Pace, RangeScan
 from themis_server.gateway.transactions.index_builds.targets import ClaimTarget, CopyTarget, Stage, Target, handle_of
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.unique.claims import conditional_write
+from themis_server.indexes.secondary.routes import CURSOR_UUID
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.statemachine.command import Write, WriteOp
@@ -83,9 +84,9 @@ class RoutedIndexBuild:
             await self._fence(target, revision)
         if (following := await self._work(target)) is None:
             return ()
+        cursor = self._cursor(target) if following == Stage.READY else Cursor()
         async with self._catalog_lock:
-            await target.advance(following, self._cursor(target) if following == Stage.READY else Cursor())
-        cursor = self._cursor(target)
+            await target.advance(following, cursor)
         has_failed = bool(cursor.duplicates or cursor.oversized_key) and not target.index.recovery
         return target.index.hidden_ids if has_failed and self._target() is None else ()
 

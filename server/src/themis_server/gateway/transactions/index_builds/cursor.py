@@ -10,7 +10,6 @@ from themis_server.gateway.transactions.index_builds.changes import Baseline
 from themis_server.gateway.transactions.index_builds.load_tasks import Gap
 from themis_server.metadata.catalog_records import Duplicate
 
-CURSOR_UUID: Final = b"\xff" * 16
 _LOAD_SHARE: Final = 0.8
 _PROGRESS_MAX: Final = 0.9999
 

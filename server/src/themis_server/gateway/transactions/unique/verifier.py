@@ -5,9 +5,8 @@ from __future__ import annotations
 from typing import Final, NamedTuple
 
 from themis_server.gateway.snapshots.snapshot import Snapshot
-from themis_server.gateway.transactions.index_builds.cursor import CURSOR_UUID
 from themis_server.gateway.transactions.unique.claims import IndexClaims, parse
-from themis_server.indexes.secondary.routes import holder_of
+from themis_server.indexes.secondary.routes import CURSOR_UUID, holder_of
 from themis_server.storage import values
 
 _UUIDS_MAX: Final = 10
