@@ -207,6 +207,7 @@ nav:
       - Placement: internals/placement.md
       - Sorted runs: internals/sorted-runs.md
       - Replicated ingestion: internals/ingestion.md
+      - Index builds: internals/index-builds.md
       - Range moves: internals/moves.md
       - Change images: internals/change-images.md
       - Large cascades: internals/cascades.md
