@@ -27,6 +27,6 @@ def format_row_count(cursor: QueryCursor) -> str:
 
 
 def format_elapsed(cursor: QueryCursor) -> str:
-    """Format the time spent waiting for rows."""
+    """Format the time spent waiting for rows, in milliseconds up to a minute."""
     waited_s = cursor.waited_s
-    return f"{waited_s * 1000:.0f} ms" if waited_s < 1 else f"{waited_s:.1f} s"
+    return f"{waited_s * 1000:.0f} ms" if waited_s < 60 else f"{waited_s:.1f} s"
