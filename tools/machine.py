@@ -247,7 +247,7 @@ def _disk() -> Finding:
 def _git() -> Finding:
     found = shutil.which("git")
     return Finding(
-        "git", "to list the tree", found or "none on the PATH", found is not None, "for tests", _install("git")
+        "git", "to test the tools", found or "none on the PATH", found is not None, "for tests", _install("git")
     )
 
 

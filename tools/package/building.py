@@ -23,10 +23,6 @@ def build(names: Sequence[str], repository_url: str | None = None, variables: Ma
     """
     built = [sdk for sdk in sdks.SDKS if sdk in names]
     bootstrap.check_machine(sdks.needs(built))
-    if shutil.which("git") is None:
-        raise bootstrap.BootstrapError(
-            "git is required to list a package's files, but is not installed: see ./themis doctor"
-        )
     sdks.ensure([sdk for sdk in built if sdk == "javascript"])  # the compiler is an npm package
     if "encryption" in names:
         bootstrap.ensure("encryption")

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import shutil
-import subprocess
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
@@ -19,9 +18,8 @@ _COPIES = tree.CACHE / "package"
 
 
 def commit() -> str:
-    """Return the current commit, with the suffix `-dirty` if there are local changes."""
-    command = ["git", "-C", str(tree.ROOT), "describe", "--always", "--abbrev=40", "--exclude=*", "--dirty"]
-    return subprocess.run(command, capture_output=True, text=True, check=True).stdout.strip()
+    """Return the current commit, with the suffix `-dirty` if there are local changes; empty in a source archive."""
+    return (tree.git(tree.ROOT, "describe", "--always", "--abbrev=40", "--exclude=*", "--dirty") or "").strip()
 
 
 def _server(_url: str | None) -> Task:
@@ -51,16 +49,16 @@ def _hatch() -> list[list[str]]:
 
 
 def described_manifest(text: str, revision: str, url: str | None) -> str:
-    """Add the commit, and the repository if it is known, to a package.json."""
-    manifest = json.loads(text) | {"gitHead": revision}
+    """Add the commit and the repository, if they are known, to a package.json."""
+    manifest = json.loads(text) | ({"gitHead": revision} if revision else {})
     if url:
         manifest["repository"] = {"type": "git", "url": f"git+{url}.git", "directory": "clients/javascript"}
     return json.dumps(manifest, indent=2) + "\n"
 
 
 def described_pom(text: str, revision: str, url: str | None) -> str:
-    """Add the commit, and the repository if it is known, to a POM."""
-    scm = {"tag": revision}
+    """Add the commit and the repository, if they are known, to a POM."""
+    scm = {"tag": revision or "HEAD"}
     if url:
         scm |= {"url": url, "connection": f"scm:git:{url}.git", "developerConnection": f"scm:git:{url}.git"}
         text = text.replace("<scm>", f"<url>{url}</url>\n  <scm>")
@@ -96,7 +94,7 @@ def _java(url: str | None) -> Task:
 def copy(source: Path, target: Path) -> None:
     """Copy the source files, excluding build output."""
     shutil.rmtree(target, ignore_errors=True)
-    for path in tree.tracked_files(source):
+    for path in (path for path in tree.tracked_files() if path.is_relative_to(source)):
         place = target / path.relative_to(source)
         place.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy2(path, place)

@@ -63,6 +63,9 @@ def _version_faults(packages: Sequence[Package], version: str) -> Iterator[str]:
 
 
 def _commit_faults(packages: Sequence[Package], commit: str) -> Iterator[str]:
+    if not commit:
+        yield "the tree is not a git checkout; release from a clone"
+        return
     if commit.endswith("-dirty"):
         yield "the tree has uncommitted changes; commit or stash them"
     for package in packages:

@@ -7,10 +7,13 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from tools import tree
 from tools.package import recipes
 
 COMMIT = recipes.commit().removesuffix("-dirty")
+in_checkout = pytest.mark.skipif(not COMMIT, reason="a source archive has no commit")
 """What every package says of itself; the ending changes when somebody edits a file meanwhile."""
 
 PYTHON = """

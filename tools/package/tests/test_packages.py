@@ -27,7 +27,7 @@ from themis import ThemisClient
 from themis.files.writers import WRITERS, WriteOptions
 from tools import rocks, scratch_node, sdks, tree
 from tools.package import recipes
-from tools.package.tests.installing import COMMIT, JAVA, JAVASCRIPT, PROJECT, PYTHON, environment_with, run, the
+from tools.package.tests.installing import COMMIT, JAVA, JAVASCRIPT, PROJECT, PYTHON, environment_with, in_checkout, run, the
 
 pytestmark = pytest.mark.timeout(900)  # at the lowest priority everything takes its time
 
@@ -80,6 +80,7 @@ def test_a_wheel_has_a_licence_and_may_be_published(pattern: str) -> None:
 
 
 @pytest.mark.parametrize("pattern", OURS)
+@in_checkout
 def test_a_wheel_says_its_commit(pattern: str) -> None:
     with zipfile.ZipFile(the(pattern)) as archive:
         (commit,) = (name for name in archive.namelist() if name.endswith("/commit.txt"))
@@ -140,7 +141,7 @@ def test_themis_js_has_licence_links_and_commit() -> None:
     said = json.loads(manifest)
     assert licence == LICENSE
     assert said["license"] == "Apache-2.0"
-    assert said["gitHead"].startswith(COMMIT)
+    assert said.get("gitHead", "").startswith(COMMIT)
 
 
 def test_themis_java_has_licence_links_and_commit() -> None:
@@ -158,6 +159,7 @@ def test_themis_java_has_licence_links_and_commit() -> None:
 # What it does
 
 
+@in_checkout
 def test_the_server_says_of_which_commit_it_is(installed: Path) -> None:
     said = json.loads(run(installed / "themis-server", "version", "-o", "json"))
     assert said["commit"].startswith(COMMIT)

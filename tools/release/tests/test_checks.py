@@ -25,7 +25,10 @@ from tools.release import contents, licenses, maven, npm, packages, pypi
 from tools.release.packages import Package, PackageError
 from tools.release.results import Result
 
-pytestmark = pytest.mark.timeout(900)  # at the lowest priority everything takes its time
+pytestmark = [
+    pytest.mark.timeout(900),  # at the lowest priority everything takes its time
+    pytest.mark.skipif(not recipes.commit(), reason="releases are made from a git checkout"),
+]
 with_rocks = pytest.mark.skipif(rocks.obstacle() is not None, reason=f"NOT TESTED: {rocks.obstacle()}")
 
 Changes = Mapping[str, bytes | tuple[str, str] | None]
