@@ -10,8 +10,8 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 from tools import matrices, node_keys
-from tools.runs import record
-from tools.runs.plugins import FileScheduler, Recorder, Sampler, Watchdog
+from tools.runner import record
+from tools.runner.plugins import FileScheduler, Recorder, Sampler, Watchdog
 
 # A busy machine refutes no property. In CI, Hypothesis would derandomize, and so ignore the rotation.
 settings.register_profile("repository", deadline=None, suppress_health_check=[HealthCheck.too_slow], derandomize=False)

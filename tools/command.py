@@ -12,8 +12,8 @@ from pathlib import Path
 
 from tools import bootstrap, locks, machine, sdks, tree
 from tools.console import build as console
+from tools.runner.suite import PARTS, needs, run_suite, save_record
 from tools.sdks import SDKS, SERVER
-from tools.suite import PARTS, needs, run_suite, save_record
 
 _Verb = Callable[[argparse.Namespace, list[str]], int]
 

@@ -16,7 +16,7 @@ from tools.package import building, recipes
 from tools.release import contents, full_run, licenses, maven, npm, packages, pypi
 from tools.release.packages import Kind, Package
 from tools.release.results import Result, table
-from tools.runs.record import Record
+from tools.runner.record import Record
 
 _WITH_SDIST = ("themis-server", "themis-python", "langchain-themisdb", "llama-index-vector-stores-themisdb")
 EXPECTED: tuple[tuple[str, Kind], ...] = (

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from tools.release.results import Result
-from tools.runs.record import Record
-from tools.suite import PARTS
+from tools.runner.record import Record
+from tools.runner.suite import PARTS
 
 _CHECK = "every test has passed on this tree"
 

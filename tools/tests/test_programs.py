@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 import pytest
 
-from tools import programs
+from tools.runner import programs
 
 
 @pytest.fixture

@@ -7,10 +7,10 @@ import sys
 
 import pytest
 
-from tools import matrices, programs, suite, tree
+from tools import matrices, tree
 from tools.release import full_run
-from tools.runs import baseline, record
-from tools.runs.record import Record
+from tools.runner import baseline, programs, record, suite
+from tools.runner.record import Record
 
 _ROOT = tree.ROOT
 _CLUSTER = "server/tests/cluster/test_nodes.py"

@@ -6,8 +6,8 @@ import threading
 
 import pytest
 
-from tools.scheduling import Part, Timing, may_start, overlapped
-from tools.suite import PARTS
+from tools.runner.scheduling import Part, Timing, may_start, overlapped
+from tools.runner.suite import PARTS
 
 IDLE, TOLERANT, STRICT = (Part(timing.name, "", timing=timing) for timing in Timing)
 USES_JAVA = Part("uses", "", ("javascript", "java"), timing=Timing.NONE)

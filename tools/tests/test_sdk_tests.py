@@ -11,8 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from tools import scratch_node, sdk_suites, sdk_tests, suite, tree
-from tools.sdk_suites import Check
+from tools import scratch_node, tree
+from tools.runner import sdk_suites, sdk_tests, suite
+from tools.runner.sdk_suites import Check
 
 REPORT = '<testsuite><testcase name="a"/><testcase name="b">{inside}</testcase></testsuite>'
 

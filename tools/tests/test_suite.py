@@ -11,8 +11,9 @@ from typing import IO
 
 import pytest
 
-from tools import bootstrap, matrices, rust_tests, suite, tree
-from tools.suite import PARTS, Invocation, ProcessExit, Result, closing_line, judge, read_reports
+from tools import bootstrap, matrices, tree
+from tools.runner import rust_tests, suite
+from tools.runner.suite import PARTS, Invocation, ProcessExit, Result, closing_line, judge, read_reports
 
 REPORT = """<?xml version="1.0"?>
 <testsuites name="pytest tests">
@@ -152,7 +153,7 @@ def test_every_test_file_belongs_to_a_part() -> None:
     named = {
         word for line in lines if not line.lstrip().startswith(("--", "#")) for word in line.split() if "/" in word
     }
-    named |= {"clients/java/tests", "integrations"}  # by tools.sdk_suites and tools.integrations
+    named |= {"clients/java/tests", "integrations"}  # by tools.runner.sdk_suites and tools.integrations
     files = [path.relative_to(tree.ROOT) for path in tree.tracked_files(tree.ROOT) if path.match("test_*.py")]
 
     assert [file for file in files if named.isdisjoint(map(str, (file, *file.parents)))] == []

@@ -27,7 +27,17 @@ from themis import ThemisClient
 from themis.files.writers import WRITERS, WriteOptions
 from tools import rocks, scratch_node, sdks, tree
 from tools.package import recipes
-from tools.package.tests.installing import COMMIT, JAVA, JAVASCRIPT, PROJECT, PYTHON, environment_with, in_checkout, run, the
+from tools.package.tests.installing import (
+    COMMIT,
+    JAVA,
+    JAVASCRIPT,
+    PROJECT,
+    PYTHON,
+    environment_with,
+    in_checkout,
+    run,
+    the,
+)
 
 pytestmark = pytest.mark.timeout(900)  # at the lowest priority everything takes its time
 

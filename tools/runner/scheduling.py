@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from enum import IntEnum
 from typing import Final, TypeVar
 
-from tools.programs import Program
+from tools.runner.programs import Program
 from tools.sdks import Sdk
 
 T = TypeVar("T")

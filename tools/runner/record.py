@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Final, Literal
 
 from tools import tree
-from tools.runs import baseline
+from tools.runner import baseline
 
 FILE: Final = ".cache/full-run.jsonl"
 SAVED_FILE: Final = ".ci/full-run.jsonl"

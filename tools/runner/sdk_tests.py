@@ -1,4 +1,4 @@
-"""`python -m tools.sdk_tests SUITE`: runs an SDK's own checks in sequence and counts the results.
+"""`python -m tools.runner.sdk_tests SUITE`: runs an SDK's own checks in sequence and counts the results.
 
 The checks are package.json scripts and Maven goals. All run even if one fails. Results are collected as JUnit XML: the
 reports that a check writes, or a single test case for a check that writes none.
@@ -20,10 +20,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from tools import matrices, scratch_node, sdk_suites, tree
+from tools import matrices, scratch_node, tree
 from tools.demo.node import NodeError
 from tools.progress import seconds
-from tools.sdk_suites import Check
+from tools.runner import sdk_suites
+from tools.runner.sdk_suites import Check
 
 _TIMEOUT_S = 2700
 """Ends a check that hangs. A busy machine takes several times as long as an idle one."""
@@ -43,7 +44,7 @@ class Outcome:
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run a suite's checks. Return 1 if any failed."""
-    parser = argparse.ArgumentParser(prog="python -m tools.sdk_tests", description=__doc__)
+    parser = argparse.ArgumentParser(prog="python -m tools.runner.sdk_tests", description=__doc__)
     parser.add_argument("suite", choices=sorted(sdk_suites.SUITES))
     parser.add_argument("names", nargs="*", help="run only these checks")
     options = parser.parse_args(arguments)

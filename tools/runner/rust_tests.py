@@ -1,4 +1,4 @@
-"""`python -m tools.rust_tests REPORT`: runs themis-native's Rust tests and writes a JUnit XML report."""
+"""`python -m tools.runner.rust_tests REPORT`: runs themis-native's Rust tests and writes a JUnit XML report."""
 
 from __future__ import annotations
 

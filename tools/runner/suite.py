@@ -16,13 +16,13 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import IO, NamedTuple
 
-from tools import bootstrap, matrices, programs, reports, sdks, tree
+from tools import bootstrap, matrices, sdks, tree
 from tools.machine import Need
-from tools.programs import Program
 from tools.progress import seconds
-from tools.runs import baseline, record
-from tools.runs.record import Entry, Outcome, Record
-from tools.scheduling import Part, Timing, overlapped
+from tools.runner import baseline, programs, record, reports
+from tools.runner.programs import Program
+from tools.runner.record import Entry, Outcome, Record
+from tools.runner.scheduling import Part, Timing, overlapped
 from tools.sdks import Sdk
 
 # Linux shares a core among sessions first, and `nice` counts only within one.

@@ -15,8 +15,8 @@ import pytest
 from xdist.scheduler import LoadFileScheduling  # type: ignore[import-untyped]
 
 from tools import matrices, tree
-from tools.runs import baseline
-from tools.runs.record import Entry, Outcome, Record
+from tools.runner import baseline
+from tools.runner.record import Entry, Outcome, Record
 
 _CLUSTER_TESTS: Final = "server/tests/cluster/"
 _WATCHDOG_FACTOR: Final = 2
