@@ -1,4 +1,4 @@
-"""UPSERTs under an unselective index, past the real thresholds, on five nodes whose ranges move."""
+"""UPSERTs under an unselective index, past the real thresholds, while ranges move."""
 
 from concurrent.futures import ThreadPoolExecutor
 
@@ -7,30 +7,35 @@ import pytest
 from server.tests.cluster.harness import Cluster, until
 from themis import ThemisClient
 
-_ROWS = 56_000
 _UPSERT = (
     "FOR i IN @first..@last UPSERT {book: 1, word: i} INSERT {book: 1, word: i, n: 1} UPDATE {n: OLD.n + 1} IN words"
 )
 
 
-@pytest.mark.full
+@pytest.mark.parametrize(
+    ("nodes", "rows", "head_start"),
+    [
+        pytest.param(1, 10_600, 1000, id="in-parts"),
+        pytest.param(5, 56_000, 24_000, id="escalated", marks=pytest.mark.full),
+    ],
+)
 @pytest.mark.filterwarnings("ignore:.*(wrote in parts|to insert no duplicate)")
-def test_the_last_parts_find_what_a_rival_has_inserted_during_a_move(tmp_path):
+def test_the_last_parts_find_what_a_rival_has_inserted_during_a_move(tmp_path, nodes, rows, head_start):
     with (
-        Cluster.formed(tmp_path, nodes=5, settings={"query.runtime_max_s": "600"}) as cluster,
+        Cluster.formed(tmp_path, nodes=nodes, settings={"query.runtime_max_s": "600"}) as cluster,
         ThemisClient([cluster.nodes[0].endpoint], timeout=600) as db,
-        ThemisClient([cluster.nodes[4].endpoint], timeout=600) as rival,
+        ThemisClient([cluster.nodes[-1].endpoint], timeout=600) as rival,
         ThreadPoolExecutor() as pool,
     ):
         db.put("document", "words", "other", {})
         db.create_index("words", ["book"], wait=True)
-        large = pool.submit(db.query, _UPSERT, first=1, last=_ROWS)
-        until(lambda: large.done() or rival.query("RETURN LENGTH(words)")[0] > 24_000, "the escalation", 600)
+        large = pool.submit(db.query, _UPSERT, first=1, last=rows)
+        until(lambda: large.done() or rival.query("RETURN LENGTH(words)")[0] > head_start, "the first parts", 600)
 
         split = pool.submit(cluster.admin, "split-shard", "shard_001", "--mode=fast", "--wait")
-        rival.query(_UPSERT, first=_ROWS - 499, last=_ROWS)
+        rival.query(_UPSERT, first=rows - 499, last=rows)
 
         large.result()
         assert split.result().returncode == 0
         counts = db.query("FOR w IN words FILTER w.n COLLECT n = w.n WITH COUNT INTO words RETURN [n, words]")
-        assert counts == [[1, _ROWS - 500], [2, 500]]
+        assert counts == [[1, rows - 500], [2, 500]]

@@ -17,7 +17,7 @@ from themis_server.cli.admin import backup, main
 from themis_server.security.master_keys import create_key_file
 from tools import previous
 
-pytestmark = [pytest.mark.full, pytest.mark.timeout(900)]
+pytestmark = pytest.mark.timeout(900)
 
 _WAIT_S = 180
 _FILE = b"n\n" + b"\n".join(b"%d" % n for n in range(12_000))
@@ -75,6 +75,27 @@ def _restart_at_full_speed(cluster, node):
     cluster.start(node)
 
 
+@pytest.mark.usefixtures("plaintext_nodes")
+def test_a_kill_fails_a_query_but_not_a_restore(tmp_path):
+    folder = str(tmp_path / "backups")
+    settings = {"backup.destination": folder, "backup.interval_s": "3600"}
+    with Cluster.formed(tmp_path / "cluster", nodes=1, shards=2, settings=settings) as cluster:
+        (node,) = cluster.nodes
+        cluster.put_all(node, DOCUMENTS)
+        with _client(node) as db:
+            assert cluster.admin("backup", "create", folder).returncode == 0
+            query = db.start_query("RETURN SLEEP(60)").query_id
+            _abandon_restore(node, folder)
+            restore = _newest(db, "restore")
+
+            cluster.kill(node)
+            cluster.start(node)
+
+            assert [_outcome(db, job) for job in (query, restore)] == ["failed", "done"]
+            assert db.query("RETURN SUM(FOR d IN copy RETURN d.n)") == [sum(range(len(DOCUMENTS)))]
+
+
+@pytest.mark.full
 @pytest.mark.skipif(shutil.which("etcd") is None, reason="etcd is not installed")
 def test_an_encrypted_cluster_with_etcd_and_s3_loses_the_node_of_its_jobs(tmp_path, monkeypatch, backup_key_file):
     url = f"s3://{seaweed.BUCKET}/jobs"
@@ -109,6 +130,7 @@ def test_an_encrypted_cluster_with_etcd_and_s3_loses_the_node_of_its_jobs(tmp_pa
             assert cluster.admin("verify-shards", "--checksums").returncode == 0
 
 
+@pytest.mark.full
 def test_work_that_the_previous_release_began_finishes_or_says_that_it_is_lost(tmp_path, backup_key_file):
     folder = str(tmp_path / "backups")
     settings = {"backup.destination": folder, "backup.key_file": backup_key_file, "backup.interval_s": "3600"}

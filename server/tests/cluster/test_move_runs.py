@@ -15,7 +15,7 @@ from themis import RetryBudget, RetryPolicy, ThemisClient
 from tools import previous
 from tools.cluster import log
 
-pytestmark = [pytest.mark.full, pytest.mark.timeout(600)]
+pytestmark = pytest.mark.timeout(600)
 _USERS = 9000
 _WRITERS = 2
 
@@ -75,6 +75,18 @@ def finish(cluster: Cluster) -> None:
     cluster.whole()
 
 
+def test_one_node_splits_a_shard_with_sorted_runs(tmp_path: Path) -> None:
+    with (
+        Cluster.formed(tmp_path, nodes=1, shards=1, settings={"log.level": "debug"}) as cluster,
+        changing_users(cluster, {"team": {}}),
+    ):
+        run(cluster, "split-shard shard_001 --mode=fast")
+        finish(cluster)
+
+        assert "ImportRun" in ingested(cluster)
+
+
+@pytest.mark.full
 @pytest.mark.usefixtures("encrypted_nodes")
 def test_five_nodes_split_a_shard_although_its_leader_dies_and_merge_it_again(tmp_path: Path) -> None:
     indexes = {"email": {"unique": True}, "team": {"scope": "global"}, "seen": {"type": "ttl", "expire_after_s": 60}}
@@ -92,6 +104,7 @@ def test_five_nodes_split_a_shard_although_its_leader_dies_and_merge_it_again(tm
         assert ingested(cluster) == {"ImportRun", "PurgeRun"}
 
 
+@pytest.mark.full
 @pytest.mark.usefixtures("plaintext_nodes")
 def test_a_move_that_the_previous_release_began_goes_on_through_a_rolling_upgrade(tmp_path: Path) -> None:
     with (
