@@ -1,12 +1,12 @@
-// Builds the package and runs its tests.
+// Installs the locked dependencies if there are none, builds the package and runs its tests.
 //
 //   npm test -- [--only unit|package|live|browser|samples]... [--junit FILE] [--screenshot FILE] [--no-build]
 //
 // `live`, `browser` and `samples` need a server: THEMIS_ENDPOINT, or the one that this repository's .venv has. `browser`
 // needs Chromium: CHROMIUM, or /usr/bin/chromium.
 
-import { spawnSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { execSync, spawnSync } from "node:child_process";
+import { existsSync, readdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
@@ -41,6 +41,9 @@ function run(args, env = {}) {
   }
 }
 
+if (!existsSync(join(root, "node_modules"))) {
+  execSync("npm ci --include=dev --ignore-scripts --no-audit --no-fund", { cwd: root, stdio: "inherit" });
+}
 if (!values["no-build"]) {
   run([join(root, "scripts/build.mjs")]);
 }
