@@ -140,12 +140,12 @@ def _java_commands(folder: Path) -> list[list[str]]:
     # Avoid leaving two versions of a library.
     shutil.rmtree(folder / LIBRARIES, ignore_errors=True)
     # Install it, so that the adapter resolves it like any dependency. The skipped checks run in the sdk-java part.
-    return [[*MAVEN, "-DskipTests", *_NO_CHECKS, "install", *COPY_LIBRARIES]]
+    return [[*MAVEN, *_NO_CHECKS, "install", *COPY_LIBRARIES]]
 
 
 MAVEN = ("mvn", "-q", "-B", "-ntp")
 LIBRARIES = Path("target", "dependencies")
-_NO_CHECKS = ("-Dfmt.skip", "-Dmaven.javadoc.skip=true", "-Dmaven.source.skip=true")
+_NO_CHECKS = ("-Dmaven.test.skip", "-Dfmt.skip", "-Dmaven.javadoc.skip=true", "-Dmaven.source.skip=true")
 # Pin the version, or Maven would use the newest.
 DEPENDENCY_PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1"
 COPY_LIBRARIES = (

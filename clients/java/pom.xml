@@ -33,6 +33,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed timestamp makes builds reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- This takes most of the compiler's time. The value -proc:none turns it off. -->
+    <compiler.analysis>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</compiler.analysis>
 
     <jackson.version>2.21.0</jackson.version>
     <jackson3.version>3.0.3</jackson3.version>
@@ -142,7 +144,7 @@
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+            <arg>${compiler.analysis}</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>

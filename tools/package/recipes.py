@@ -86,7 +86,8 @@ def _java(url: str | None) -> Task:
         project = folder / "pom.xml"
         project.write_text(described_pom(project.read_text(encoding="utf-8"), commit(), url), encoding="utf-8")
         target = f"-DaltDeploymentRepository=dist::{REPOSITORY.as_uri()}"
-        return [[*sdks.MAVEN, "-Dmaven.test.skip", "-Dfmt.skip", "-Dmaven.install.skip", target, "deploy"]]
+        no_checks = ["-Dmaven.test.skip", "-Dfmt.skip", "-Dcompiler.analysis=-proc:none"]  # the part sdk-java has them
+        return [[*sdks.MAVEN, *no_checks, "-Dmaven.install.skip", target, "deploy"]]
 
     return Task("package-java", "themis-java (Maven)", (), commands, folder=folder)
 
