@@ -5,13 +5,15 @@ from __future__ import annotations
 import gc
 import os
 import signal
+import sys
+from collections.abc import Generator
 
 import pytest
 from hypothesis import HealthCheck, settings
 
 from tools import matrices, node_keys
-from tools.runner import record
-from tools.runner.plugins import FileScheduler, Recorder, Sampler, Watchdog
+from tools.runner import first_tier, layout, record
+from tools.runner.plugins import FileScheduler, PartSelector, Recorder, Sampler, Watchdog
 
 # A busy machine refutes no property. In CI, Hypothesis would derandomize, and so ignore the rotation.
 settings.register_profile("repository", deadline=None, suppress_health_check=[HealthCheck.too_slow], derandomize=False)
@@ -25,8 +27,20 @@ if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the options that all tests have."""
     group = parser.getgroup("themis")
+    group.addoption("--part", choices=layout.PATTERNS, help="without paths, run this part (default: quick)")
     group.addoption("--all-slow", action="store_true", help="treat every test as slow that is not marked core")
     group.addoption("--encrypted", action="store_true", help="encrypt the nodes that tests start")
+
+
+@pytest.hookimpl(tryfirst=True)  # before xdist reads its options
+def pytest_cmdline_main(config: pytest.Config) -> None:
+    """Run the first tier unless the command line selects tests."""
+    if config.args_source is config.ArgsSource.ARGS:
+        config.option.part = None
+    elif config.args_source is config.ArgsSource.TESTPATHS and not (config.option.keyword or config.option.markexpr):
+        config.option.part = config.option.part or layout.QUICK
+    if config.option.part == layout.QUICK and not hasattr(config, "workerinput"):
+        first_tier.configure(config)
 
 
 @pytest.hookimpl(tryfirst=True)  # before Hypothesis reads its seed
@@ -36,6 +50,10 @@ def pytest_configure(config: pytest.Config) -> None:
         config.pluginmanager.register(Watchdog())
     if config.getoption("--encrypted"):
         os.environ[node_keys.VARIABLE] = "1"
+    if config.option.part:
+        config.pluginmanager.register(PartSelector(config, config.option.part))
+    if config.option.part == layout.QUICK and matrices.one_of() >= matrices.ONE_OF and sys.gettrace() is None:
+        config.pluginmanager.register(first_tier.CpuBudget())  # a larger sample or a coverage tracer would exceed it
     if matrices.is_sampled() and not config.option.keyword and not config.option.markexpr:
         config.pluginmanager.register(Sampler())
     if matrices.ROTATION_VARIABLE in os.environ and config.getoption("hypothesis_seed", None) is None:
@@ -51,6 +69,12 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: object) -> FileSched
     return FileScheduler(config, log) if config.getoption("dist") == "loadfile" else None
 
 
-def pytest_collection_finish() -> None:
+@pytest.hookimpl(wrapper=True)
+def pytest_collection() -> Generator[None, object, object]:
     """Keep the garbage collector from traversing all modules and test items again and again."""
-    gc.freeze()
+    gc.disable()
+    try:
+        return (yield)
+    finally:
+        gc.freeze()
+        gc.enable()

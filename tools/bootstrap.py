@@ -46,7 +46,7 @@ def ensure(extent: Extent = "run", also: Iterable[Need] = ()) -> None:
         tasks = steps.pending(_tasks(extent), STAMP)  # another ./themis may have done it while we waited
         if not tasks:
             return
-        check_machine({"required", *(("for tests",) if extent == "tests" else ()), *also})
+        check_machine({"required", *also})
         steps.run(tasks, STAMP, environment(), f"Preparing the tree in {tree.VENV}")
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from tools import bootstrap, locks, machine, sdks, tree
 from tools.console import build as console
+from tools.runner.layout import QUICK
 from tools.runner.suite import PARTS, needs, run_suite, save_record
 from tools.sdks import SDKS, SERVER
 
@@ -39,7 +40,7 @@ _EPILOG = """\
 Start here:
   ./themis demo     start a database with real data
   ./themis shell    query it in AQL
-  ./themis test     run the checks of continuous integration
+  ./themis test     run the quick tests, in about five minutes
 
 Everything is installed into .venv inside this tree. `./themis COMMAND --help` describes a command.
 """
@@ -116,14 +117,17 @@ def _parser() -> argparse.ArgumentParser:
 
     test = verbs.add_parser(
         "test",
-        help="run the checks and tests, or some parts",
-        description="Run the parts of the test suite as CI does: all quick tests, and a sample of the slow ones.",
+        help="run the quick tests, those of CI, or some parts",
+        description="Run the first tier of tests, which takes about five minutes, or the named parts as CI does.",
         epilog="parts:\n"
         + "".join(f"  {part.name:<22} {part.about}\n" for part in PARTS)
         + "\nArguments after -- go to the part's programs:  ./themis test unit -- -k placement",
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
-    test.add_argument("names", metavar="NAME", nargs="*", help="a part, see below (default: all)")
+    test.add_argument("names", metavar="NAME", nargs="*", help="a part, see below (default: quick)")
+    test.add_argument("--ci", action="store_true", help="run all parts as CI does, with a sample of the slow tests")
+    test.add_argument("--skip-quick", action="store_true", help="with --ci: leave out the first tier")
+    test.add_argument("--prepare", action="store_true", help="run nothing, but install and build what the parts need")
     test.add_argument(
         "--full", action="store_true", help="run every test, which takes hours; resumes an earlier run of the same tree"
     )
@@ -336,9 +340,18 @@ def _test(options: argparse.Namespace, rest: list[str]) -> int:
             print("--save-record saves all parts and runs none; leave out the other arguments.", file=sys.stderr)
             return 2
         return save_record(carry_over=options.carry_over)
-    names = options.names or known
-    bootstrap.ensure("tests", needs(names))
-    return run_suite(names, rest, full=options.full or options.carry_over, carry_over=options.carry_over)
+    full = options.full or options.carry_over
+    if options.skip_quick and (full or not options.ci or QUICK in options.names):
+        print(f"--skip-quick needs --ci, and excludes --full and the part {QUICK}.", file=sys.stderr)
+        return 2
+    names = options.names or (known if full or options.ci else [QUICK])
+    if options.skip_quick:
+        names = [name for name in names if name != QUICK]
+    bootstrap.ensure("tests", () if names == [QUICK] else {"for tests", *needs(names)})
+    if options.prepare:
+        sdks.ensure({sdk for part in PARTS if part.name in names for sdk in part.sdks})
+        return 0
+    return run_suite(names, rest, full=full, carry_over=options.carry_over, skip_quick=options.skip_quick)
 
 
 def _conformance(options: argparse.Namespace, _rest: list[str]) -> int:

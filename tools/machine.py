@@ -25,7 +25,7 @@ DISK_FREE_MIN_GIB = 4.0
 _PROBE_TIMEOUT_S = 20.0
 
 Installer = Literal["apt", "dnf", "brew"]
-# What a prerequisite is needed for: everything, all tests, one SDK's tests, or an optional feature.
+# What a prerequisite is needed for: everything, the tests after the first tier, one SDK's tests, or an option.
 Need = Literal["required", "for tests", "for JavaScript tests", "for Java tests", "optional"]
 NEEDS: tuple[Need, ...] = get_args(Need)
 

@@ -1,4 +1,4 @@
-"""Selects the slow tests, matrix cases and seeds of `./themis test`. Other runs include all tests and cases."""
+"""Selects the slow tests, matrix cases and seeds of a sample. `--full` and `pytest PATH` run all tests and cases."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
-"""Decides which tests a run includes, and records their results.
+"""The test runner behind `./themis test`, `pytest` and `tox`: it selects, schedules, records and totals the tests.
 
-Invariant: a test is left out of a full run only if the record shows that it has passed.
+Invariants: the first tier and the other parts together run every test of the sample, and a test is left out of a full
+run only if the record shows that it has passed.
 
-Must not know: what the parts of the suite are, or how they are started.
+`suite` runs before `.venv` exists, so it and what it imports use only the standard library.
 """

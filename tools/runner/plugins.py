@@ -1,4 +1,4 @@
-"""The pytest plugins that sample, distribute, record and resume a run, and end a test that hangs."""
+"""The pytest plugins that select, sample, distribute, record and resume a run, and end a test that hangs."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ import pytest
 from xdist.scheduler import LoadFileScheduling  # type: ignore[import-untyped]
 
 from tools import matrices, tree
-from tools.runner import baseline
+from tools.runner import changes, layout
 from tools.runner.record import Entry, Outcome, Record
 
 _CLUSTER_TESTS: Final = "server/tests/cluster/"
@@ -39,8 +39,37 @@ class Watchdog:
         faulthandler.cancel_dump_traceback_later()
 
 
+class PartSelector:
+    """Collects the tests of one part, and imports no other test files."""
+
+    def __init__(self, config: pytest.Config, part: str) -> None:
+        root = config.rootpath
+        files = layout.files_of(part, root)
+        self._is_quick = part == layout.QUICK
+        self._mixed: set[str] = set()
+        if self._is_quick or (part == "unit" and layout.SKIP_QUICK_VARIABLE in os.environ):
+            whole, self._mixed = layout.quick_unit_files(root)
+            files = files | whole | self._mixed if self._is_quick else files - whole
+        self._paths = {root / path for file in files for path in (Path(file), *Path(file).parents)}
+        config.args = [str(root)]
+
+    def pytest_ignore_collect(self, collection_path: Path) -> bool:
+        """Leave out the files and folders of other parts."""
+        return collection_path not in self._paths
+
+    def pytest_collection_modifyitems(self, config: pytest.Config, items: list[pytest.Item]) -> None:
+        """Split the files that two tiers share, and start with the smoke tests, which take longest."""
+        shared = (item for item in items if _file(item.nodeid) in self._mixed)
+        _deselect(config, items, {item for item in shared if _is_unmarked(item) != self._is_quick})
+        items.sort(key=lambda item: not item.nodeid.startswith(layout.SMOKE))
+
+
+def _is_unmarked(test: pytest.Item) -> bool:
+    return not any(marker.name in layout.LATER_MARKERS for marker in test.iter_markers())
+
+
 class Sampler:
-    """Keeps the quick tests, the slow ones that are due, all of a changed file, and one of every cluster test file."""
+    """Drops the slow tests that are not due, but keeps all of a changed file, and one of every cluster test file."""
 
     def pytest_collection_modifyitems(self, config: pytest.Config, items: list[pytest.Item]) -> None:
         """Reduce the tests to the sample."""
@@ -48,7 +77,7 @@ class Sampler:
         for item in items:
             if not item.get_closest_marker("full"):
                 by_file[_file(item.nodeid)].append(item)
-        changed = baseline.changed(config.rootpath, set(by_file))
+        changed = changes.changed_files(config.rootpath)
         samples = (tests if file in changed else _sample(file, tests) for file, tests in by_file.items())
         _deselect(config, items, set(items).difference(*samples))
 

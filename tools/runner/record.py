@@ -13,11 +13,10 @@ from pathlib import Path
 from typing import Final, Literal
 
 from tools import tree
-from tools.runner import baseline
 
 FILE: Final = ".cache/full-run.jsonl"
 SAVED_FILE: Final = ".ci/full-run.jsonl"
-"""The committed extract, from which another machine continues."""
+"""An extract, from which another machine continues. It is committed once for each release."""
 _SAVED_FROM_S: Final = 2.0
 """Quicker tests are too many to commit, and cheap to repeat."""
 VARIABLE: Final = "TEST_RECORD"
@@ -51,8 +50,8 @@ class Entry:
 
 
 def revision_of(root: Path) -> str:
-    """Return a digest of the tree, committed or not. It leaves out the files that hold test results."""
-    files = (path for path in tree.tracked_files(root) if path not in (root / baseline.FILE, root / SAVED_FILE))
+    """Return a digest of the tree, committed or not. It leaves out this record, and the changelogs."""
+    files = (path for path in tree.tracked_files(root) if path != root / SAVED_FILE and path.name != "CHANGELOG.md")
     listing = "\n".join(f"{tree.digest(path)} {path.relative_to(root)}" for path in files)
     return hashlib.sha256(listing.encode()).hexdigest()[:12]
 

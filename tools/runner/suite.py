@@ -10,6 +10,7 @@ import os
 import signal
 import subprocess
 import tempfile
+import threading
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -19,7 +20,7 @@ from typing import IO, NamedTuple
 from tools import bootstrap, matrices, sdks, tree
 from tools.machine import Need
 from tools.progress import seconds
-from tools.runner import baseline, programs, record, reports
+from tools.runner import layout, programs, record, reports
 from tools.runner.programs import Program
 from tools.runner.record import Entry, Outcome, Record
 from tools.runner.scheduling import Part, Timing, overlapped
@@ -38,6 +39,12 @@ _TOOLS: tuple[Program, ...] = ("promtool", "strace", "wrk")
 
 # In the order in which they start. Long parts come early, so that none runs alone at the end.
 PARTS = (
+    Part(
+        layout.QUICK,
+        "the first tier: quick unit tests, a node, a failover, simulator seeds, the SDKs' smoke cases",
+        programs=_TOOLS,
+        timing=Timing.STRICT,  # it uses all cores, and builds the SDKs whose toolchains are installed
+    ),
     Part("failover", "timed recovery from a leader crash and a full disk", timing=Timing.STRICT),
     Part("lint", "format, lint, layers, tree rules: Python and Rust", timing=Timing.NONE),
     Part("types", "mypy --strict, and pyright for the SDK", timing=Timing.NONE),
@@ -81,6 +88,7 @@ def needs(names: Sequence[str]) -> set[Need]:
 
 _running: set[subprocess.Popen[bytes]] = set()
 """The parts running in separate sessions, which do not receive Ctrl-C."""
+_interrupted = threading.Event()
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,11 +114,16 @@ class Invocation(NamedTuple):
     passed_on: Sequence[str] = ()
     full: bool = False
     record: Record | None = None
+    skips_quick: bool = False
+    """Whether `unit` leaves out the tests of the first tier."""
 
     def environment(self) -> dict[str, str]:
         """Return the variables of a part. The caller's own may resize a sample, but not reduce a full run."""
         rotation = {matrices.ROTATION_VARIABLE: str(matrices.ROTATION), "TEST_FIRST_SEED": str(matrices.SEED)}
         common = {**bootstrap.environment(), **rotation}
+        common.pop(layout.SKIP_QUICK_VARIABLE, None)
+        if self.skips_quick:
+            common[layout.SKIP_QUICK_VARIABLE] = "1"
         if self.full:
             return {**common, matrices.VARIABLE: "1", "TEST_SEEDS": str(_SEEDS)}
         return {matrices.VARIABLE: str(matrices.ONE_OF), "TEST_SEEDS": str(_SAMPLED_SEEDS), **common}
@@ -123,7 +136,14 @@ class ProcessExit(NamedTuple):
     cpu_s: float = 0.0
 
 
-def run_suite(names: Sequence[str], passed_on: Sequence[str], *, full: bool = False, carry_over: bool = False) -> int:
+def run_suite(
+    names: Sequence[str],
+    passed_on: Sequence[str],
+    *,
+    full: bool = False,
+    carry_over: bool = False,
+    skip_quick: bool = False,
+) -> int:
     """Run the named parts, show a table in the suite's own order and the sums.
 
     Args:
@@ -131,17 +151,15 @@ def run_suite(names: Sequence[str], passed_on: Sequence[str], *, full: bool = Fa
         passed_on: Arguments for the parts' programs.
         full: Whether to run every test instead of the sample. Such a run resumes from its record.
         carry_over: Whether a full run also leaves out what passed on other revisions of the tree.
+        skip_quick: Whether the first tier has run already.
 
     Returns:
         0 if everything passed, else 1.
     """
     chosen = [part.unsampled() if full else part for part in PARTS if part.name in names]
-    if passed_on:  # they may select or alter tests, so the results say nothing about a whole part
-        return _run_parts(chosen, Invocation(passed_on, full))
-    if full:
-        return _run_parts(chosen, Invocation(full=True, record=Record.of_tree(carry_over=carry_over)))
-    with tempfile.TemporaryDirectory() as folder:
-        return _run_parts(chosen, Invocation(record=Record(Path(folder, "sample.jsonl"), "sample")))
+    # Arguments may select or alter tests, so the results would say nothing about a whole part.
+    results = Record.of_tree(carry_over=carry_over) if full and not passed_on else None
+    return _run_parts(chosen, Invocation(passed_on, full, results, skip_quick or layout.QUICK in names))
 
 
 def save_record(*, carry_over: bool = False) -> int:
@@ -151,17 +169,19 @@ def save_record(*, carry_over: bool = False) -> int:
         print(f"Revision {results.revision} has no results. Run --full first, or save earlier ones with --carry-over.")
         return 1
     results.save(tree.ROOT / record.SAVED_FILE)
-    print(f"{results.summary([part.name for part in PARTS])}\nCommit {record.SAVED_FILE}.")
+    print(f"{results.summary([part.name for part in PARTS])}\nSaved {record.SAVED_FILE}. Commit it only for a release.")
     return 0
 
 
 def _run_parts(chosen: Sequence[Part], invocation: Invocation) -> int:
     begun_s = time.monotonic()
+    _interrupted.clear()
     programs.install(program for part in chosen for program in part.programs)
     try:
         run = _run if len(chosen) == 1 else _run_captured
         results = list(overlapped(chosen, lambda part: run(part, invocation)))
     except BaseException:
+        _interrupted.set()
         for process in list(_running):
             os.killpg(process.pid, signal.SIGTERM)
         raise
@@ -176,25 +196,17 @@ def _run_parts(chosen: Sequence[Part], invocation: Invocation) -> int:
     _print_times(results, time.monotonic() - begun_s)
     print(f"{matrices.ROTATION_VARIABLE}={matrices.ROTATION} repeats this run's sample and seeds on a changed tree.")
     if not invocation.full:
-        print("Slow tests were sampled; --full runs them all.")
+        is_quick = [part.name for part in chosen] == [layout.QUICK]
+        scope = "This was the first tier; --ci runs what CI runs" if is_quick else "Slow tests were sampled"
+        print(f"{scope}; --full runs every test.")
     elif invocation.record:
         print(invocation.record.summary([part.name for part in PARTS]))
-    if invocation.record:
-        _update_baseline(invocation.record)
     # Again in brief, since only the end of a long log may be kept.
     for name, why in failures.items():
         for failure in why:
             print(f"FAILED {name}: {' '.join(failure.split())}"[:_BRIEF_CHARACTERS])
     print(closing_line(results), flush=True)
     return 1 if any(result.failed for result in results) else 0
-
-
-def _update_baseline(results: Record) -> None:
-    """Add the test files of the parts that have passed. Each of them was unchanged, or ran whole."""
-    tests = (e for part in results.passed_parts() for e in results.passed_tests(part, tree.ROOT, time.time()).values())
-    passed = {test.file: test.file_digest for test in tests}
-    if passed and baseline.update(tree.ROOT, passed):
-        print(f"Changed test files have passed. Commit {baseline.FILE}, so that later runs sample them again.")
 
 
 def _print_times(results: Sequence[Result], took_s: float) -> None:
@@ -205,7 +217,7 @@ def _print_times(results: Sequence[Result], took_s: float) -> None:
     print(
         f"\n{table(results)}\nFinished in {seconds(took_s)}, with {seconds(sum(r.cpu_s for r in results))} of CPU time."
     )
-    if len(results) == len(PARTS):
+    if len(results) >= len(PARTS) - 1:
         print(f"The calibration loop takes {_calibration_s():.2f} s on this host.")
 
 
@@ -295,7 +307,7 @@ def _recorded(part: Part, invocation: Invocation, output: IO[str] | None) -> Res
     # A part that relies on tests of another revision has not passed on this one.
     revision = next((test.revision for test in resumed if test.revision != results.revision), "")
     outcome: Outcome = "failed" if result.failed else "passed"
-    if invocation.full and not result.failed and (missing := programs.find_missing(part.programs)):
+    if not result.failed and (missing := programs.find_missing(part.programs)):
         outcome = "skipped"
         print(f"The record does not count this run. Install {', '.join(missing)}, and repeat it.", file=output)
     failures = reports.failed_names(reports_of(part.name, tree.REPORTS)) or ["outside of a test"] * result.failed
@@ -312,10 +324,17 @@ def _measured(part: Part, invocation: Invocation, output: IO[str] | None, resume
         stale.unlink()
     begun = time.monotonic()
     status, cpu_s = _execute(part, invocation, output)
+    _raise_if_interrupted()
     passed, failed, skipped = read_reports(part.name, tree.REPORTS)
     return judge(
         part.name, (passed + resumed, failed, skipped), status=status, took_s=time.monotonic() - begun, cpu_s=cpu_s
     )
+
+
+def _raise_if_interrupted() -> None:
+    """End a part's thread without a result: a part that Ctrl-C has stopped has not failed."""
+    if _interrupted.is_set():
+        raise KeyboardInterrupt
 
 
 def _execute(part: Part, invocation: Invocation, output: IO[str] | None = None) -> ProcessExit:
@@ -328,6 +347,7 @@ def _execute(part: Part, invocation: Invocation, output: IO[str] | None = None) 
     except bootstrap.BootstrapError as error:
         print(error, file=output, flush=True)
         return ProcessExit(1)
+    _raise_if_interrupted()
     tox = [str(tree.VENV / "bin" / "tox"), "run", "-q", "-e", part.name, "-c", str(tree.ROOT / "tox.ini")]
     command = [*tox, *(("--", *invocation.passed_on) if invocation.passed_on else ())]
     recording = {record.VARIABLE: invocation.record.variable(part.name)} if invocation.record else {}

@@ -48,14 +48,15 @@ def test_an_unknown_part_is_named_before_anything_is_installed(
     monkeypatch.setattr("tools.bootstrap.ensure", lambda *_: pytest.fail("installed something"))
 
     assert command.main(["test", "lint", "unti"]) == 2
-    assert "Unknown part: unti. The parts are: failover, lint, types" in capsys.readouterr().err
+    assert "Unknown part: unti. The parts are: quick, failover, lint, types" in capsys.readouterr().err
 
 
 def test_what_follows_two_hyphens_goes_to_the_parts(monkeypatch: pytest.MonkeyPatch) -> None:
     called: list[tuple[list[str], list[str], bool]] = []
 
-    def note(names: list[str], rest: list[str], *, full: bool, carry_over: bool) -> int:
+    def note(names: list[str], rest: list[str], *, full: bool, carry_over: bool, skip_quick: bool) -> int:
         assert not carry_over
+        assert not skip_quick
         called.append((names, rest, full))
         return 0
 

@@ -4,12 +4,13 @@ import os
 import shutil
 import subprocess
 import sys
+import threading
 
 import pytest
 
 from tools import matrices, tree
 from tools.release import full_run
-from tools.runner import baseline, programs, record, suite
+from tools.runner import changes, programs, record, suite
 from tools.runner.record import Record
 
 _ROOT = tree.ROOT
@@ -54,9 +55,7 @@ def root(tmp_path, monkeypatch):
     for folder in (".ci", ".cache", "server/tests/cluster"):
         (tmp_path / folder).mkdir(parents=True)
     shutil.copy(_ROOT / "conftest.py", tmp_path)
-    (tmp_path / baseline.FILE).write_text("#\n")
     (tmp_path / ".gitignore").write_text(".cache\n__pycache__\n.hypothesis\n")
-    subprocess.run(["git", "init", "--quiet", tmp_path], check=True)
 
     def execute(part, invocation, _output):
         variables = {record.VARIABLE: invocation.record.variable(part.name)} if invocation.record else {}
@@ -83,28 +82,118 @@ def _collected(root, *flags, one_of=4, rotation=matrices.ROTATION):
     return [line for line in done.stdout.splitlines() if ".py::" in line]
 
 
+def _commit(root):
+    git = ["git", "-C", root, "-c", "user.name=test", "-c", "user.email=test@example.org", "-c", "commit.gpgSign=false"]
+    for command in ("init --quiet", "add .", "commit --quiet --message Change"):
+        subprocess.run([*git, *command.split()], check=True)
+
+
 @pytest.mark.slow
-def test_a_file_is_sampled_only_after_it_has_passed_whole(root):
+def test_a_file_is_sampled_unless_it_has_changed(root):
     (root / "test_it.py").write_text(_SAMPLED)
+    _commit(root)
     plain, _, *slow = everything = _collected(root, one_of=1)
     assert len(slow) == 40
-    assert suite.run_suite(["browser"], ["-k", "plain"]) == 0
-    assert _collected(root) == [plain, *slow]
-
-    assert suite.run_suite(["browser"], []) == 0
     assert _collected(root) == [plain, *[name for name in slow if matrices.is_due(name, {"TEST_ONE_OF": "4"})]]
     assert _collected(root, "-k", "test") == everything
+    assert suite.run_suite(["browser"], []) == 0
     assert full_run.check(Record.of_tree()).status == "FAILED"
 
     (root / "test_it.py").write_text(_SAMPLED.replace("(n): ...", "(n): assert n"))
-    assert suite.run_suite(["browser"], []) == 1
     assert _collected(root) == [plain, *slow]
+
+
+def test_a_file_counts_as_changed_until_it_is_upstream(root, monkeypatch):
+    monkeypatch.delenv(changes.BASE_VARIABLE, raising=False)
+    assert changes.changed_files(root) == set()
+    _commit(root)
+    clone = root / "clone"
+    subprocess.run(["git", "clone", "--quiet", "--depth=1", root.as_uri(), clone], check=True)
+    assert changes.changed_files(clone) == set()
+
+    (clone / "committed.py").touch()
+    _commit(clone)
+    (clone / "new.py").touch()
+    (clone / "conftest.py").write_text("")
+    assert changes.changed_files(clone) == {"committed.py", "new.py", "conftest.py"}
+    monkeypatch.setenv(changes.BASE_VARIABLE, "HEAD")
+    assert changes.changed_files(clone) == {"new.py", "conftest.py"}
+    monkeypatch.setenv(changes.BASE_VARIABLE, "unknown")
+    with pytest.raises(ValueError, match="TEST_BASE=unknown"):
+        changes.changed_files(clone)
+
+
+def test_a_changelog_is_no_part_of_the_revision(root):
+    before = record.revision_of(root)
+    for folder in (root, root / "server"):
+        (folder / "CHANGELOG.md").write_text("Released today.")
+    assert record.revision_of(root) == before
+    (root / "README.md").touch()
+    assert record.revision_of(root) != before
+
+
+def test_an_interrupted_part_is_not_recorded(root, monkeypatch):
+    threads, started = [], threading.Barrier(2, timeout=60)
+
+    def execute(part, *_):
+        threads.append(threading.current_thread())
+        started.wait()
+        if part.name == "lint":
+            raise KeyboardInterrupt
+        assert suite._interrupted.wait(60)
+        return suite.ProcessExit(-15)
+
+    monkeypatch.setattr(suite, "_execute", execute)
+    monkeypatch.setattr(suite, "_interrupted", threading.Event())
+    with pytest.raises(KeyboardInterrupt):
+        suite.run_suite(["lint", "browser"], [], full=True)
+    for thread in threads:
+        thread.join(60)
+    assert list(Record.of_tree().entries()) == []
+
+
+def _plant(root, files):
+    for name, text in {"pytest.ini": "[pytest]\ntestpaths = server", **files}.items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(text)
+
+
+def test_the_first_tier_and_the_rest_share_the_unit_tests(root):
+    files = {
+        "server/tests/smoke/test_a.py": "def test_smoke(): ...",
+        "server/tests/unit/new/test_b.py": "def test_plain(): ...",
+        "server/tests/unit/test_c.py": "import pytest\ndef test_cheap(): 1\n@pytest.mark.medium\ndef test_dear(): 1",
+        "server/tests/unit/test_d.py": "import pytest\npytestmark = pytest.mark.medium\ndef test_module(): ...",
+        "robustness/tests/test_e.py": "def test_tool(): ...",
+        _CLUSTER: "raise ImportError",
+    }
+    _plant(root, files)
+
+    def names(*flags, **variables):
+        done = _pytest(root, "--collect-only", *flags, **variables)
+        assert done.returncode == 0, done.stdout
+        return {line.partition("::test_")[2] for line in done.stdout.splitlines() if "::test_" in line}
+
+    assert names() == {"smoke", "plain", "cheap"}
+    assert names("--part=unit", TEST_SKIP_QUICK="1") == {"dear", "module", "tool"}
+    assert names("--part=unit") == {"plain", "cheap", "dear", "module", "tool"}
+    assert names("server/tests/unit") == {"plain", "cheap", "dear", "module"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("work", "status"), [("time.sleep(2)", 0), ("sum(n * n % 7 for n in range(3 * 10**7))", 1)])
+def test_the_budget_of_the_first_tier_counts_cpu_time(root, work, status):
+    _plant(root, {"server/tests/unit/test_it.py": f"import time\ndef test_it(): {work}"})
+    with (root / "conftest.py").open("a") as file:
+        file.write("first_tier.BUDGET_S = 0.3")
+
+    done = _pytest(root, "-p", "xdist.plugin", "-n1")
+    assert (done.returncode, "over its budget" in done.stdout) == (status, bool(status)), done.stdout
 
 
 @pytest.mark.slow
 def test_the_tests_of_a_cluster_file_take_turns(root):
     (root / _CLUSTER).write_text("def test_a(): ...\ndef test_b(): ...\n")
-    baseline.update(root, {_CLUSTER: tree.digest(root / _CLUSTER)})
 
     samples = [_collected(root, "--all-slow", one_of=16, rotation=rotation) for rotation in (8, 9)]
     assert samples == [[f"{_CLUSTER}::test_a"], [f"{_CLUSTER}::test_b"]]

@@ -12,7 +12,7 @@ from typing import IO
 import pytest
 
 from tools import bootstrap, matrices, tree
-from tools.runner import rust_tests, suite
+from tools.runner import layout, rust_tests, suite
 from tools.runner.suite import PARTS, Invocation, ProcessExit, Result, closing_line, judge, read_reports
 
 REPORT = """<?xml version="1.0"?>
@@ -143,9 +143,9 @@ def test_every_part_is_an_environment_of_tox() -> None:
     settings = configparser.ConfigParser(interpolation=None)
     settings.read(tree.ROOT / "tox.ini", encoding="utf-8")
 
-    listed = settings["tox"]["env_list"].split()
-    assert listed == [part.name for part in PARTS]
-    assert {f"testenv:{name}" for name in listed} <= set(settings.sections())
+    assert settings["tox"]["env_list"] == layout.QUICK
+    assert {f"testenv:{part.name}" for part in PARTS} == {name for name in settings if name.startswith("testenv:")}
+    assert all(f"--part={name} " in settings[f"testenv:{name}"]["commands"] for name in layout.PATTERNS)
 
 
 def test_every_test_file_belongs_to_a_part() -> None:
@@ -154,6 +154,7 @@ def test_every_test_file_belongs_to_a_part() -> None:
         word for line in lines if not line.lstrip().startswith(("--", "#")) for word in line.split() if "/" in word
     }
     named |= {"clients/java/tests", "integrations"}  # by tools.runner.sdk_suites and tools.integrations
+    named = named.union(*(layout.files_of(part, tree.ROOT) for part in layout.PATTERNS))
     files = [path.relative_to(tree.ROOT) for path in tree.tracked_files(tree.ROOT) if path.match("test_*.py")]
 
     assert [file for file in files if named.isdisjoint(map(str, (file, *file.parents)))] == []
@@ -170,7 +171,17 @@ def test_a_full_run_ignores_the_variables_of_a_sample(monkeypatch: pytest.Monkey
 @pytest.mark.slow
 def test_arguments_passed_on_leave_each_part_its_commands() -> None:
     def commands(*passed_on: str) -> dict[str, int]:
-        tox = [str(tree.VENV / "bin" / "tox"), "config", "-c", str(tree.ROOT / "tox.ini"), "-k", "commands", *passed_on]
+        tox = [
+            str(tree.VENV / "bin" / "tox"),
+            "config",
+            "-c",
+            str(tree.ROOT / "tox.ini"),
+            "-e",
+            "ALL",
+            "-k",
+            "commands",
+            *passed_on,
+        ]
         shown = subprocess.run(tox, capture_output=True, text=True, check=True).stdout
         return {part.partition("]")[0]: part.count(f"{tree.VENV}/bin/") for part in shown.split("[testenv:")[1:]}
 
