@@ -54,7 +54,6 @@ from themis_server.query.planner.steps import (
     Variable,
     Window,
 )
-from themis_server.query.planner.upsert_index import upsert_index
 from themis_server.query.planner.used_indexes import edge_lookups, is_full_scan
 from themis_server.query.printer import to_aql
 from themis_server.query.routing import PredictedRouting
@@ -162,7 +161,7 @@ class _Explainer:
         self._known_rows: dict[int, float] = {}
         """The rows that statistics give for a step, by its `id()`."""
         self._block = block
-        self._count = cache(count)
+        self._count = cache(lambda collection: count(collection) if collection.id else 0)
         self._profiler = profiler
         self._projections = projections_of(variable_uses(block, is_output=True))
         self._gathered_rows = 0.0
@@ -257,11 +256,7 @@ class _Explainer:
             case Modify(is_direct=True):
                 return rows, "one direct write, unless a constraint or a value needs the stored document"
             case Modify():
-                chosen = upsert_index(step.collection, [example.path for example in step.examples])
-                using = (
-                    f"; using {chosen.definition.name}{_route_note(chosen.route)}" if chosen and chosen.route else ""
-                )
-                return rows, f"after reading all input rows{using}"
+                return rows, "after reading all input rows"
         return rows, ""
 
     def _selectivity(self, condition: Node) -> float:

@@ -117,7 +117,8 @@ def is_simple(block: Block) -> bool:
 
     It has at most one loop, by key or index, and so no join order and no step that reports a source offset.
     """
-    match [node for node in nodes(block) if isinstance(node, Scan | Unnest | GraphSearch | Gather)]:
+    found = [node for node in nodes(block) if isinstance(node, Scan | Unnest | GraphSearch | Gather)]
+    match [node for node in found if not (isinstance(node, Scan) and node.is_upsert_search)]:
         case [Scan() as scan]:
             return scan.key is not None or scan.index_range is not None
         case loops:

@@ -10,6 +10,7 @@ from server.tests.unit.coordinator.database import Database, is_commit
 from server.tests.unit.coordinator.query_cluster import five_nodes
 from server.tests.unit.coordinator.test_transaction_queries import App
 from server.tests.unit.gateway.references import foreign_key
+from server.tests.unit.gateway.test_global_indexes import build, declare
 from server.tests.unit.inprocess import InProcess, refused
 from themis_server.coordinator import committer
 from themis_server.coordinator.committer import Committer
@@ -21,7 +22,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 SEARCHES = {
     "exact": "{day: 2, hour: i}",
     "prefix": "{day: 2, room: i}",
-    "filter": "FILTER CURRENT.day == 2 && CURRENT.room == i",
+    "filter": "FILTER CURRENT.day == 2 && CURRENT.room IN [i]",  # equalities alone would make an example
 }
 POLICIES = {"atomic": (3, ""), "streamed": (6, ""), "staged": (6, "INSERT {} INTO log")}
 """The number of rows, and what follows the UPSERT."""
@@ -104,6 +105,28 @@ async def test_every_node_counts_each_row_once(app, policy):
     searches = [*SEARCHES, "exact", "exact"]
     await asyncio.gather(*[node.run(upsert(one, rows, rest), c) for node, one in zip(app.nodes, searches, strict=True)])
     assert await counters(app, c) == [5] * rows
+
+
+@pytest.mark.parametrize(
+    ("name", "indexes"),
+    [
+        ("sparse", [{"sparse": True}, {}]),
+        ("claimed", [{"sparse": True, "unique": True}, {}]),
+        ("copied", [{"is_global": True}]),
+    ],
+)
+async def test_rivals_insert_once_whichever_index_serves_their_value(app, name, indexes):
+    await declare(app.node, "at.x", "other", collection=name, name="useless", sparse=True, is_global=False)
+    for number, options in enumerate(indexes):
+        await declare(app.node, "at.x", collection=name, name=f"i{number}", **{"is_global": False, **options})
+    await build(*app.cluster.nodes.values())
+    await app.batch({f"{name}/bystander": {"at": {"x": 0}}})
+    change = f"INSERT {{at: {{x: @x}}, n: 1}} UPDATE {{n: OLD.n + 1}} IN {name}"
+    searches = "UPSERT {at: {x: @x}}", "FOR x IN [@x] UPSERT {at: {x}}", "UPSERT FILTER CURRENT.at.x == @x"
+    for x in (None, "a"):
+        rivals = [node.run(f"{one} {change}", {"x": x}) for node, one in zip(app.nodes, searches, strict=False)]
+        assert [one["extra"]["stats"]["documents_scanned"] for one in await asyncio.gather(*rivals)] == [0] * 3
+    assert await counters(app, {"@c": name}) == [3, 3]
 
 
 @pytest.mark.parametrize("is_applied", [True, False])

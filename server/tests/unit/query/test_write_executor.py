@@ -400,7 +400,7 @@ def test_a_subquery_writes_for_every_row_that_reaches_it(text: str, rules: tuple
         "FOR k IN @keys LET x = (FOR d IN c FILTER d.name == k UPDATE d WITH {n: d.n + 1} IN c) RETURN 1",
         "FOR k IN @keys FOR d IN c FILTER d.name == k LET x = (UPDATE d WITH {n: d.n + 1} IN c) RETURN 1",
         "FOR k IN @keys LET n = (FOR d IN c RETURN d.n)[0] LET x = (UPDATE k WITH {n: n + 1} IN c) RETURN 1",
-        "FOR k IN @keys UPSERT FILTER CURRENT.name == k INSERT {} UPDATE {n: OLD.n + 1} IN c",
+        "FOR k IN @keys UPSERT FILTER CURRENT.name IN [k] INSERT {} UPDATE {n: OLD.n + 1} IN c",
     ],
 )
 @BOTH_WAYS
@@ -416,7 +416,7 @@ def test_a_row_sees_what_subqueries_have_written_for_earlier_rows(
 @pytest.mark.parametrize(
     "text",
     [
-        "FOR i IN 1..3 UPSERT FILTER CURRENT.w == 1 INSERT {w: 1} UPDATE {} IN log",
+        "FOR i IN 1..3 UPSERT FILTER CURRENT.w >= 1 INSERT {w: 1} UPDATE {} IN log",
         "FOR i IN 1..3 LET x = (UPSERT {w: 1} INSERT {w: 1} UPDATE {} IN fresh) RETURN 1",
     ],
 )

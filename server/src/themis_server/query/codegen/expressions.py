@@ -24,6 +24,7 @@ from themis_server.query.planner.steps import (
     Block,
     CollectionName,
     Deferred,
+    DerivedValues,
     Forced,
     HopOrigin,
     IndexRange,
@@ -150,8 +151,8 @@ class ExpressionWriter:
 
     def attempted(self, expression: str, fallback: str, *inputs: Node) -> str:
         """Guard the expression of an access path, which evaluates its inputs ahead of the filters that have them."""
-        has_spellings = any(isinstance(node, Spellings) for one in inputs for node in nodes(one))
-        return f"attempt(lambda: {expression}, {fallback})" if has_spellings or may_fail(*inputs) else expression
+        may_decline = any(isinstance(node, Spellings | DerivedValues) for one in inputs for node in nodes(one))
+        return f"attempt(lambda: {expression}, {fallback})" if may_decline or may_fail(*inputs) else expression
 
     def truth(self, node: Node) -> str:
         """Return a Python expression with the AQL truthiness of a value."""
@@ -245,6 +246,9 @@ class ExpressionWriter:
             case Spellings(given, is_list, reference):
                 values = f"members({self.value(given)})" if is_list else f"[{self.value(given)}]"
                 return f"stored_spellings(run, {values}, {self.constant(reference)})"
+            case DerivedValues(text, paths, columns, is_predicate):
+                values = ", ".join(map(self.value, columns))
+                return f"derived_values({text!r}, {paths!r}, [{values}], is_predicate={is_predicate})"
             case RowKeys(columns):
                 return f"row_keys([{', '.join(map(self.value, columns))}])"
             case Unary("!", operand):

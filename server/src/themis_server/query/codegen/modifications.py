@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from msgspec.structs import replace
+
 from themis_server.query.codegen.bindings import LocalBinding
 from themis_server.query.codegen.function import FunctionBuilder
+from themis_server.query.codegen.index_scans import emit_lookups
 from themis_server.query.codegen.projection import projections_of, variable_uses
-from themis_server.query.planner.steps import Block, Modify, SourceTracking, Subplan
-from themis_server.query.planner.write_analysis import has_distinct_targets
+from themis_server.query.planner.steps import Block, IndexRange, Modify, SourceTracking, Subplan
+from themis_server.query.planner.write_analysis import has_distinct_targets, upsert_scan
 from themis_server.query.tree import Node
 
 if TYPE_CHECKING:
@@ -32,7 +35,8 @@ def emit_modify(block: BlockWriter, step: Modify) -> None:
         forms = write.constant([example.form for example in step.examples])
         columns, functions = _upsert_columns(block, step)
         rows, carried = block.buffer(columns, "()", is_write=True)
-        arguments = f"{paths}, {forms}, replaces={step.replaces}, returns_rows={returns_rows}"
+        supplies_key = not step.has_filter_syntax and [one.path for one in step.examples] == [("_key",)]
+        arguments = f"{paths}, {forms}, replaces={step.replaces}, returns_rows={returns_rows}, {supplies_key=}"
         call = f"Upserter(run, {collection}, {options}, {arguments}).upsert({rows}, {functions})"
     elif step.kind == "insert":
         rows, carried = block.buffer(_values(block, step.document, step.source), "()", is_write=True)
@@ -90,12 +94,40 @@ def _upsert_columns(block: BlockWriter, step: Modify) -> tuple[list[str], str]:
     """Return the columns of the input, and the functions that `Upserter.upsert` applies to them."""
     assert step.document is not None
     assert step.update is not None
+    assert step.matching is not None
     update, arguments = _deferred(block, step.update, step)
-    if step.matching is None:
-        search, searched = "None", f"[{', '.join(_values(block, *[example.value for example in step.examples]))}]"
+    if step.examples:
+        searched = f"[{', '.join(_values(block, *[example.value for example in step.examples]))}]"
+        search = _example_search(block, step)
     else:
         search, searched = _deferred(block, step.matching, None)
-    return [searched, *_values(block, step.document), arguments, *_values(block, step.source)], f"{search}, {update}"
+    columns = [searched, *_values(block, step.document), arguments, *_values(block, step.source)]
+    return columns, f"UpsertSearch({search}), {update}"
+
+
+def _example_search(block: BlockWriter, step: Modify) -> str:
+    """Generate the arguments of an `UpsertSearch` whose functions take the values of an example."""
+    write, scan, matching = block.write, upsert_scan(step), step.matching
+    assert matching is not None
+    names = {one.variable.id: f"v{one.variable.id}" for one in step.examples}
+    write.bindings |= {variable: LocalBinding(name) for variable, name in names.items()}
+    values = ", ".join(names.values())
+
+    def full_scan() -> str:
+        steps = [replace(scan, key=None, index_range=None) if one is scan else one for one in matching.steps]
+        write.function.functions.append(function := block.sibling(tuple(steps)).function())
+        return f"{function.name}()"
+
+    matches = write.outline(full_scan, values)
+    if (key := scan.key) is not None:
+        keys = write.outline(lambda: write.attempted(write.value(key), "ALL_KEYS", key), f"run, {values}")
+        return f"{matches}, {keys}"
+    if not isinstance(within := scan.index_range, IndexRange):
+        return matches
+    ranges = (within, *within.alternatives)
+    lookups = write.outline(lambda: f"[{', '.join([emit_lookups(write, one) for one in ranges])}]", f"run, {values}")
+    planned = ", ".join(map(write.constant, (scan.collection, within.index, within.route)))
+    return f"{matches}, None, lambda run: IndexSearch(run, {planned}, {lookups})"
 
 
 def _deferred(block: BlockWriter, node: Node, step: Modify | None) -> tuple[str, str]:

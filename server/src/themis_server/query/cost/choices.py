@@ -238,6 +238,8 @@ def _starting_with(first: int, graph: JoinGraph) -> JoinChoice:
 
 
 def _may_have_alternatives(steps: Steps) -> bool:
+    if isinstance(steps[0], Scan) and steps[0].is_upsert_search:
+        return False  # each row has other values, for which the executor compares the alternatives
     collections = [step.collection for step in steps if isinstance(step, Scan)]
     return all(one.id > 0 for one in collections) and (len(collections) > 1 or bool(collections[0].indexes))
 

@@ -18,7 +18,7 @@ from themis_server.query.cost.sampling import Evaluator, can_evaluate
 from themis_server.query.optimizer.constraints import KEY_FIELDS, PredicateAnalyzer
 from themis_server.query.optimizer.index_ranges import route_of
 from themis_server.query.optimizer.index_selection import ranked_candidates, undominated
-from themis_server.query.optimizer.key_lookup import select_key_lookup
+from themis_server.query.optimizer.key_lookup import lookup_keys
 from themis_server.query.optimizer.predicates import without_speculation
 from themis_server.query.optimizer.scans import Steps, following_conditions
 from themis_server.query.planner.analysis import conjuncts, is_pure, used_variables
@@ -145,9 +145,8 @@ class JoinGraph:
 
     def _access_paths(self, number: int, predicates: Predicates) -> list[AccessPath]:
         scan, conditions = self.scans[number], [one.condition for one in predicates]
-        match select_key_lookup((replace(scan, key=None), *[Filter(condition=one) for one in conditions]), False):
-            case (Scan(key=Node() as key), *_):
-                return [AccessPath(scan, key, predicates)]
+        if (key := lookup_keys(scan, conditions)) is not None:
+            return [AccessPath(scan, key, predicates)]
         candidates = ranked_candidates(scan, conditions)
         useful = list(undominated(candidates))
         return [AccessPath(scan, one, predicates, is_dominated=one not in useful) for one in candidates]

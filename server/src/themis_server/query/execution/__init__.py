@@ -30,6 +30,8 @@ size_checks       the limits on the values of an inline query
 profiling         rows and time per step
 writer, upsert    write operations
 input_progress    the time that a write earns by collecting its input
+upsert_search     the planned access path of an UPSERT
+derived_values    the entries that equalities determine in an expression or partial index
 example_index     the hash index of an UPSERT
 journal           the replicated record of a query's idempotency key
 """

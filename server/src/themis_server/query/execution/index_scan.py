@@ -70,6 +70,9 @@ def probes_before_hashing(documents: float) -> float:
 class IndexScanner:
     """Reads a collection through an index. A result of None tells the caller to scan instead."""
 
+    last_choice = 0
+    """The position of the candidate that has served the last unrouted scan."""
+
     def __init__(
         self,
         run: Run,
@@ -176,7 +179,9 @@ class IndexScanner:
                 with self.selected():
                     pages = self._pages(union[0][0], ranges, fraction)
                 if pages is not None and all(starmap(self.check_types, union)):
+                    self.last_choice = 0
                     if union is not candidates[0]:
+                        self.last_choice = candidates.index(union)
                         self.report_alternative(union)
                     return count_lookups(self.run, pages)
         return None

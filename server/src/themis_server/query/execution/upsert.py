@@ -1,7 +1,8 @@
 """Executes UPSERT: update the first document that matches an example, or insert one.
 
-Each row sees the writes of earlier rows, although writes are batched. Matches are found through a suitable secondary
-index, or else through a hash index that is built for the first row and maintained from then on.
+Each row sees the writes of earlier rows, although writes are batched. Matches are found by the planned key lookup or
+index, or else through a hash index that is built once and maintained from then on. A search with other conditions than
+equalities runs as a subquery, after each row's write.
 
 A row is written only if its document still matches, or its key is still free; otherwise the search is repeated. The
 search is therefore not tracked as a read. If it finds nothing, its insert carries it to the commit (`missed_searches`).
@@ -11,43 +12,32 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import nullcontext, suppress
+from contextlib import suppress
 from functools import partial
-from itertools import islice, product
+from itertools import islice
 from operator import attrgetter, itemgetter
 from typing import Any, Final, NamedTuple, TypeVar
 
-from themis_server.indexes.secondary.key_encoding import is_exact_scalar
-from themis_server.indexes.secondary.range_reads import IndexSpan, disjoint
+from themis_server.indexes.secondary.range_reads import disjoint
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.access import attribute
 from themis_server.query.execution.documents import DocumentReader
 from themis_server.query.execution.example_index import ExampleIndex, example_key
-from themis_server.query.execution.index_scan import IndexScanner
-from themis_server.query.execution.intervals import spans_of
 from themis_server.query.execution.row_buffer import RowBuffer
-from themis_server.query.execution.scan import as_stored, parse_key, scan_collection, uuid_of, uuids_of
-from themis_server.query.execution.spellings import UnknownSpellingsError, stored_spellings
+from themis_server.query.execution.scan import ALL_KEYS, parse_key, scan_collection, uuid_of, uuids_of
+from themis_server.query.execution.upsert_search import IndexSearch, UpsertSearch
 from themis_server.query.execution.writer import Writer
-from themis_server.query.indexing.evaluation import evaluator_of
-from themis_server.query.indexing.extractor import field_value
 from themis_server.query.parts.staging import StagingArea
 from themis_server.query.planner.steps import ModifyOptions
-from themis_server.query.planner.upsert_index import UpsertIndex, upsert_index
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Refusal
-from themis_server.query.values.arrays import distinct
-from themis_server.query.values.canonical import Conversion, Form, converter, key_as_text, key_in
-from themis_server.query.values.casts import to_bool
+from themis_server.query.values.canonical import Form, converter, key_as_text, key_in
 from themis_server.query.values.order import fingerprint
 from themis_server.query.writes.missed_searches import MissedSearch, SearchValidator
 from themis_server.query.writes.pending_write import Document, PendingWrite, Row
 from themis_server.query.writes.retries import Conflict
-from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.query.writes.write_log import BATCH_MAX
 from themis_server.query.writes.write_set import BufferedWrites
-from themis_server.storage.pages import Pair
-from themis_server.storage.references import EDGE_ENDPOINTS
 
 T = TypeVar("T")
 Path = tuple[str, ...]
@@ -60,7 +50,7 @@ _LIMIT_BYTES_PER_STAGED_ENTRY: Final = 1000
 
 
 class _Upsert(NamedTuple):
-    """An input row. `search` is the example's values, or for UPSERT FILTER a function that runs the search."""
+    """An input row. `search` is the example's values, or without one a function that runs the search."""
 
     number: int
     search: Any
@@ -106,6 +96,11 @@ class Upserter(Writer):
     _needs_new = True
     _rejected = 0
     _documents = 0
+    _search: UpsertSearch
+    _keys: Callable[..., Any] | None = None
+    _index: IndexSearch | None = None
+    _validated_index: IndexSearch | None = None
+    """It validates the searches, also if the hash index takes over."""
 
     def __init__(
         self,
@@ -117,18 +112,15 @@ class Upserter(Writer):
         *,
         replaces: bool,
         returns_rows: bool,
+        supplies_key: bool,
     ) -> None:
+        """`supplies_key`: whether the example is the `_key` for a document to insert that has none."""
         super().__init__(run, collection, options, returns_rows=returns_rows)
         self._paths = paths
-        self._forms = forms
+        self._supplies_key = supplies_key
         self._examples = _Examples(self.collection, paths, forms)
         self._replaces = replaces
-        self._key_at = paths.index(("_key",)) if ("_key",) in paths else None
-        chosen = upsert_index(self.collection, paths)
-        self._index = None if chosen is None else _IndexLookup(run, self.collection, paths, self._forms, chosen)
-        is_keyed = self.collection.primary_key and all([(name,) in paths for name in self.collection.primary_key])
-        self._validated_index = None if is_keyed else self._index
-        """It validates the searches, also if the hash index takes over."""
+        self._existed_at_planning = bool(collection.id)
         self._hash_index: ExampleIndex | None = None
         self._input = RowBuffer(run)
         self._batch: dict[bytes, tuple[PendingWrite, _Upsert]] = {}
@@ -142,17 +134,18 @@ class Upserter(Writer):
         """By example, the key of a skipped insert. The next one takes it, so that its known violations apply."""
         self._done = RowBuffer(run, (False,))
 
-    def upsert(self, rows: RowBuffer, search: Callable[..., Any] | None, update: Callable[..., Any]) -> Iterator[Row]:
+    def upsert(self, rows: RowBuffer, search: UpsertSearch, update: Callable[..., Any]) -> Iterator[Row]:
         """Process all rows, then yield (old, new, ...rest).
 
-        A row has the arguments of `update`, and those of `search` or else the values of the example.
+        A row has the arguments of `search` and of `update`.
         """
-        self._input = rows
-        if self._would_outgrow_memory():
-            self._index = None
+        self._input, self._search, self._keys = rows, search, search.keys
+        if search.index is not None:
+            self._validated_index = search.index(self.run)
+            self._index = None if self._would_outgrow_memory() else self._validated_index
         source = self._read_ahead(iter(rows), itemgetter(0))
         for number, (values, document, arguments, *rest) in enumerate(source):
-            example = values if search is None else partial(search, *values)
+            example = values if self._paths else partial(search.matches, *values)
             self._upsert(_Upsert(number, example, document, partial(update, *arguments), tuple(rest), self._key_bits()))
         self._flush()
         return map(itemgetter(1), self._done)
@@ -165,7 +158,7 @@ class Upserter(Writer):
     def _read_ahead(self, rows: Iterator[T], example_of: Callable[[T], list[Any]]) -> Iterator[T]:
         """Search for many rows in one round. A write may invalidate the results; then fewer are read ahead."""
         scatter, ahead, size = self.run.scatter, deque[T](), BATCH_MAX
-        if scatter is None or not self.collection.id or (self._index is None and self._key_at is None):
+        if scatter is None or not self.collection.id or (self._index is None and self._keys is None):
             yield from rows
             return
         while True:
@@ -181,14 +174,13 @@ class Upserter(Writer):
 
     def _search_all(self, examples: Sequence[list[Any]]) -> None:
         run = self.run.speculative()
-        if self._key_at is not None:
-            run.store.fetch(
-                self.collection, uuids_of([self._examples.canonical(values)[self._key_at] for values in examples])
-            )
-        elif self._index is not None and (chosen := upsert_index(self.collection, self._paths)) is not None:
-            index = _IndexLookup(run, self.collection, self._paths, self._forms, chosen)
+        if self._keys is not None:
+            uuids = [uuid for values in examples for uuid in _uuids(self._keys(run, *values)) or ()]
+            run.store.fetch(self.collection, list(dict.fromkeys(uuids)))
+        elif self._index is not None and self._search.index is not None:
+            index = self._search.index(run)
             for values in examples:
-                index.candidates(values)
+                deque(index.candidates(values) or (), 0)
 
     def _upsert(self, row: _Upsert) -> None:
         if not self._paths:
@@ -207,21 +199,27 @@ class Upserter(Writer):
                 self._update_match(found, "", row)
                 self._unwritten.add(self._examples.key(row.search))
 
-    def _upsert_indexed(self, index: _IndexLookup, row: _Upsert) -> bool:
+    def _upsert_indexed(self, index: IndexSearch, row: _Upsert) -> bool:
         """Process a row through the index. Returns False, and stops using the index, if it cannot answer."""
         values = row.search
         if self._examples.key(values) in self._unwritten:
             self._flush()
-        found = index.candidates(values)
-        if found is not None and any(uuid in self._batch for uuid, _ in found):
+        old, rejected, is_outdated = None, 0, False
+        with self.store.untracked():
+            for uuid, stored in (found := index.candidates(values)) or ():
+                if is_outdated := uuid in self._batch:
+                    break
+                if self._matches(candidate := self.documents.whole(uuid, stored), values):
+                    old = candidate
+                    break
+                rejected += 1
+        if is_outdated:
             self._flush()
-            found = index.candidates(values)
-        if found is None or (len(found) > 1 and self._is_unselective(len(found) - 1)):
+            return self._upsert_indexed(index, row)
+        if found is None or (rejected and self._is_unselective(rejected)):
             self._flush()
             self._index = None
             return False
-        documents = [self.documents.whole(uuid, stored) for uuid, stored in found]
-        old = next((candidate for candidate in documents if self._matches(candidate, values)), None)
         if old is None:
             self._create(row)
             self._unwritten.add(self._examples.key(self._examples.values_of(self.require_object(row.document))))
@@ -261,9 +259,16 @@ class Upserter(Writer):
 
     def _find_match(self, values: list[Any]) -> bytes | None:
         """Return the uuid of the first document that matches the example."""
-        if self._key_at is not None:
-            return self._with_key(values, self._key_at)
+        if self._keys is not None:
+            if (uuids := _uuids(self._keys(self.run, *values))) is not None:
+                return self._with_key(values, uuids)
+            self._flush()
+            self._keys = None
         if self._hash_index is None:
+            if len(self._input) == 1 and self._existed_at_planning:  # a scan can stop at the first match
+                with self.store.untracked():
+                    found = next(self._search.matches(*values), None)
+                return None if found is None else parse_key(found["_key"])[0]
             is_small = len(self._input) <= _EXAMPLES_MAX and not self._input.is_spilled
             wanted = {self._examples.key(row[0]) for row in self._input.rows} if is_small else None
             self._hash_index = ExampleIndex(self.run.spill, wanted)
@@ -272,13 +277,13 @@ class Upserter(Writer):
                     self._update_hash_index(uuid, self.documents.whole(uuid, stored))
         return self._hash_index.first(self._examples.canonical(values))
 
-    def _with_key(self, values: list[Any], key_at: int) -> bytes | None:
-        uuid = uuid_of(self._examples.canonical(values)[key_at])
-        if uuid is None:
-            return None
-        if uuid in self._batch:
-            self._flush()
-        return uuid if self._matches(self._fetch(uuid), values) else None
+    def _with_key(self, values: list[Any], uuids: Sequence[bytes]) -> bytes | None:
+        for uuid in uuids:
+            if uuid in self._batch:
+                self._flush()
+            if self._matches(self._fetch(uuid), values):
+                return uuid
+        return None
 
     def _fetch(self, uuid: bytes) -> Document | None:
         (stored,) = self.store.fetch_to_write(self.collection, [uuid]) if self.collection.id else (None,)
@@ -313,14 +318,13 @@ class Upserter(Writer):
     def _missed(self, values: list[Any]) -> MissedSearch | None:
         """Return the search for an example, if its insert has to validate it and can."""
         index = self._validated_index
-        if index is None or index.is_unique_for(values) or self._validator() is None:
+        if index is None or not self.writes.validates_searches or not (spans := index.spans_to_validate(values)):
             return None
-        spans = index.spans(values)
-        return MissedSearch(spans, fingerprint(self._examples.canonical(values))) if spans else None
+        return self._validator() and MissedSearch(spans, fingerprint(self._examples.canonical(values)))
 
     def _create(self, row: _Upsert, missed: MissedSearch | None = None) -> None:
         document = self.require_object(row.document)
-        given = row.search[0] if list(self._paths) == [("_key",)] else None
+        given = row.search[0] if self._supplies_key else None
         key = key_as_text(key_in(self.collection.name, given, self.store.namespace))
         if uuid_of(key) is not None and document.get("_key") is None and not self.collection.primary_key:
             document = {**document, "_key": key}  # or the next row with this key would not match it
@@ -413,109 +417,8 @@ class Upserter(Writer):
                     self._upsert(row)
 
 
-def _lists_spellings(path: Path, reference: Conversion) -> bool:
-    """Whether `stored_spellings` has all values that an index on a path may hold for a reference."""
-    return not reference.path and (reference.kind != "id" or ".".join(path) in EDGE_ENDPOINTS)
-
-
-class _IndexLookup:
-    """Finds the candidates for an example through a secondary index."""
-
-    def __init__(
-        self, run: Run, collection: Collection, paths: Sequence[Path], forms: Sequence[Form], chosen: UpsertIndex
-    ) -> None:
-        self._index, self._fields, route = chosen
-        self._is_unique = route is not None and route.is_unique
-        self._scanner = IndexScanner(
-            run, collection, as_stored, self._index, route, is_joined=not run.store.has_all_data
-        )
-        self._paths = paths
-        self._untracked = run.store.untracked if isinstance(run.store, TrackingStore) else nullcontext
-        self._run = run
-        self._forms = dict(zip(paths, forms, strict=True))
-        self._lists_spellings = all(
-            [_lists_spellings(field.names, one) for field in self._fields for one in self._forms.get(field.names, ())]
-        )
-        self._is_computed = bool(self._index.where) or any([field.expression for field in self._fields])
-        plain = upsert_index(collection, paths, may_be_computed=False) if self._is_computed else None
-        self._fallback = None if plain is None else _IndexLookup(run, collection, paths, forms, plain)
-
-    def candidates(self, values: Sequence[Any]) -> list[Pair] | None:
-        """Return the candidates for an example; None if the index is unusable or not selective."""
-        if (served := self._serving(values)) is None:
-            return None
-        lookup, equal = served
-        with self._untracked():
-            pairs = lookup._scanner.scan([[(lookup._index, equal, None, None)]])
-            return None if pairs is None else list(pairs)
-
-    def spans(self, values: Sequence[Any]) -> tuple[IndexSpan, ...]:
-        """Return the spans in which each match of an example has an entry; none if the index is unusable."""
-        if (served := self._serving(values)) is None:
-            return ()
-        lookup, equal = served
-        return tuple([(lookup._index.number, *span) for span in spans_of(lookup._index, equal, None, None) or ()])
-
-    def is_unique_for(self, values: Sequence[Any]) -> bool:
-        """Whether the index refuses a second match of an example."""
-        if not self._is_unique or (served := self._serving(values)) is None:
-            return False
-        lookup, equal = served
-        return lookup._is_unique and not any([None in some for some in equal])
-
-    def _serving(self, values: Sequence[Any]) -> tuple[_IndexLookup, list[list[Any]]] | None:
-        """Return this lookup or its fallback, whichever finds all matches, with the values of its leading fields."""
-        if not self._lists_spellings:
-            return None
-        try:
-            equal = self._leading_values(values)
-        except UnknownSpellingsError:
-            return None
-        if equal is None:
-            return None if self._fallback is None else self._fallback._serving(values)
-        return self, equal
-
-    def _leading_values(self, values: Sequence[Any]) -> list[list[Any]] | None:
-        """Return the values that a match may have in each field; None if a computed index may lack a match."""
-        examples = []
-        if self._is_computed:
-            spellings = [
-                self._values(path, values) if path[0] in self._index.inputs and self._is_key(path) else [value]
-                for path, value in zip(self._paths, values, strict=True)
-            ]
-            for spelled in product(*spellings):
-                if (example := self._inputs(spelled)) is None:
-                    return None
-                examples.append(example)
-        return [
-            distinct([field_value(one, example) for example in examples])
-            if one.expression
-            else self._values(one.names, values)
-            for one in self._fields
-        ]
-
-    def _is_key(self, path: Path) -> bool:
-        return all([not one.path and one.kind != "id" for one in self._forms[path]])
-
-    def _inputs(self, values: Sequence[Any]) -> Document | None:
-        """Return what the expressions see of every match; None if that varies, or fails the index's predicate."""
-        document: Document = {}
-        for path, value in zip(self._paths, values, strict=True):
-            if path[0] in self._index.inputs:
-                parent = document
-                for name in path[:-1]:
-                    if (parent := parent.setdefault(name, {})).__class__ is not dict:
-                        return None
-                if not self._is_key(path) and value is not None:
-                    return None
-                if not is_exact_scalar(value):  # [1] equals [1, null], but has another length
-                    return None
-                parent[path[-1]] = value
-        return document if not self._index.where or to_bool(evaluator_of(self._index.where)(document)) else None
-
-    def _values(self, path: Path, values: Sequence[Any]) -> list[Any]:
-        """Return the index values that match a value of the example."""
-        given = [values[self._paths.index(path)]]
-        if not (form := self._forms[path]):
-            return given
-        return stored_spellings(self._run, given, form[0])
+def _uuids(keys: Any) -> Sequence[bytes] | None:
+    """Return the documents of a key lookup; None if any may match."""
+    if keys.__class__ is list:
+        return uuids_of(keys)
+    return (uuid,) if (uuid := uuid_of(keys)) else None if keys is ALL_KEYS else ()

@@ -15,10 +15,12 @@ by a test.
     predicates           helpers that build and negate conditions
     predicate_pushdown   moves filters towards the scans
     key_lookup           primary key lookups
+    bulk_joins           the joins by primary key that are left to a hash table
     key_unions           disjunctions of keys and indexed fields
     index_fields         the index field that an expression reads
     constraints          what predicates imply about fields
     index_ranges         the index ranges that constraints select
+    derived_ranges       those of expression and partial indexes that equalities determine
     index_selection      chooses among those ranges
     subquery_uses        how much of a subquery an expression needs
     limit_pushdown       gives subqueries the limits that their uses imply

@@ -23,11 +23,20 @@ from themis_server.query.optimizer.constraints import (
     Term,
     without_surplus,
 )
+from themis_server.query.optimizer.derived_ranges import derived_ranges
 from themis_server.query.optimizer.index_fields import usable_indexes
 from themis_server.query.optimizer.key_lookup import key_term
 from themis_server.query.optimizer.predicates import binary, joined
 from themis_server.query.planner.analysis import is_infallible, used_variables
-from themis_server.query.planner.steps import GeoRange, IndexRange, PartialIndex, Restriction, Scan, Spellings
+from themis_server.query.planner.steps import (
+    DerivedValues,
+    GeoRange,
+    IndexRange,
+    PartialIndex,
+    Restriction,
+    Scan,
+    Spellings,
+)
 from themis_server.query.tree import Attribute, Call, Current, Expansion, Literal, Node
 from themis_server.query.walk import nodes
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -53,6 +62,8 @@ def candidate_ranges(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]
         unions = [best_union(indexes, part, shared) for part in parts if len(part) > 1]
         mixed = [union for union in unions if union and any(one.index != union.index for one in union.union)]
         found += sorted(mixed, key=range_rank, reverse=True)[:_UNIONS_MAX]
+    if scan.is_upsert_search:  # it needs any index that can serve, to insert only once
+        found += derived_ranges(scan, conditions)
     narrowed = {one.index for one in found if one is not None}
     unused = [one for one in scan.partial_indexes if one.definition in set(scan.collection.indexes) - narrowed]
     return list(dict.fromkeys(filter(None, [*found, *[_partial_range(one, scan, conditions) for one in unused]])))
@@ -281,7 +292,7 @@ def _is_one_key(values: Node) -> bool:
     return (
         not values.is_list
         if isinstance(values, Spellings)
-        else isinstance(values, Call) and values.name == "KEY_SPELLINGS"
+        else isinstance(values, DerivedValues) or (isinstance(values, Call) and values.name == "KEY_SPELLINGS")
     )
 
 

@@ -19,6 +19,7 @@ from themis_server.query.optimizer.index_ranges import (
 )
 from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.planner.steps import (
+    DerivedValues,
     IndexRange,
     Scan,
 )
@@ -63,7 +64,14 @@ def select_index(steps: Steps, is_nested: bool) -> Steps:
 def with_alternatives(best: IndexRange, ranked: list[IndexRange]) -> IndexRange:
     """Return one of some candidates, with those that may be more selective for the values of an execution."""
     alternatives = [one for one in undominated(ranked) if one is not best]
-    return msgspec.structs.replace(best, alternatives=tuple(alternatives[:_ALTERNATIVES_MAX]))
+    kept = alternatives[:_ALTERNATIVES_MAX]
+    if not any(map(_serves_all_values, (best, *kept))):
+        kept += list(filter(_serves_all_values, alternatives))[:1]
+    return msgspec.structs.replace(best, alternatives=tuple(kept))
+
+
+def _serves_all_values(within: IndexRange) -> bool:
+    return not (within.index.sparse or within.unless or DerivedValues in map(type, (within.when, *within.equal)))
 
 
 def ranked_candidates(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange]:
@@ -72,7 +80,10 @@ def ranked_candidates(scan: Scan, conditions: Sequence[Node]) -> list[IndexRange
 
 
 def _routed_rank(scan: Scan, index_range: IndexRange) -> tuple[int, ...]:
-    return route_rank(route_of(scan, index_range)), *range_rank(index_range)
+    index = index_range.index
+    is_usable = not index.sparse or len(index_range.equal) + bool(index_range.restrictions) == len(index.fields)
+    # For other scans statistics decide, and all releases in a cluster must split their default plans alike.
+    return is_usable or not scan.is_upsert_search, route_rank(route_of(scan, index_range)), *range_rank(index_range)
 
 
 def undominated(candidates: list[IndexRange]) -> Iterator[IndexRange]:
@@ -86,5 +97,5 @@ def undominated(candidates: list[IndexRange]) -> Iterator[IndexRange]:
         used |= {f"where {index_range.index.where}"} if index_range.index.where else set()
         if not any(used <= fields for fields in earlier):
             yield index_range
-            if not index_range.index.sparse:  # a sparse index cannot serve every value
+            if _serves_all_values(index_range):
                 earlier.append(used)

@@ -22,15 +22,17 @@ from themis_server.query.optimizer.predicates import NULL, binary, call, joined
 from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.planner.analysis import used_variables
 from themis_server.query.planner.conversions import converted
-from themis_server.query.planner.steps import RowKeys, Scan, Spellings
+from themis_server.query.planner.steps import Block, RowKeys, Scan, Spellings
 from themis_server.query.tree import Array, Current, Expansion, Literal, Node, Spread, Ternary
 from themis_server.query.values.canonical import Conversion
+from themis_server.query.walk import nodes
 
 
 def select_key_lookup(steps: Steps, is_nested: bool) -> Steps:
     """Key lookup: if the filters leave only certain values of `_key` or `_id`, fetch those documents. They remain.
 
     Equalities on all attributes from which keys are derived also qualify, if every document conforms to the schema.
+    After a full scan, those are left to a hash join.
 
     Query:
         FOR u IN users FILTER u._key == "ann" RETURN u
@@ -49,18 +51,23 @@ def select_key_lookup(steps: Steps, is_nested: bool) -> Steps:
     """
 
     def rewrite(at: int, scan: Scan) -> Scan:
-        row = [Field((name,)) for name in scan.collection.row_key]
-        analyzer = PredicateAnalyzer(scan.variable, {*KEY_FIELDS, *row}, has_subqueries=True)
-        implied = analyzer.implied_by(scan_conditions(steps, at))
-        implied = [terms for terms in implied if not _needs_container(terms, row)] or implied
-        found = [
-            _guarded(term, terms)
-            for terms in implied
-            if (term := key_equality(terms, scan.collection.name) or _row_key(terms, row))
-        ]
-        return msgspec.structs.replace(scan, key=keys_of(found)) if len(found) == len(implied) else scan
+        keys = lookup_keys(scan, scan_conditions(steps, at))
+        return scan if keys is None else msgspec.structs.replace(scan, key=keys)
 
     return rewrite_scans(steps, rewrite)
+
+
+def lookup_keys(scan: Scan, conditions: Sequence[Node]) -> Node | None:
+    """Return the key, or the array of keys, of all documents that may satisfy a conjunction; None if any may."""
+    row = [Field((name,)) for name in scan.collection.row_key]
+    implied = PredicateAnalyzer(scan.variable, {*KEY_FIELDS, *row}, has_subqueries=True).implied_by(conditions)
+    implied = [terms for terms in implied if not _needs_container(terms, row)] or implied
+    found = [
+        _guarded(term, terms)
+        for terms in implied
+        if (term := key_equality(terms, scan.collection.name) or _row_key(scan, terms, row))
+    ]
+    return keys_of(found) if len(found) == len(implied) else None
 
 
 def _needs_container(terms: Conjunction, row: Sequence[Field]) -> bool:
@@ -81,12 +88,12 @@ def _guarded(term: Term, terms: Conjunction) -> Term:
     return term._replace(value=Ternary(joined("&&", preconditions), term.value, NULL)) if preconditions else term
 
 
-def _row_key(terms: Conjunction, row: Sequence[Field]) -> Term | None:
+def _row_key(scan: Scan, terms: Conjunction, row: Sequence[Field]) -> Term | None:
     operators = ("==", "IN") if len(row) == 1 else ("==",)
     known = {
         term.field: term
         for term in reversed(terms)
-        if (term.operator in operators or _spells_one_key(term.value)) and not used_variables(term.value)
+        if (term.operator in operators or _spells_one_key(term.value)) and _suits_row_key(scan, term.value)
     }
     if not row or not known.keys() >= set(row):
         return None
@@ -99,6 +106,11 @@ def _row_key(terms: Conjunction, row: Sequence[Field]) -> Term | None:
             KEY, "IN", RowKeys(tuple([one if isinstance(one, Spellings) else Array((one,)) for one in columns]))
         )
     return Term(KEY, known[row[0]].operator, call("ROW_KEY", *columns))
+
+
+def _suits_row_key(scan: Scan, value: Node) -> bool:
+    # With a subquery this may be the first scan, whose fragment a node of release 0.6 would still ask for.
+    return not (used_variables(value) and (scan.is_bulk_join or any(isinstance(one, Block) for one in nodes(value))))
 
 
 def _spells_one_key(node: Node) -> bool:

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 
 from themis_server.query.optimizer.alias_inlining import inline_aliases
 from themis_server.query.optimizer.bound_hoisting import hoist_bounds
+from themis_server.query.optimizer.bulk_joins import mark_bulk_joins
 from themis_server.query.optimizer.computed_indexes import match_expressions, match_partial_indexes
 from themis_server.query.optimizer.expansion_pushdown import push_down_expansions
 from themis_server.query.optimizer.implied_filters import add_implied_filters
@@ -63,11 +64,13 @@ def normalize(plan: Block, constants: Constants) -> Block:
     parts = list(nodes(plan))
     if (united := push_into_unions(plan, parts)) is not plan:
         parts = list(nodes(united))
-    if not any(isinstance(one, Scan) for one in parts):
+    if not (scans := [one for one in parts if isinstance(one, Scan)]):
         return united
     found = push_down_expansions(united, parts)
     normalizer = _Normalizer(found, parts if found is united else list(nodes(found)), constants)
     found = normalizer.block(normalizer.flattened(found, is_nested=False), is_nested=False)
+    if len(scans) > 1 and any([scan.collection.row_key for scan in scans]):
+        found = mark_bulk_joins(found)
     return plan if found == plan else found
 
 

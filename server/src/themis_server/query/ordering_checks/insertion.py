@@ -194,8 +194,8 @@ class _CheckInserter:
     def _checked_write(self, write: Modify, known: _Dependencies) -> Modify:
         """Check the operands of a write, and the document that an UPSERT FILTER finds."""
         checked = self._checked_operands(replace(write, matching=None), known)
-        if write.matching is None:
-            return checked
+        if write.matching is None or write.examples:
+            return replace(checked, matching=write.matching)
         scan, condition, *rest, result = write.matching.steps
         checks = self._check_steps(self._after(condition, known, repeats=True))
         return replace(checked, matching=Block((scan, condition, *rest, *checks, result)))

@@ -72,7 +72,7 @@ def defined_variables(step: Step) -> frozenset[int]:
         case Window():
             return frozenset({total.variable.id for total in step.aggregates})
         case Modify():
-            return frozenset({step.old.id, step.new.id})
+            return frozenset({step.old.id, step.new.id, *[one.variable.id for one in step.examples]})
         case Gather(variables):
             return frozenset({variable.id for variable in variables})
     return frozenset()

@@ -87,7 +87,7 @@ class PlanBuilder:
         self._options = OptionsParser(self._constant)
         self._searches = SearchTranslator(self._resolve, self._constant)
         self._resolve.score = self._searches.score
-        self._modifications = ModifyBuilder(self._scopes, self._resolve, self.collections, self._options)
+        self._modifications = ModifyBuilder(self._scopes, self._resolve, self.collections, self._options, parameters)
         self._graphs = GraphSearchBuilder(self._scopes, self._resolve, self.collections, self._options, parameters)
 
     def plan(self, query: Query | Script, *, may_split: bool = False) -> Block:

@@ -4,21 +4,26 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from enum import IntEnum
+from itertools import compress
 from typing import Final, NamedTuple
+
+from msgspec.structs import replace
 
 from themis_server.query.planner.steps import (
     Block,
     CollectionName,
+    DerivedValues,
     Gather,
     GraphSearch,
     IndexRange,
     Modify,
     Parameter,
     Scan,
+    Spellings,
     Unnest,
     Variable,
 )
-from themis_server.query.planner.upsert_index import upsert_index
+from themis_server.query.planner.write_analysis import upsert_scan
 from themis_server.query.store import Collection
 from themis_server.query.tree import Attribute, Call, Expansion, Literal, Match, Node
 from themis_server.query.walk import children
@@ -74,7 +79,9 @@ def reads_several(accesses: Sequence[DataAccess]) -> bool:
 def _in_block(block: Block, *, repeats: bool) -> Iterator[DataAccess]:
     scanned: dict[int, Collection] = {}
     for step in block.steps:
-        if not isinstance(step, Scan):  # its expressions are copies from the filters after it
+        if isinstance(step, Modify) and step.examples:  # its search counts as part of the write
+            yield from _in_children(replace(step, matching=None), repeats=repeats)
+        elif not isinstance(step, Scan):  # its expressions are copies from the filters after it
             yield from _in_children(step, repeats=repeats)
         if isinstance(step, Scan):
             scanned[step.variable.id] = step.collection
@@ -113,7 +120,8 @@ def _scan_shards(scan: Scan) -> int | None:
 
 def spelled_fields(within: IndexRange) -> int:
     """Return how many of the fields that route a range are looked up in several spellings."""
-    return 0 if within.route is None else sum(within.is_list[: within.route.key_fields])
+    lists = compress(within.equal[: within.route.key_fields], within.is_list) if within.route else ()
+    return sum([not isinstance(one, DerivedValues) or Spellings in map(type, one.columns) for one in lists])
 
 
 def _spelling_shards(fields: int) -> int:
@@ -123,15 +131,12 @@ def _spelling_shards(fields: int) -> int:
 
 def _write_shards(step: Modify, scanned: dict[int, Collection]) -> int | None:
     if step.kind == "upsert":
-        if step.matching is not None:
+        if not step.examples:
             return 1
-        chosen = upsert_index(step.collection, [example.path for example in step.examples])
-        if chosen is not None and chosen.route is not None:
-            paths = [field.names for field in chosen.fields[: chosen.route.key_fields]]
-            spelled = [one for one in step.examples if one.path in paths and one.form and one.form[0].kind != "id"]
-            return 2 + _spelling_shards(len(spelled)) if chosen.route.shards(is_covered=False) else None
-        # The inserted document may have another key than the example.
-        return 2 if any(example.path == ("_key",) for example in step.examples) else None
+        scan = upsert_scan(step)
+        shards = 1 if scan.key is not None else _scan_shards(scan)
+        # The inserted document may be in another shard, unless that takes the place of a unique value's holder.
+        return shards and shards + (scan.key is not None or not _finds_one(scan))
     target = step.key.of if isinstance(step.key, Attribute) and step.key.name == "_key" else step.key
     return 0 if isinstance(target, Variable) and scanned.get(target.id) == step.collection else 1
 

@@ -177,8 +177,10 @@ class ReferenceEquality:
         for example in step.examples:
             value, lineage = self._trace(example.value)
             stored = select_path(document, example.path)
-            # The example is usually inserted too, and a write accepts any spelling from any source.
-            form = comparison_form(stored, lineage if lineage == GIVEN_INTEGER else lineage | GIVEN)
+            if not step.has_filter_syntax and lineage != GIVEN_INTEGER:
+                lineage |= GIVEN  # an example is usually inserted too, and a write accepts any spelling from any source
+            self._variables[example.variable.id] = lineage
+            form = comparison_form(stored, lineage)
             examples.append(replace(example, value=value, form=form))
         key, lineage = (None, NO_REFERENCE) if step.key is None else self._trace(step.key)
         if key is not None and is_foreign_key(lineage):

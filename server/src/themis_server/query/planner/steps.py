@@ -123,6 +123,18 @@ class RowKeys(Node, frozen=True):
     columns: tuple[Node, ...]
 
 
+class DerivedValues(Node, frozen=True):
+    """The array of the values of an index's expression, given an array of values for each path that it reads.
+
+    It fails its access path unless they determine the expression and, if that is a predicate, satisfy it.
+    """
+
+    expression: str
+    paths: tuple[tuple[str, ...], ...]
+    columns: tuple[Node, ...]
+    is_predicate: bool
+
+
 # Steps
 
 
@@ -300,6 +312,9 @@ class Scan(Step, frozen=True):
     order: IndexOrder | None = None
     is_volatile: bool = False
     """Whether the query writes the collection between rows, so that reads of it must not be cached."""
+    is_upsert_search: bool = False
+    is_bulk_join: bool = False
+    """Whether it has so many outer rows that a hash join beats lookups by primary key."""
     partial_indexes: tuple[PartialIndex, ...] = ()
     candidate: int | None = 0
     """Which of the `ranked_candidates` becomes the `index_range`; None: a hash join is cheaper than any."""
@@ -516,10 +531,11 @@ class ModifyOptions(Node, frozen=True):
 
 
 class ExampleField(Node, frozen=True):
-    """An attribute path of an UPSERT example, and its required value."""
+    """An attribute path of an UPSERT example, and its required value, which the search gets as `variable`."""
 
     path: tuple[str, ...]
     value: Node
+    variable: Variable
     form: Form = ()
 
 
@@ -529,8 +545,7 @@ class Modify(Step, frozen=True):
     insert            inserts `document`
     update, replace   applies `document` to the one identified by `key` (None: by `document` itself)
     remove            deletes the one identified by `key`
-    upsert            applies `update`, which may use `old`, to the first match of `examples` or `matching`;
-                      inserts `document` if there is none
+    upsert            applies `update`, which may use `old`, to the first row of `matching`, or else inserts `document`
     """
 
     kind: OneOf["insert", "update", "replace", "remove", "upsert"]
@@ -541,6 +556,8 @@ class Modify(Step, frozen=True):
     key: Node | None = None
     document: Node | None = None
     examples: tuple[ExampleField, ...] = ()
+    """The filters of `matching`, if all are equalities. Then many rows can be searched and written together."""
+    has_filter_syntax: bool = False
     matching: Block | None = None
     update: Node | None = None
     replaces: bool = False

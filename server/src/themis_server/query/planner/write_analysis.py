@@ -118,6 +118,12 @@ def modifications(node: Node) -> Iterator[Modify]:
     return (found for found in nodes(node) if isinstance(found, Modify))
 
 
+def upsert_scan(change: Modify) -> Scan:
+    """Return the scan by which an UPSERT searches."""
+    assert change.matching is not None
+    return next(step for step in change.matching.steps if isinstance(step, Scan))
+
+
 def only_adds(change: Modify) -> bool:
     """Whether an operation leaves all existing documents as they are."""
     return change.kind == "insert" and change.options.overwrite in ("conflict", "ignore")

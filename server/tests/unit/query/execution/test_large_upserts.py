@@ -43,7 +43,7 @@ def test_a_spilled_index_finds_the_oldest_match(
     assert space.written_bytes
 
 
-@pytest.mark.parametrize("search", ["{_key: k}", "{k}", "FILTER CURRENT.k == k"])
+@pytest.mark.parametrize("search", ["{_key: k}", "{k}", "FILTER CURRENT.k IN [k]"])
 @pytest.mark.parametrize("returns", [False, True])
 def test_spilled_rows_see_their_variables_and_earlier_writes(tmp_path: Path, search: str, returns: bool) -> None:
     store, space = people(), tight_space(tmp_path)

@@ -146,6 +146,18 @@ def test_upsert_finds_documents_inside_and_outside_an_index(example, matches, sc
     assert (found.rows, found.execution.stats.documents_scanned > 0) == ([matches], scans)
 
 
+@pytest.mark.parametrize("search", ["{a: 'Ab', b}", "FILTER CURRENT.a == 'Ab' && CURRENT.b == b && CURRENT.n != -1"])
+def test_each_row_of_an_upsert_chooses_between_a_partial_and_a_plain_index(search):
+    store, text = (
+        indexed("LOWER(a)", where="b"),
+        f"FOR b IN @all UPSERT {search} INSERT {{}} UPDATE {{}} IN c RETURN OLD.b",
+    )
+    for values in ([7], [7, 0, 7]):
+        found = run_query(text, store, {"all": values})
+        assert (found.rows, found.execution.stats.documents_scanned) == (values, 0)
+        store.index("c", "a")
+
+
 def condition(random, depth):
     if depth and random.random() < 0.5:
         form = random.choice(["({} && {})", "({} || {})", "!({} && {})"])

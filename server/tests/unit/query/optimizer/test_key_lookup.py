@@ -74,3 +74,23 @@ def test_nothing_else_is_read(key: tuple[str, ...], condition: str, asked: list[
     run_query(f"FOR r IN rows FILTER {condition} RETURN r", store)
 
     assert store.asked == asked
+
+
+@pytest.mark.parametrize("inner", ["{} RETURN r.a", "RETURN FIRST({} RETURN r.a)"])
+@pytest.mark.parametrize(
+    ("outer", "scanned"),
+    [
+        ("FOR o IN [{a: 2}]", 0),
+        ("LET o = DOCUMENT('orders/o')", 0),
+        ("FOR o IN orders FILTER o._key == 'o'", 0),
+        ("FOR o IN orders LIMIT 1", 1),
+        ("FOR o IN orders", 10),
+    ],
+)
+def test_a_join_by_primary_key_scans_the_table_only_after_another_full_scan(outer, inner, scanned) -> None:
+    store = _store([{"a": a, "b": "x"} for a in range(9)], "a", "b")
+    store.create("orders", [{"_key": "o", "a": 2}])
+
+    found = run_query(f"{outer} " + inner.format("FOR r IN rows FILTER r.a == o.a && r.b == 'x'"), store)
+
+    assert (found.rows, found.execution.stats.documents_scanned) == ([2], scanned)
