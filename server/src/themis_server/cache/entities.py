@@ -20,7 +20,7 @@ from themis_server.cache.segments import ABSENT, Segments
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.lookup import is_complete, lookup_keys
 from themis_server.storage import keys as layout
-from themis_server.storage.engine import Cursor, Engine, Overlay
+from themis_server.storage.engine import Cursor, Engine, Overlay, TooManyTombstones
 
 _ENTITY = b"E"
 _ENTRY = b"A"
@@ -142,7 +142,10 @@ class EntityCache:
         with self._lock:
             building = None if self._writing else self.filters.record_empty_lookup(shards, collection, index)
         if building is not None:
-            found = building.read_slice(self._engine)
+            try:
+                found = building.read_slice(self._engine)
+            except TooManyTombstones:  # the build goes on after their compaction
+                return
             with self._lock:
                 building.add_slice(found)
 
@@ -217,6 +220,10 @@ class EntityCache:
         """Return a point-in-time view of the engine."""
         return self._engine.cursor()
 
+    def has_tombstone_run(self, start: bytes, end: bytes) -> bool:
+        """Whether a scan of a range may cross too many tombstones for the event loop."""
+        return self._engine.has_tombstone_run(start, end)
+
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
         """Return at most `limit` keys of some ranges, range by range."""
         return self._engine.keys_within(ranges, limit)
@@ -238,6 +245,7 @@ class CoherentEngine:
         self.get = engine.get
         self.multi_get = engine.multi_get
         self.keys_within = engine.keys_within
+        self.has_tombstone_run = engine.has_tombstone_run
         self.scan = engine.scan
         self.snapshot = engine.snapshot
         self.cursor = engine.cursor

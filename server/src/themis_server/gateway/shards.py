@@ -79,7 +79,7 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.move_commands import MoveCommand, MoveResult
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.engine import CorruptionError, TooManyTombstones
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.placement import entity_placement
 
@@ -592,5 +592,5 @@ def _page_local(
             lambda: read_page(replica, part),
             need._replace(version=part.version, collections=(part.collection,), ranges_since=job.place.ranges_since),
         )
-    except Rejected:
+    except (Rejected, TooManyTombstones):
         return None

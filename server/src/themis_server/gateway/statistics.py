@@ -29,7 +29,7 @@ from themis_server.query.store import Collection
 from themis_server.shard.replica import Replica
 from themis_server.statemachine import collection_stats
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.engine import CorruptionError, TooManyTombstones
 from themis_server.storage.pages import Pair, bytes_of
 from themis_server.storage.placement import placement_key
 
@@ -135,6 +135,8 @@ class QueryStatistics(msgspec.Struct, eq=False):
             parts = [_sample_of(one, collection.id, count, _SAMPLE_BYTES_MAX // len(replicas)) for one in replicas]
         except CorruptionError:  # the query may read another replica
             parts = []
+        except TooManyTombstones:  # the last sample serves until they are compacted
+            return Sample([]) if cached is None else cached.sample
         return self._remember(collection, list(chain.from_iterable(parts)), documents, version).sample
 
     def index_entries(self, collection: Collection, ranges: IndexRanges) -> RangeEstimate:
@@ -148,7 +150,7 @@ class QueryStatistics(msgspec.Struct, eq=False):
         wanted = [(each[at] + start, each[at] + end) for at in range(len(groups)) for each, (start, end) in chosen]
         try:
             found = replicas[0].storage.keys_within(wanted, DIVE_ENTRIES_MAX)
-        except CorruptionError:
+        except (CorruptionError, TooManyTombstones):
             return RangeEstimate(0, is_lower_bound=True)
         if len(found) < DIVE_ENTRIES_MAX:
             return RangeEstimate(len(found) * scale)

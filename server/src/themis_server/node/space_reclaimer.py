@@ -11,7 +11,7 @@ from typing import Final
 from themis_server.admission.controller import AdmissionController
 from themis_server.clock import Clock
 from themis_server.observability.log import get_logger
-from themis_server.storage import reclamation
+from themis_server.storage import keys, reclamation
 from themis_server.storage.databases import Databases
 from themis_server.storage.engine import DiskFull, EngineError
 from themis_server.storage.garbage import GarbageLedger, GarbageRange
@@ -39,6 +39,8 @@ _LOG_ROUNDS: Final = 4
 _LOG_BYTES_MIN: Final = 1 << 20
 _TOMBSTONE_SHARE: Final = 0.1
 """The share of the time for compactions that only speed up scans."""
+_DROPPED_BYTES_MIN: Final = 256 << 10
+"""Fewer rows take a seek about a millisecond to cross."""
 _ALL_KEYS: Final = (b"", b"\xff")
 
 _log = get_logger(__name__).limited(burst=10, interval_s=60.0)
@@ -82,6 +84,7 @@ class SpaceReclaimer:
         """The size of each record, and when it last grew noticeably."""
         self._deleted_bytes = 0
         """The size of all records of single rows, when it was last measured."""
+        self._flushed_drops: set[GarbageRange] = set()
         self._considered: object = None
         self._log_rounds = 0
         self._log_due_s = self._tombstones_due_s = self._retry_s = self._deleting_s = -math.inf
@@ -110,6 +113,7 @@ class SpaceReclaimer:
         if self._has_moves() or deleted_bytes > earlier_bytes * _GROWTH_MIN:
             self._deleting_s = self._now_s()
         await self._reclaim_log(is_full)
+        await self._flush_drops(records)
         for_space, for_scans = await finish_in_thread(partial(self._choose, records, is_full))
         began_s = self._now_s()
         if for_space:
@@ -122,6 +126,13 @@ class SpaceReclaimer:
         elif for_scans and not self._is_tight:
             await self._compact_state(for_scans)
             self._tombstones_due_s = began_s + (self._now_s() - began_s) / _TOMBSTONE_SHARE
+
+    async def _flush_drops(self, records: dict[bytes, GarbageRange]) -> None:
+        """A seek steps through all the rows that a range tombstone hides in its own memtable, whatever its limit."""
+        drops = {one for one in records.values() if not one.tombstones and keys.by_data_prefix([one.start])}
+        if sum([one.size_bytes for one in drops - self._flushed_drops]) >= _DROPPED_BYTES_MIN and not self._is_tight:
+            await self._flush_state()
+            self._flushed_drops = drops
 
     @property
     def _is_tight(self) -> bool:

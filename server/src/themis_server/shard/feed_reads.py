@@ -39,7 +39,7 @@ def read(replica: Replica, part: FeedPart) -> FeedPage:
     """Read the next page; the replica must be current. Raises `Rejected` until the shard's deletes carry names."""
     if replica.view.rules < rules.NAMED_DELETES:
         raise Rejected(Reason.BUSY, f"{replica.shard_id} is still being upgraded; retry", retry_after_s=1)
-    applied = replica.view.version  # before the statistics, which then cover every write up to it
+    applied = replica.version  # before the statistics, which then cover every write up to it
     written = replica.stats(part.collection).version
     head = _cursor(replica.group, max(applied, written), written, replica.ownership.epoch)
     cursor = part.cursor

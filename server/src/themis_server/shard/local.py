@@ -19,6 +19,7 @@ from themis_server.shard import feed_reads, log_reads, points
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.command_checks import check_change, check_move, checked_mutate, checked_step
 from themis_server.shard.errors import Reason, Rejected, damaged
+from themis_server.shard.long_scans import ViewReader
 from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement, dependencies_of
 from themis_server.shard.replica import Replica, barrier_timeout_s
 from themis_server.shard.replicas import Replicas
@@ -35,6 +36,7 @@ from themis_server.shard.wire import (
     DropPart,
     DropResult,
     Failure,
+    FeedCursor,
     FeedPart,
     FeedResult,
     LookupPart,
@@ -63,7 +65,8 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.move_commands import ChecksumKeys, MoveResult
-from themis_server.storage.engine import CorruptionError, ViewLost
+from themis_server.storage import keys
+from themis_server.storage.engine import CorruptionError, Reader, TooManyTombstones, ViewLost
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.pages import STEP, PagedReader
 from themis_server.storage.view_pages import ViewPages
@@ -95,7 +98,9 @@ _Counts = tuple[
 ]
 PartT = TypeVar("PartT", bound=_Part)
 ReadingT = TypeVar("ReadingT", bound=_ReadingPart)
+ScanningT = TypeVar("ScanningT", bound=PagePart | PointsPart | LookupPart | FeedPart)
 
+_NO_FEED_PAGE: Final = feed_reads.FeedPage([], FeedCursor(0, 0))
 _COLLECTION_BYTES: Final = 4
 _UUID_BYTES: Final = 16
 _PARTS_AT_ONCE: Final = 2
@@ -155,13 +160,7 @@ class LocalHost:
 
     async def page(self, request: ShardRequest[PagePart]) -> list[PageResult | Failure]:
         """Read pages of collections in key order."""
-
-        def make_reader(replica: Replica, part: PagePart) -> Callable[[], StoredPage]:
-            return lambda: read_page(replica, part)
-
-        return await self._each_read(
-            request, make_reader, lambda page, served: PageResult(served.role, served.lag_ms, served.version, *page)
-        )
+        return await self._each_scan(request, read_page, PageResult, ([], False))
 
     async def count(self, request: ShardRequest[CountPart]) -> list[CountResult | Failure]:
         """Count entities of collections."""
@@ -219,25 +218,11 @@ class LocalHost:
 
     async def points(self, request: ShardRequest[PointsPart]) -> list[PointsResult | Failure]:
         """Read points of series."""
-
-        def make_reader(replica: Replica, part: PointsPart) -> Callable[[], tuple[points.PointPage, bool]]:
-            return lambda: (points.read(replica.engine, part), replica.is_dropped(part.collection))
-
-        return await self._each_read(
-            request,
-            make_reader,
-            lambda found, served: PointsResult(served.role, served.lag_ms, served.version, *found[0], found[1]),
-        )
+        return await self._each_scan(request, _read_points, PointsResult, ([], False, []))
 
     async def lookup(self, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:
         """Look up entities by an index."""
-
-        def make_reader(replica: Replica, part: LookupPart) -> Callable[[], tuple[bytes | None, list[bytes] | None]]:
-            return lambda: _uuids_within(replica, part)
-
-        return await self._each_read(
-            request, make_reader, lambda found, served: LookupResult(served.role, served.lag_ms, served.version, *found)
-        )
+        return await self._each_scan(request, _uuids_within, LookupResult, (None,))
 
     async def scatter(self, request: ScatterRequest, timeout_s: float) -> ScatterResponse | None:
         """Run short probes in several shards together; None if they must be asked one by one."""
@@ -253,7 +238,7 @@ class LocalHost:
         def open_view(replica: Replica, part: ProbePart) -> tuple[ProbePart, PagedReader]:
             if request.level == Level.SNAPSHOT:
                 return part, self._snapshots.pages(request.snapshot, part.group)
-            view = self._snapshots.take_view()
+            view = self._snapshots.take_view(keys.data_ranges(part.group, part.collections))
             held.callback(view.release)
             return part, owned_pages(ViewPages(view), [(part.group, replica.ownership)])
 
@@ -267,28 +252,15 @@ class LocalHost:
             began_s = self._clock.monotonic_s()
             try:
                 found = await asyncio.to_thread(read_parts, views) if views else []
-            except CorruptionError:
-                return [Failure.of(damaged(group_name(part.group))) for part in request.parts]
-            except ViewLost:
-                return [Failure.of(Rejected(Reason.BUSY, "the node has reopened its storage; retry"))] * len(results)
+            except (CorruptionError, ViewLost) as error:
+                return [_storage_failure(error, part.group) for part in request.parts]
         for output, matches in zip(outputs, found, strict=True):
             output.matches.extend(matches)
-        if request.level in (Level.STRONG, Level.SNAPSHOT):
-            return results
-        took_s = self._clock.monotonic_s() - began_s
-        return [done if isinstance(done, Failure) else add_lag(done, took_s) for done in results]
+        return self._aged(results, request.level, began_s)
 
     async def feed(self, request: ShardRequest[FeedPart]) -> list[FeedResult | Failure]:
         """Read the change feeds of collections."""
-
-        def make_reader(replica: Replica, part: FeedPart) -> Callable[[], feed_reads.FeedPage]:
-            if part.log_range is not None:
-                return partial(log_reads.read, replica, part, part.log_range)
-            return lambda: feed_reads.read(replica, part)
-
-        return await self._each_read(
-            request, make_reader, lambda page, served: FeedResult(served.role, served.lag_ms, served.version, *page)
-        )
+        return await self._each_scan(request, _read_feed, FeedResult, _NO_FEED_PAGE)
 
     async def watch(self, request: ShardRequest[WatchPart]) -> list[WatchResult | Failure]:
         """Wait for a write to a collection in any of several shards."""
@@ -301,6 +273,57 @@ class LocalHost:
             except Rejected as error:
                 results.append(Failure.of(error))
         return results
+
+    async def _each_scan(
+        self,
+        request: ShardRequest[ScanningT],
+        read: Callable[[Replica, ScanningT], Sequence[object]],
+        result_type: Callable[..., ReadResultT],
+        placeholder: Sequence[object],
+    ) -> list[ReadResultT | Failure]:
+        """Like `_each_read`, where `read` returns the last fields of a result.
+
+        A part that meets a run of tombstones only takes a view under the read guard, and a thread then reads that.
+        """
+        views: dict[int, Replica] = {}
+        held = ExitStack()
+
+        def begin(replica: Replica, part: ScanningT) -> Sequence[object]:
+            views.pop(id(part), None)  # the guard has rejected that attempt
+            try:
+                return read(replica, part)
+            except TooManyTombstones:
+                state: Reader = replica.storage
+            if request.level != Level.SNAPSHOT:
+                state = view = self._snapshots.take_view(keys.data_ranges(part.group, [part.collection]))
+                held.callback(view.release)
+            views[id(part)] = replica.reading_from(ViewReader(state))
+            return placeholder
+
+        with held:
+            results = await self._each_read(
+                request,
+                lambda *shard: partial(begin, *shard),
+                lambda fields, served: result_type(served.role, served.lag_ms, served.version, *fields),
+            )
+            if not views:
+                return results
+            began_s = self._clock.monotonic_s()
+            for at, (part, done) in enumerate(zip(request.parts, results, strict=True)):
+                if id(part) in views and not isinstance(done, Failure):
+                    try:
+                        fields = await asyncio.to_thread(read, views[id(part)], part)
+                        results[at] = result_type(done.role, done.lag_ms, done.version, *fields)
+                    except (CorruptionError, ViewLost) as error:
+                        results[at] = _storage_failure(error, part.group)
+        return self._aged(results, request.level, began_s)
+
+    def _aged(self, results: list[ReadResultT | Failure], level: int, read_s: float) -> list[ReadResultT | Failure]:
+        """Add the time since some reads to their lag."""
+        if level in (Level.STRONG, Level.SNAPSHOT):
+            return results
+        took_s = self._clock.monotonic_s() - read_s
+        return [done if isinstance(done, Failure) else add_lag(done, took_s) for done in results]
 
     async def _each_read(
         self,
@@ -511,6 +534,20 @@ def _read_up_to(replica: Replica, entity_keys: bytes, room: int) -> tuple[list[b
         if room <= 0:
             break
     return values, tuple([number for number in map(int.from_bytes, missed) if replica.is_dropped(number)])
+
+
+def _storage_failure(error: CorruptionError | ViewLost, group: int) -> Failure:
+    if isinstance(error, CorruptionError):
+        return Failure.of(damaged(group_name(group)))
+    return Failure.of(Rejected(Reason.BUSY, "the node has reopened its storage; retry"))
+
+
+def _read_points(replica: Replica, part: PointsPart) -> Sequence[object]:
+    return *points.read(replica.engine, part), replica.is_dropped(part.collection)
+
+
+def _read_feed(replica: Replica, part: FeedPart) -> feed_reads.FeedPage:
+    return feed_reads.read(replica, part) if part.log_range is None else log_reads.read(replica, part, part.log_range)
 
 
 def _uuids_within(replica: Replica, part: LookupPart) -> tuple[bytes | None, list[bytes] | None]:

@@ -69,6 +69,8 @@ def read(replica: Replica, part: FeedPart, wanted: LogRange) -> FeedPage:
 
 
 def _read_entries(logs: list[StoredLog], after: bytes, part: FeedPart, end: FeedCursor) -> FeedPage:
+    if max([log.horizon() for log in logs]) > after:  # a scan would cross the tombstones of the trimmed entries
+        return FeedPage([], end, gap=FeedGap.TRIMMED)
     items: list[FeedItem] = []
     size, more = 0, False
     for offset, number, stored in heapq.merge(*[log.entries(after, part.limit + 1) for log in logs]):

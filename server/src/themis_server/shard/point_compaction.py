@@ -7,12 +7,13 @@ proposes the finished bytes, so all replicas stay identical and only the leader 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from contextlib import suppress
 from typing import Final
 
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.shard.long_scans import run_scan
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import move_rows, version
@@ -21,7 +22,7 @@ from themis_server.statemachine.move_commands import Phase
 from themis_server.statemachine.points import DELETED
 from themis_server.statemachine.rules import POINTS
 from themis_server.storage import keys
-from themis_server.storage.engine import Reader, ReadView, ViewLost
+from themis_server.storage.engine import ReadView, ViewLost
 from themis_server.storage.keys import METADATA_GROUP
 from themis_server.timeseries.compaction import CompactionStep, compaction_steps
 from themis_server.timeseries.retention import retained_from
@@ -65,14 +66,16 @@ class PointCompactor:
 
     async def _expire(self, replica: Replica, collection: Collection, now_ms: int) -> None:
         days = collection.record.options.points_retention_days
-        oldest = next(_buckets(replica.engine, replica.group, collection.id), None) if days else None
+        oldest = await _next_bucket(replica, collection.id, DELETED) if days else None
         before = bucket_of(retained_from(days, now_ms))
         if oldest is not None and oldest < before:
             await replica.propose(encode_command(ExpirePoints(collection.id, before)))
             replica.rewrites[collection.id] += 1
 
     async def _compact(self, replica: Replica, collection: Collection, now_ms: int) -> None:
-        for bucket in _buckets(replica.engine, replica.group, collection.id):
+        bucket = DELETED
+        while (following := await _next_bucket(replica, collection.id, bucket)) is not None:
+            bucket = following
             view = self._snapshot()
             try:
                 move = move_rows.load_record(view, replica.group)
@@ -87,16 +90,12 @@ class PointCompactor:
                 replica.rewrites[collection.id] += 1
 
 
-def _buckets(reader: Reader, group: int, collection: int) -> Iterator[int]:
-    """Yield the buckets that have points."""
-    bucket, end = DELETED + 1, keys.points_range(group, collection)[1]
-    while True:
-        found = next(iter(reader.scan(keys.points(group, collection, bucket, MULTI_SERIES, 0), end, 1)), None)
-        if found is None:
-            return
-        bucket = int.from_bytes(found[0][-_KEY_SUFFIX_BYTES:][:4])
-        yield bucket
-        bucket += 1
+async def _next_bucket(replica: Replica, collection: int, after: int) -> int | None:
+    """Return the next bucket that has points."""
+    state, group = replica.engine, replica.group
+    start, end = keys.points(group, collection, after + 1, MULTI_SERIES, 0), keys.points_range(group, collection)[1]
+    found = await run_scan(state, start, end, lambda: next(state.scan(start, end, 1), None))
+    return None if found is None else int.from_bytes(found[0][-_KEY_SUFFIX_BYTES:][:4])
 
 
 def _due(view: ReadView, group: int, collection: int, bucket: int, now_ms: int) -> list[CompactionStep]:

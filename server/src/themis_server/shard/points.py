@@ -10,7 +10,7 @@ from themis_server.shard.wire import POINTS_KEY_BYTES, PointsPart
 from themis_server.statemachine.command import PointRow
 from themis_server.statemachine.points import DELETED
 from themis_server.storage import keys
-from themis_server.storage.engine import Reader
+from themis_server.storage.engine import BatchReader, Reader, require_short_scan
 from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, CorruptPoints, check, filter_row
 
 _SEEK_SERIES_MAX: Final = 50
@@ -26,8 +26,9 @@ class PointPage(NamedTuple):
     deleted: list[tuple[bytes, int]]
 
 
-def read(engine: Reader, part: PointsPart) -> PointPage:
-    """Return the next rows with points of the wanted series; at least one, if there are any."""
+def read(engine: BatchReader, part: PointsPart) -> PointPage:
+    """Return the next rows of the wanted series, at least one if any exist. Raises `TooManyTombstones`."""
+    require_short_scan(engine, *keys.points_range(part.group, part.collection))
     wanted = frozenset([part.series[at : at + UUID_BYTES] for at in range(0, len(part.series), UUID_BYTES)])
     rows: list[tuple[bytes, bytes]] = []
     size, more = 0, False

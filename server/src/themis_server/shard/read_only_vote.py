@@ -17,7 +17,7 @@ from themis_server.shard.read_guard import View
 from themis_server.statemachine.command import Prepare
 from themis_server.statemachine.read_validation import ReadValidator, StaleReadError
 from themis_server.storage import keys
-from themis_server.storage.engine import Overlay, Reader
+from themis_server.storage.engine import BatchReader, Overlay
 
 _LAYOUTS_MAX: Final = 256
 
@@ -25,7 +25,7 @@ _LAYOUTS_MAX: Final = 256
 class ReadOnlyVoter:
     """Validates index ranges in the live state of one replica. Event loop only."""
 
-    def __init__(self, group: int, storage: Reader, view: View) -> None:
+    def __init__(self, group: int, storage: BatchReader, view: View) -> None:
         self._group = group
         self._storage = storage
         self._view = view
@@ -33,9 +33,14 @@ class ReadOnlyVoter:
         self._validator = ReadValidator(group, self._extractor, lambda: view.ownership, ())
 
     def digests(self, command: Prepare) -> tuple[int, ...] | None:
-        """Return the digests of a command's ranges; None if they have changed or may be about to."""
+        """Return the digests of a command's ranges; None if they have changed, may be about to, or are slow to read."""
         reads, state = command.write_set.reads, Overlay(self._storage)
         assert reads is not None
+        for collection, read in reads.ranges:
+            for index, start, end in read.spans:
+                prefix = keys.index_prefix(self._group, collection, index)
+                if self._storage.has_tombstone_run(prefix + start, prefix + end):
+                    return None
         # Intents come first: one that is resolved meanwhile is among the documents.
         if (intents := self._view.intents) and self._validator.writers_in(reads.range_locks(), intents, state):
             return None

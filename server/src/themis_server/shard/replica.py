@@ -52,11 +52,12 @@ from themis_server.statemachine.command import (
     WrongShard,
     encode_command,
 )
+from themis_server.statemachine.machine import load_state
 from themis_server.statemachine.move_commands import Fenced, Phase
 from themis_server.statemachine.move_rows import points_within
 from themis_server.statemachine.record_pools import PoolFull
 from themis_server.storage import keys, ownership
-from themis_server.storage.engine import BatchReader, CorruptionError
+from themis_server.storage.engine import BatchReader, CorruptionError, require_short_scan
 from themis_server.storage.ownership import OwnedRows, RowFilter, ShardOwnership
 
 T = TypeVar("T")
@@ -478,6 +479,11 @@ class Replica:
         return self._pinned or self.view.ownership
 
     @property
+    def version(self) -> int:
+        """A version up to which the state that is read has every write."""
+        return load_state(self.storage, self.group).last_version if self._pinned else self.view.version
+
+    @property
     def engine(self) -> BatchReader:
         """The state, without the rows that the shard does not own."""
         owned = self._pinned or self.view.ownership
@@ -548,12 +554,13 @@ class Replica:
     ) -> tuple[list[tuple[bytes, bytes]], bool]:
         """Return pairs of (uuid, stored form) in uuid order, beginning after `after`, and whether there may be more.
 
-        At most `limit` pairs, and no further one once they have `bytes_max` bytes.
+        At most `limit` pairs, and no further one once they have `bytes_max` bytes. Raises `TooManyTombstones`.
         """
         start, end = keys.entity_range(self.group, collection)
         prefix = len(start)
         if after is not None:
             start = start + after + b"\x00"
+        require_short_scan(self.storage, start, end)
         pairs = []
         size = 0
         for key, stored in self.engine.scan(start, end, limit):

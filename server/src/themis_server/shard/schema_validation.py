@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable
 from contextlib import suppress
-from itertools import islice
+from functools import partial
 from typing import Final
 
 import msgspec
@@ -19,6 +19,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.metadata import schema_calls
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.schemas import Schema
+from themis_server.shard.long_scans import run_scan
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.wire import SchemaReport
@@ -26,6 +27,7 @@ from themis_server.shard.worklist import Worklist
 from themis_server.statemachine.command import SetSchema, encode_command
 from themis_server.statemachine.rules import SCHEMAS
 from themis_server.storage import keys, values
+from themis_server.storage.engine import Reader
 
 FIRST_MAX: Final = 100
 """How many violating documents are listed."""
@@ -143,12 +145,8 @@ class SchemaScanner:
             await asyncio.sleep(_INTENT_POLL_S)
             return True
         start, end = keys.entity_range(replica.group, number)
-        page, size = [], 0
-        for key, stored in islice(replica.engine.scan(start + scan.after, end, _ENTITIES), _ENTITIES):
-            page.append((key[-_UUID_BYTES:], values.document_of(stored)))
-            size += len(stored)
-            if size >= _BYTES:
-                break
+        start += scan.after
+        page, size = await run_scan(replica.storage, start, end, partial(_read_page, replica.engine, start, end))
         for uuid, document in page:
             if self._catalog.schemas.get(number) is not schema:
                 return True
@@ -166,6 +164,17 @@ class SchemaScanner:
         scan.ended_s = now_s
         reports.schemas[number] = SchemaReport(scan.revision, scan.violations, scan.first)
         return False
+
+
+def _read_page(state: Reader, start: bytes, end: bytes) -> tuple[list[tuple[bytes, bytes]], int]:
+    """Return the first uuids and documents of a range, and their stored size."""
+    page, size = [], 0
+    for key, stored in state.scan(start, end, _ENTITIES):
+        page.append((key[-_UUID_BYTES:], values.document_of(stored)))
+        size += len(stored)
+        if size >= _BYTES:
+            break
+    return page, size
 
 
 def _needs_rescan(scan: _Scan, replica: Replica, number: int, now_s: float) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 from themis_server.shard.replica import Replica
 from themis_server.shard.snapshot_wire import OpenIntent
@@ -21,13 +21,13 @@ def intent_floors(replicas: Iterable[Replica]) -> dict[int, int]:
     }
 
 
-def find_open(view: Reader, groups: Iterable[int]) -> tuple[OpenIntent, ...]:
-    """Return the intents of some shards that would change an entity."""
+def find_open(view: Reader, floors: Mapping[int, int]) -> tuple[OpenIntent, ...]:
+    """Return the intents of some shards that would change an entity. Below their floors are only tombstones."""
     return tuple(
         [
             OpenIntent(group, version, intent.transaction, intent.home)
-            for group in groups
-            for version, intent in load_intents(view, group)
+            for group, floor in floors.items()
+            for version, intent in load_intents(view, group, floor)
             if intent.changes
         ]
     )

@@ -11,13 +11,13 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
-from itertools import chain, islice
 from typing import Final, TypeVar
 
 from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, snapshot_lost
 from themis_server.shard import snapshot_intents
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.long_scans import ViewReader
 from themis_server.shard.read_guard import ROLES, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
@@ -39,7 +39,7 @@ from themis_server.shard.snapshot_wire import (
 from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys, ownership
-from themis_server.storage.engine import CorruptionError, Reader, ReadView, ViewLost, multi_get_in_order
+from themis_server.storage.engine import CorruptionError, Reader, ReadView, ViewLost
 from themis_server.storage.overlaid_pages import OverlaidPages
 from themis_server.storage.pages import PagedReader
 from themis_server.storage.view_pages import ViewPages
@@ -59,26 +59,6 @@ _STRONG: Final = ReadRequirement(collections=())
 """It must not wait for write intents: the hold keeps them from being resolved."""
 
 
-class _ViewReader:
-    """The `BatchReader` over a view."""
-
-    def __init__(self, reader: Reader) -> None:
-        self._reader = reader
-
-    def get(self, key: bytes) -> bytes | None:
-        return self._reader.get(key)
-
-    def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
-        return self._reader.scan(start, end, limit)
-
-    def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
-        return multi_get_in_order(self._reader, keys)
-
-    def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
-        pairs = chain.from_iterable(self._reader.scan(start, end, limit) for start, end in ranges)
-        return [key for key, _ in islice(pairs, limit)]
-
-
 @dataclass
 class _OpenView:
     storage: ReadView
@@ -95,7 +75,9 @@ class _OpenView:
 class SnapshotViews:
     """The storage views that this node keeps for snapshots, by snapshot id. Event loop only."""
 
-    def __init__(self, replicas: Replicas, take_view: Callable[[], ReadView], hold: WriteHold) -> None:
+    def __init__(
+        self, replicas: Replicas, take_view: Callable[[Sequence[tuple[bytes, bytes]]], ReadView], hold: WriteHold
+    ) -> None:
         self._replicas = replicas
         self.take_view = take_view
         self.hold = hold
@@ -163,21 +145,24 @@ class SnapshotViews:
             await self._apply_committed(replicas)
             self._held_terms(snapshot)
             before = [replica.capture_start(confirmed=True) for replica in replicas]
-            storage = self.take_view()
+            floors = snapshot_intents.intent_floors(replicas)
+            storage = self.take_view(())
         finally:
             self._terms.pop(snapshot, None)
             self.hold.release(snapshot)
         try:
             with _reading():
                 shards = tuple([_describe(storage, replica, terms[replica.group]) for replica in replicas])
-                intents = snapshot_intents.find_open(storage, terms)
+                intents = snapshot_intents.find_open(
+                    storage, {one.group: floors[one.group] for one in shards if floors[one.group] <= one.version}
+                )
             for replica, start in zip(replicas, before, strict=True):
                 if not isinstance(replica.check_read(_STRONG, start), ReadGrant):
                     raise Rejected(Reason.BUSY, f"the state or the key ranges of {replica.shard_id} are being replaced")
         except BaseException:
             storage.release()
             raise
-        reader = _ViewReader(storage)
+        reader = ViewReader(storage, storage)
         self._views[snapshot] = _OpenView(
             storage,
             {replica.group: replica.reading_from(reader) for replica in replicas},
@@ -190,7 +175,7 @@ class SnapshotViews:
     def _apply_intents(self, view: _OpenView, intents: Sequence[OpenIntent]) -> None:
         with _reading():
             for group, state in snapshot_intents.resolved(view.storage, intents).items():
-                view.replicas[group] = view.replicas[group].reading_from(_ViewReader(state))
+                view.replicas[group] = view.replicas[group].reading_from(ViewReader(state, view.storage))
                 view.resolved[group] = OverlaidPages(ViewPages(view.storage), state.pending)
 
     def _pin(self, view: _OpenView, pin: bytes, user: str) -> None:

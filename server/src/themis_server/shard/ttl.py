@@ -13,6 +13,7 @@ from __future__ import annotations
 import re
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
+from functools import partial
 from math import inf
 from typing import Any, Final
 
@@ -25,10 +26,12 @@ from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.metadata.indexes import indexes_of
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.values import calendar
+from themis_server.shard.long_scans import run_scan
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.worklist import Worklist
 from themis_server.storage import keys, values
+from themis_server.storage.engine import Reader
 from themis_server.storage.keys import after_prefix
 
 TTL: Final = "ttl"
@@ -73,11 +76,15 @@ class TtlSweeper:
         known, self._sweeps = self._sweeps, {}
         for replica, collection, record in self._led():
             before_ms = now_ms - record.expire_after_s * 1000
+            prefix = keys.index_prefix(replica.group, collection.id, record.number)
             for number, span in enumerate(_ranges(before_ms)):
                 sweep_key = replica.group, collection.id, record.number, number
                 sweep = self._sweeps[sweep_key] = known.get(sweep_key) or _Sweep()
                 if not 0 <= now_ms - sweep.ended_ms < sweep.pause_ms:
-                    found = _advance(sweep, replica, collection.id, record.number, span, before_ms)
+                    step = partial(_advance, sweep, replica.engine, prefix, span, before_ms)
+                    found = await run_scan(
+                        replica.storage, prefix + max(sweep.cursor, span.start), prefix + span.end, step
+                    )
                     if due := _due_versions(replica, collection, record, found, before_ms):
                         sweep.skipped += _SKIPS_PER_REFUSAL * await self._delete(collection, due)
                     if not sweep.cursor:
@@ -116,16 +123,15 @@ def _ranges(before_ms: int) -> tuple[Span, ...]:
     )
 
 
-def _advance(sweep: _Sweep, replica: Replica, collection: int, index: int, span: Span, before_ms: int) -> list[bytes]:
+def _advance(sweep: _Sweep, state: Reader, prefix: bytes, span: Span, before_ms: int) -> list[bytes]:
     """Move a sweep on by one step and return the uuids that may be due. At the end its cursor is empty."""
-    prefix = keys.index_prefix(replica.group, collection, index)
     last_day = calendar.format_iso8601(before_ms + calendar.DAY)[:10]  # in any time zone
     found: list[bytes] = []
     left = _STEP_ENTRIES
     sweep.cursor = max(sweep.cursor, span.start)
     while left:
         previous = None
-        for key, _ in replica.engine.scan(prefix + sweep.cursor, prefix + span.end, left):
+        for key, _ in state.scan(prefix + sweep.cursor, prefix + span.end, left):
             left -= 1
             entry = key[len(prefix) : -_UUID_BYTES]
             sweep.cursor = key[len(prefix) :] + b"\0"

@@ -6,11 +6,13 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Final
 
 from themis_server.storage.binding import Binding, RdictIter, ReadOptions
+from themis_server.storage.keys import ENTITY_PREFIX_BYTES
 from themis_server.storage.pages import PAGE_KEYS, Pair
 
 _FIRST_PAIRS: Final = 16
 _PAGE_BYTES: Final = 64 << 10
 _SEEKS_MAX: Final = 64
+_AFTER_ALL_KEYS: Final = b"\xff"
 _TOMBSTONES_MAX: Final = 10_000
 """A step fails rather than skip more deleted keys than this, which takes about a millisecond."""
 
@@ -38,6 +40,8 @@ class RocksCursor:
         """`check` raises `EngineError` if an iterator has failed."""
         self._iterator = iterator
         self._check = check
+        self._gaps: dict[bytes, tuple[bytes, bytes]] = {}
+        """By shard and collection, the empty range that the last miss has crossed; it may be full of tombstones."""
 
     def release(self) -> None:
         """Release the view."""
@@ -45,13 +49,21 @@ class RocksCursor:
 
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
         """Return the values at `keys`, in that order; None where there is none."""
-        iterator, values = self._iterator, list[bytes | None]()
-        for key in keys:
-            iterator.seek(key)
-            if (found := iterator.key()) is None:
-                self._check(iterator)
-            values.append(iterator.value() if found == key else None)
-        return values
+        return list(map(self.get, keys))
+
+    def get(self, key: bytes) -> bytes | None:
+        """Return the value at `key`, or None."""
+        if self._gaps and (gap := self._gaps.get(key[:ENTITY_PREFIX_BYTES])) and gap[0] <= key < gap[1]:
+            return None
+        iterator = self._iterator
+        iterator.seek(key)
+        if (found := iterator.key()) == key:
+            value: bytes = iterator.value()
+            return value
+        if found is None:
+            self._check(iterator)
+        self._gaps[key[:ENTITY_PREFIX_BYTES]] = key, found or _AFTER_ALL_KEYS
+        return None
 
     def scan(self, start: bytes, end: bytes) -> Iterator[list[Pair]]:
         """Yield the pairs with start <= key < end in key order, in growing pages."""
@@ -132,8 +144,10 @@ class RocksCursor:
         """Read a page from a range on; return it, and the range and key at which to resume."""
         iterator, page = self._iterator, list[bytes]()
         seek, current, advance, add = iterator.seek, iterator.key, iterator.next, page.append
+        passed, key = b"", None
         for position, (start, end) in enumerate(ranges[first : first + _SEEKS_MAX], first):
-            seek(resume or start)
+            if key is None or not passed <= start <= key:  # otherwise it would cross the same tombstones again
+                seek(passed := resume or start)
             resume = b""
             for _ in range(PAGE_KEYS - len(page)):
                 if (key := current()) is None:
@@ -145,4 +159,6 @@ class RocksCursor:
                 advance()
             else:
                 return page, position, page[-1] + b"\0"
+            if page and page[-1] >= passed:
+                passed = page[-1] + b"\0"
         return page, first + _SEEKS_MAX, b""

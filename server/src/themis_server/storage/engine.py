@@ -42,6 +42,10 @@ class ViewLost(EngineError):
     """The view was released, or its store was closed or reopened."""
 
 
+class TooManyTombstones(EngineError):
+    """A read for the event loop would cross a long run of deleted keys. A thread or a worker must do it."""
+
+
 class Reader(Protocol):
     """Read-only access to storage, as a state machine sees it: point reads and range scans."""
 
@@ -62,7 +66,14 @@ class BatchReader(Reader, Protocol):
         ...
 
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
-        """Return at most `limit` keys from `ranges`, range by range, all from one consistent view."""
+        """Return at most `limit` keys from `ranges`, range by range, all from one consistent view.
+
+        Raises `TooManyTombstones`.
+        """
+        ...
+
+    def has_tombstone_run(self, start: bytes, end: bytes) -> bool:
+        """Whether a scan of a range may cross too many tombstones for the event loop."""
         ...
 
 
@@ -83,6 +94,10 @@ class ReadView(RangeReader, Protocol):
 
     def page(self, start: bytes, end: bytes, limit: int, bytes_max: int) -> list[tuple[bytes, bytes]]:
         """Return the first pairs of a range: `limit` of them, or fewer once their values have `bytes_max` bytes."""
+        ...
+
+    def has_tombstone_run(self, start: bytes, end: bytes) -> bool:
+        """Whether a scan of a range may cross too many tombstones for the event loop."""
         ...
 
     def last_keys(self, start: bytes, end: bytes, limit: int) -> list[bytes]:
@@ -148,8 +163,8 @@ class Engine(BatchReader, Protocol):
         """Like `sync`, but yields while waiting for the disk; durable once the iterator is exhausted."""
         ...
 
-    def snapshot(self) -> ReadView:
-        """Return a point-in-time view. Takes well under a millisecond at any size."""
+    def snapshot(self, scanned: Sequence[tuple[bytes, bytes]] = ()) -> ReadView:
+        """Return a point-in-time view of all keys. It is faster beside tombstones if told which ranges are scanned."""
         ...
 
     def cursor(self) -> Cursor:
@@ -317,6 +332,12 @@ class Overlay:
 
     def __bool__(self) -> bool:
         return bool(self.pending or self.ranges)
+
+
+def require_short_scan(reader: BatchReader, start: bytes, end: bytes) -> None:
+    """Raise `TooManyTombstones` if a range must not be scanned on the event loop."""
+    if reader.has_tombstone_run(start, end):
+        raise TooManyTombstones("a scan would cross a long run of deleted keys")
 
 
 def multi_get_in_order(reader: Reader, keys: Sequence[bytes]) -> list[bytes | None]:

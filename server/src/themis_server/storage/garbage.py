@@ -9,14 +9,18 @@ from __future__ import annotations
 import threading
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 import msgspec
 from msgspec.structs import replace
 
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, Engine, Overlay, ReadView, Row, ViewLost
+from themis_server.storage.engine import CorruptionError, Overlay, ReadView, Row, ViewLost
 from themis_server.storage.runs.pages import size_of
+from themis_server.storage.tombstones import TombstoneSample
+
+if TYPE_CHECKING:
+    from themis_server.storage.rocks import RocksEngine
 
 _MEASURED_BYTES_MAX: Final = 32 << 20
 """A larger deleted range is estimated by the files that it covers."""
@@ -60,10 +64,12 @@ class DeletedRows(msgspec.Struct, array_like=True, frozen=True):
         return DeletedRows(self.prefix, self.first, later.last, self.count + later.count, later.latest, sample)
 
 
-def deleted_rows(rows: Iterable[Row]) -> list[DeletedRows]:
+def deleted_rows(rows: Iterable[Row], sample_into: TombstoneSample | None = None) -> list[DeletedRows]:
     """Summarize the tombstones among some rows."""
     summaries = []
     for prefix, deleted in keys.by_data_prefix([key for key, value in rows if value is None]).items():
+        if sample_into is not None:
+            sample_into.add(deleted)
         sample = deleted[:: max(_SAMPLE_EVERY, len(deleted) // _SAMPLES_ENOUGH)]
         summaries.append(DeletedRows(prefix, min(deleted), max(deleted), len(deleted), deleted[-1], sample))
     return summaries
@@ -72,7 +78,7 @@ def deleted_rows(rows: Iterable[Row]) -> list[DeletedRows]:
 class GarbageLedger:
     """One record for each deleted range, and for each collection or index of a shard that has lost rows. Any thread."""
 
-    def __init__(self, state: Engine) -> None:
+    def __init__(self, state: RocksEngine) -> None:
         self._state = state
         self._lock = threading.Lock()
         self._records: dict[bytes, GarbageRange] = {}
@@ -80,7 +86,8 @@ class GarbageLedger:
         """Deleted ranges, with a view from before."""
         with suppress(CorruptionError):  # the engine has reported it, and the repair rewrites all files
             for key, stored in state.scan(*keys.GARBAGE_RANGE):
-                self._add(key, msgspec.msgpack.decode(stored, type=GarbageRange))
+                record = self._add(key, msgspec.msgpack.decode(stored, type=GarbageRange))
+                state.tombstones.add_evenly(record.start, record.end, record.tombstones)
 
     def observe(self, batch: Overlay) -> dict[bytes, bytes]:
         """Record the deletes of a batch that is about to be written; return the pairs to add to it."""
@@ -89,10 +96,13 @@ class GarbageLedger:
         changed: dict[bytes, GarbageRange] = {}
         # Whoever deletes the ranges of a whole replica also compacts them.
         if wanted := [(start, end) for start, end in batch.ranges if len(start) > keys.SHARD_PREFIX_BYTES]:
-            self._unmeasured.append((self._state.snapshot(), wanted))
+            self._unmeasured.append((self._state.snapshot(wanted), wanted))
             for start, end in wanted:  # it counts as large if the node stops before it is measured
                 changed[keys.garbage(start, is_range=True)] = GarbageRange(start, end, _MEASURED_BYTES_MAX)
-        for key, added in self.estimate(deleted_rows(batch.pending.items())).items():
+        sample = self._state.tombstones
+        for span in batch.ranges:
+            sample.discard(sample.within(*span))
+        for key, added in self.estimate(deleted_rows(batch.pending.items(), sample)).items():
             total = self._add(key, added)
             if total.size_bytes % _STORE_EVERY_BYTES < added.size_bytes:
                 changed[key] = total
@@ -112,6 +122,7 @@ class GarbageLedger:
         """Add and store the records of tombstones that were ingested; raises `EngineError`."""
         overlay = Overlay(self._state)
         for key, added in estimated.items():
+            self._state.tombstones.add_evenly(added.start, added.end, added.tombstones)
             overlay.put(key, msgspec.msgpack.encode(self._add(key, added)))
         self._state.write(overlay)
 

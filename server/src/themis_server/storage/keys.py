@@ -168,6 +168,11 @@ def points_range(shard: int, collection: int) -> tuple[bytes, bytes]:
     return prefix, after_prefix(prefix)
 
 
+def data_ranges(shard: int, collections: Iterable[int]) -> list[tuple[bytes, bytes]]:
+    """[start, end) of the index entries, the entities and the points of some collections."""
+    return [span(shard, one) for one in collections for span in (entries_range, entity_range, points_range)]
+
+
 def schema(shard: int, collection: int) -> bytes:
     """Key of the record that names the schema for validating writes to a collection."""
     return _SHARD_COLLECTION.pack(b"U", shard, collection)

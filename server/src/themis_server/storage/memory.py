@@ -50,6 +50,10 @@ class MemoryEngine:
         """Return the values at `keys`, in that order."""
         return multi_get_in_order(self, keys)
 
+    def has_tombstone_run(self, start: bytes, end: bytes) -> bool:
+        """Never: a delete leaves no tombstone."""
+        return False
+
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
         """Return the keys of some ranges, range after range, `limit` at most."""
         return [key for start, end in ranges for key, _ in self.scan(start, end)][:limit]
@@ -124,7 +128,7 @@ class MemoryEngine:
         self._loads = {name: load for name, load in self._loads.items() if load.sealed}
         self.run_files.remove_temporary()
 
-    def snapshot(self) -> MemoryView:
+    def snapshot(self, scanned: Sequence[tuple[bytes, bytes]] = ()) -> MemoryView:
         """Return a copy-on-write view of the store."""
         self._shared = True
         view = MemoryView(self._values, self._keys)
@@ -235,6 +239,10 @@ class MemoryView:
             found.append(pair)
             bytes_max -= len(pair[1])
         return found
+
+    def has_tombstone_run(self, start: bytes, end: bytes) -> bool:
+        """Never: a delete leaves no tombstone."""
+        return False
 
     def last_keys(self, start: bytes, end: bytes, limit: int) -> list[bytes]:
         """Return the greatest keys with start <= key < end, in descending order."""

@@ -14,7 +14,7 @@ from typing import Final
 import msgspec
 
 from themis_server.storage import keys
-from themis_server.storage.engine import BatchReader, Reader
+from themis_server.storage.engine import BatchReader, Reader, require_short_scan
 from themis_server.storage.hash_ranges import HashRanges, Ranges
 from themis_server.storage.pages import PAGE_KEYS, PagedReader, Pair
 from themis_server.storage.placement import row_placement
@@ -138,8 +138,14 @@ class OwnedRows:
             return islice((pair for pair in pairs if row_placement(pair[0]) in owned), limit)
         return islice(((key, part) for key, row in pairs if (part := self._points_within(key, row, owned))), limit)
 
+    def has_tombstone_run(self, start: bytes, end: bytes) -> bool:
+        """Whether a scan of a range may cross too many tombstones for the event loop."""
+        return self._reader.has_tombstone_run(start, end)
+
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
-        """Return at most `limit` keys from `ranges`, range by range."""
+        """Return at most `limit` keys from `ranges`, range by range; raises `TooManyTombstones`."""
+        for span in ranges:
+            require_short_scan(self._reader, *span)
         return [key for key, _ in islice(chain.from_iterable(self.scan(*span, limit) for span in ranges), limit)]
 
 

@@ -32,7 +32,7 @@ from themis_server.storage.binding import PLAINTEXT, Binding, RdictIter, ReadOpt
 from themis_server.storage.engine import EngineError
 from themis_server.storage.pages import PAGE_KEYS, STEP, PagedReader, paged, paged_values
 from themis_server.storage.rocks_errors import translate_error
-from themis_server.storage.rocks_view import RocksView
+from themis_server.storage.rocks_view import RocksView, view_options
 from themis_server.storage.table_files import LIVE_BYTES
 from themis_server.storage.tuning import Role, options_for
 
@@ -125,8 +125,8 @@ class ReadOnlyInstance(PagedReader):
 
     def view(self) -> RocksView:
         """Return a view of the present state, which keeps the instance open."""
-        cursor = self._db.iter(_options(self._binding, None))
-        return RocksView(cursor, self._check_status, lambda _: None)
+        iterators = list(map(self._db.iter, view_options(self._binding, [])))
+        return RocksView(iterators, [], self._check_status, lambda _: None)
 
     def _check_status(self, cursor: RdictIter) -> None:
         _check(cursor, reached_end=True)
@@ -210,10 +210,9 @@ def _is_running(pid: int) -> bool:
     return True
 
 
-def _options(binding: Binding, end: bytes | None, *, is_bulk: bool = True) -> ReadOptions:
+def _options(binding: Binding, end: bytes, *, is_bulk: bool = True) -> ReadOptions:
     options: ReadOptions = binding.api.ReadOptions()
-    if end is not None:
-        options.set_iterate_upper_bound(end)
+    options.set_iterate_upper_bound(end)
     options.set_total_order_seek(True)
     if is_bulk:  # an index range is usually short, and RocksDB starts to read ahead by itself in a long one
         options.set_readahead_size(_READAHEAD_BYTES)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final, NamedTuple
 
-from themis_server.storage.engine import CorruptionError, EngineError
+from themis_server.storage.engine import TooManyTombstones
 from themis_server.storage.garbage import GarbageRange
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.table_files import TableFile, TableFiles
@@ -71,9 +71,7 @@ def _is_in_run(state: RocksEngine, key: bytes) -> bool:
     try:
         cursor.multi_get([key])
         next(cursor.scan_keys(b"", key, descends=True, first=1), None)
-    except CorruptionError:
-        raise
-    except EngineError:
+    except TooManyTombstones:
         return True
     finally:
         cursor.release()

@@ -80,7 +80,9 @@ class RewoundView:
 
     def get(self, key: bytes) -> bytes | None:
         """Return the value at `key`, or None."""
-        return dict(self.page(key, key + b"\0", 1, 1)).get(key)
+        if key in self._undo.rows or any([low <= key < high for low, high in self._undo.ranges]):
+            return self._undo.rows.get(key)
+        return self._later.get(key)
 
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[Pair]:
         """Yield pairs with start <= key < end in key order, at most `limit`."""

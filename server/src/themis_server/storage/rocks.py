@@ -15,21 +15,21 @@ import time
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
-from itertools import chain, count, islice
 from pathlib import Path
 from typing import NamedTuple
 
 from themis_server.storage import bulk_loads, file_swap, opening, rocks_ingestion
 from themis_server.storage.binding import PLAINTEXT, Binding, Options, RdictIter, ReadOptions
 from themis_server.storage.bulk_loads import LoadDirectory
-from themis_server.storage.cursor import RocksCursor, bounded_options, cursor_options
+from themis_server.storage.cursor import RocksCursor, cursor_options
 from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError, Overlay
 from themis_server.storage.garbage import GarbageLedger
 from themis_server.storage.log_gaps import Gap
 from themis_server.storage.rocks_errors import compaction_error, translate_error
 from themis_server.storage.rocks_load import RocksLoad
-from themis_server.storage.rocks_view import RocksView
+from themis_server.storage.rocks_scans import RocksScans
+from themis_server.storage.rocks_view import RocksView, view_options
 from themis_server.storage.runs.files import RUNS, RunDirectory
 from themis_server.storage.runs.store import RunStore
 from themis_server.storage.slices import WAIT_S, run_in_background
@@ -38,18 +38,16 @@ from themis_server.storage.tuning import Role, fit_to_disk, options_for
 from themis_server.storage.watch import WriteWatch, WriteWatches
 from themis_server.storage.watermark import Watermark
 
-_SCAN_READAHEAD_BYTES = 256 << 10
 _OPEN_BYTES = 4 << 20
 """What opening a database writes, in addition to the contents of the write-ahead logs."""
 _RELEASED_WITHIN_S = 10.0
 _IDLE_ATTEMPTS = 500
-_SLICE_PAIRS = 1024
-_SLICE_BYTES = 256 << 10
 _QUIET_WITHIN_S = 0.1
 _SIMILAR_FILES = 32
 """Few, because the node's budget of file descriptors counts only two databases."""
 _BACKGROUND_ERRORS = "rocksdb.background-errors"
 _UNUSED_KEY = b""
+_ALL_KEYS = (b"", b"\xff")
 
 
 class Journal(NamedTuple):
@@ -110,6 +108,9 @@ class RocksEngine:
         self.watches = WriteWatches()
         self._closed = False
         self._short_reads = cursor_options(binding)
+        scans = RocksScans(binding, self._iterators, self._check)
+        self.scan, self.read_slice, self.keys_within = scans.scan, scans.read_slice, scans.keys_within
+        self.tombstones, self.has_tombstone_run = scans.tombstones, scans.has_tombstone_run
         self.truncated_bytes = 0
         """Bytes of torn write-ahead log that were truncated on open, after a power failure."""
         self.is_lost, self._has_watermark = is_lost, has_watermark
@@ -178,73 +179,15 @@ class RocksEngine:
         except Exception as error:
             raise self._failure(error, "a read failed") from error
 
-    def read_slice(self, start: bytes, end: bytes) -> list[tuple[bytes, bytes]]:
-        """Return the first pairs of a range, about a millisecond's worth, without filling the block cache."""
-        options = bounded_options(self.binding, end)
-        options.fill_cache(False)  # type: ignore[call-arg]
-        cursor, pairs, room = self._cursor(options), list[tuple[bytes, bytes]](), _SLICE_BYTES
-        cursor.seek(start)
-        while room > 0 and len(pairs) < _SLICE_PAIRS and (key := cursor.key()) is not None:
-            pairs.append((key, value := cursor.value()))
-            room -= len(value)
-            cursor.next()
-        self._check(cursor)
-        return pairs
-
-    def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
-        """Yield pairs with start <= key < end in key order, at most `limit`; a consistent view as of the first pair."""
-        options = self._api.ReadOptions()
-        options.set_iterate_upper_bound(end)
-        options.set_total_order_seek(True)
-        if limit is None or limit > 1000:
-            options.set_readahead_size(_SCAN_READAHEAD_BYTES)
-        cursor = self._cursor(options)
-        cursor.seek(start)
-        current_key, current_value, advance = cursor.key, cursor.value, cursor.next
-        for _ in count() if limit is None else range(limit):
-            if (key := current_key()) is None:
-                break
-            yield key, current_value()
-            advance()
-        self._check(cursor)
-
-    def _cursor(self, options: ReadOptions) -> RdictIter:
+    def _iterators(self, options: Sequence[ReadOptions]) -> list[RdictIter]:
+        """Open iterators on the same state: `map` holds the GIL throughout, and so does a write."""
         try:
-            return self._db.iter(options)
+            return list(map(self._db.iter, options))
         except Exception as error:
             if not self.binding.is_closed(error):
                 raise
             with self._reopening:
-                return self._db.iter(options)
-
-    def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
-        """Return the keys of some ranges, range after range, `limit` at most."""
-        cursor = self._cursor(self._short_reads)
-        seek, current_key, advance = cursor.seek, cursor.key, cursor.next
-        found: list[bytes] = []
-        for start, end in ranges:
-            seek(start)
-            while (key := current_key()) is not None and key < end and len(found) < limit:
-                found.append(key)
-                advance()
-            if key is None:  # the next seek would forget an error
-                try:
-                    self._check(cursor)
-                except CorruptionError:
-                    raise
-                except EngineError:  # too many deleted keys in a row, which may be beyond the range
-                    return self._keys_within_bounds(ranges, limit)
-            if len(found) == limit:
-                break
-        return found
-
-    def _keys_within_bounds(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
-        options = [bounded_options(self.binding, end) for _, end in ranges]
-        with self._reopening:  # no write begins meanwhile, and none can take the GIL, so all have the same view
-            iterators = list(map(self._db.iter, options))
-        cursors = [RocksCursor(iterator, self._check) for iterator in iterators]
-        pages = chain.from_iterable([cursor.scan_keys(*span) for cursor, span in zip(cursors, ranges, strict=True)])
-        return list(islice(chain.from_iterable(pages), limit))
+                return list(map(self._db.iter, options))
 
     def write(self, overlay: Overlay) -> None:
         """Apply what `overlay` collected in one atomic batch: visible at once, durable after `sync()`."""
@@ -334,21 +277,23 @@ class RocksEngine:
         if self._found_full:
             raise DiskFull(f"{self.path} ran out of disk space and must be reopened")
 
-    def snapshot(self) -> RocksView:
-        """Return a point-in-time view in about 10 us. It pins the current files and memtables until released."""
-        options = self._api.ReadOptions()
-        options.set_total_order_seek(True)
-        options.set_readahead_size(_SCAN_READAHEAD_BYTES)
-        options.fill_cache(False)
+    def snapshot(self, scanned: Sequence[tuple[bytes, bytes]] = ()) -> RocksView:
+        """Return a point-in-time view in about 20 us, or up to a millisecond after a mass delete.
+
+        It pins the current files and memtables until released.
+        """
+        splits = {key for span in scanned or [_ALL_KEYS] for key in self.tombstones.split_keys(*span)}
+        bounds = sorted(splits.union([end for _, end in scanned]))
+        options = view_options(self.binding, bounds)
         with self._reopening:
-            view = RocksView(self._db.iter(options), self._check, self._views.discard)
+            view = RocksView(list(map(self._db.iter, options)), bounds, self._check, self._views.discard)
             self._views.add(view)
         return view
 
     def cursor(self, skipped_max: int = 0) -> RocksCursor:
         """Return a point-in-time view for short reads, optionally with its own limit of deleted keys per step."""
         options = cursor_options(self.binding, skipped_max) if skipped_max else self._short_reads
-        return RocksCursor(self._cursor(options), self._check)
+        return RocksCursor(self._iterators((options,))[0], self._check)
 
     def _release_views(self) -> None:
         for view in list(self._views):
@@ -466,12 +411,13 @@ class RocksEngine:
         options.set_bottommost_level_compaction(self._api.BottommostLevelCompaction.force_optimized())
         if self.damage.cause is not None:  # the repair frees the space
             return
-        errors = self.property(_BACKGROUND_ERRORS)
+        errors, sampled = self.property(_BACKGROUND_ERRORS), self.tombstones.within(start, end)
         self._modify(lambda: self._db.compact_range(start, end, options), "a compaction failed", retries=False)
         if self.property(_BACKGROUND_ERRORS) != errors:  # rocksdict discards the status
             self._modify(self._db.flush, "a compaction failed", retries=False)  # it reports damage
             input_bytes = sum([file.size_bytes for file in self.table_files().overlapping(start, end)])
             raise compaction_error(self.path, input_bytes)
+        self.tombstones.discard(sampled)
 
     def rewrite_table(self, name: str) -> int:
         """Compact an encrypted SST file, unless it is obsolete or busy; return the bytes written. Releases the GIL."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import shutil
 from pathlib import Path
 
-from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError
+from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError, TooManyTombstones
 from themis_server.storage.tuning import compaction_bytes
 
 
@@ -13,6 +13,8 @@ def translate_error(error: Exception, what: str) -> EngineError:
     """Classify a rocksdict error by its message; rocksdict raises only one class."""
     text = str(error)
     lowered = text.lower()
+    if "too many internal keys skipped" in lowered:
+        return TooManyTombstones(f"{what}: {text}")
     if "no space left" in lowered or "space limit reached" in lowered or "compaction too large" in lowered:
         return DiskFull(f"{what}: {text}")
     if "lock" in lowered and (

@@ -10,6 +10,7 @@ generation that it saw.
 from __future__ import annotations
 
 import asyncio
+import threading
 from contextlib import suppress
 from functools import wraps
 
@@ -56,6 +57,7 @@ from themis_server.shard.read_guard import STRONG
 from themis_server.shard.scatter import LocalReader
 from themis_server.statemachine.command import SetOwnership, Write, WriteOp, encode_command
 from themis_server.storage import keys, values
+from themis_server.storage.memory import MemoryEngine, MemoryView
 from themis_server.storage.ownership import Ownership
 from themis_server.storage.placement import placement_key, prefix_placed
 from themis_server.timeseries.json_input import parse_points
@@ -429,6 +431,27 @@ async def test_a_read_follows_a_collection_that_was_dropped_and_created_again(cl
     await populate(other, 2)
 
     assert is_current(read, await read(stale), 2)
+
+
+@pytest.mark.parametrize("read", [list_entities, sample, points, query_scan, query_probe, change_feed])
+async def test_the_event_loop_scans_no_range_with_a_run_of_tombstones(cluster, read, monkeypatch):
+    threads = set()
+
+    def watched(scan):
+        def scan_and_note(reader, start, *rest):
+            if keys.by_data_prefix([start]):
+                threads.add(threading.current_thread())
+            return scan(reader, start, *rest)
+
+        return scan_and_note
+
+    for reader in (MemoryEngine, MemoryView):
+        monkeypatch.setattr(reader, "has_tombstone_run", lambda *_: True)
+        monkeypatch.setattr(reader, "scan", watched(reader.scan))
+
+    assert [await read(cluster.nodes[name]) for name in ("node-1", "node-2")] == [1, 1]
+    assert threads
+    assert threading.current_thread() not in threads
 
 
 @every_read

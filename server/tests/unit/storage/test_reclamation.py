@@ -97,6 +97,15 @@ async def test_the_files_shrink_to_the_rows_that_remain(store, is_drop, restarts
     assert [dict(engine.scan(b"", b"\xff")) for engine in store.databases] == [kept, kept]
 
 
+async def test_the_rows_of_a_dropped_collection_leave_the_memtable_at_once(store):
+    write(store.state, rows(2, 3000, 100))
+    write(store.state, ranges=[keys.entity_range(1, 2)])
+    await store.reclaimer.run_once()
+    write(store.state, rows(1, 5, 100))
+    await store.reclaimer.run_once()
+    assert store.state.property("rocksdb.num-entries-active-mem-table") == 5
+
+
 async def test_concurrent_point_reads_keep_no_compacted_file(store):
     write(store.state, kept := rows(1, 500, 10))
     for collection in range(2, 8):
