@@ -259,6 +259,13 @@ groups:
         annotations:
           summary: "A job of the kind {{ $labels.kind }} has made no progress for half an hour."
           runbook: docs/operate/monitoring.md#themisjobstuck
+      - alert: ThemisPausedJobBlocksWrites
+        expr: max by (job, kind) (themis_paused_jobs_blocking_writes) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "A paused job of the kind {{ $labels.kind }} blocks writes."
+          runbook: docs/operate/monitoring.md#themispausedjobblockswrites
       - alert: ThemisAuditFailing
         expr: themis_audit_failing == 1
         for: 1m

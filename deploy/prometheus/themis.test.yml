@@ -175,6 +175,25 @@ tests:
         alertname: ThemisJobStuck
         exp_alerts: []
 
+  - name: a conversion that is paused for ten minutes, and a cascade that is paused briefly
+    interval: 1m
+    input_series:
+      - series: 'themis_paused_jobs_blocking_writes{job="themis", instance="a", kind="conversion"}'
+        values: "1x10 0x5"
+      - series: 'themis_paused_jobs_blocking_writes{job="themis", instance="a", kind="cascade"}'
+        values: "0x5 1x3 0x5"
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: ThemisPausedJobBlocksWrites
+        exp_alerts:
+          - exp_labels: {severity: critical, job: themis, kind: conversion}
+            exp_annotations:
+              summary: A paused job of the kind conversion blocks writes.
+              runbook: docs/operate/monitoring.md#themispausedjobblockswrites
+      - eval_time: 12m
+        alertname: ThemisPausedJobBlocksWrites
+        exp_alerts: []
+
   - name: a large shard that changes its leader and is then rebalanced, and a small cluster that may be uneven
     interval: 1m
     input_series:

@@ -142,6 +142,7 @@ class Clustered:
             self,
             coordinator=lambda: "node-1",
             metadata=lambda: self.metadata,
+            paused_blockers=list,
         )
 
     def lead(self, group: int, name: str) -> None:

@@ -32,6 +32,7 @@ from themis_server.gateway.routing.cluster_health import ClusterHealth, Health, 
 from themis_server.gateway.routing.node_calls import STATUS_TIMEOUT_S, NodeCalls, Unreachable
 from themis_server.gateway.routing.replica_selection import METADATA
 from themis_server.ids import machine_of
+from themis_server.jobs.record import Job
 from themis_server.metadata import transitions
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
 from themis_server.replication.views import GroupStatus
@@ -106,6 +107,7 @@ class ClusterOperations:
         *,
         coordinator: Callable[[], str | None],
         metadata: Callable[[], MetadataState],
+        paused_blockers: Callable[[], Sequence[Job]],
     ) -> None:
         """Initialize the service.
 
@@ -117,6 +119,7 @@ class ClusterOperations:
             changes: Changes the topology.
             coordinator: Returns the node that runs the placement controller, or None.
             metadata: Returns the state of the metadata store.
+            paused_blockers: Returns the paused jobs that block writes.
         """
         self._me = me
         self._standing = standing
@@ -125,6 +128,7 @@ class ClusterOperations:
         self._changes = changes
         self._coordinator = coordinator
         self._metadata = metadata
+        self._paused_blockers = paused_blockers
 
     @property
     def epoch(self) -> int:
@@ -160,6 +164,10 @@ class ClusterOperations:
         if is_checking := any(report.is_checking for report in reports):
             findings.append("constraints are being rebuilt after a recovery: writes of new unique values may fail")
         findings += dict.fromkeys(violation for report in reports for violation in report.violations)
+        findings += [
+            f"a paused job blocks writes in the namespace {job.namespace}: run `themis-admin jobs resume {job.id}`"
+            for job in self._paused_blockers()
+        ]
         return ClusterState(
             topology=topology,
             coordinator=self._coordinator(),

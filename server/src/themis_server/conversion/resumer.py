@@ -78,6 +78,10 @@ class ConversionResumer(Resumer):
         """Whether it is neither being published nor being discarded."""
         return (conversion := self._find(job)) is not None and conversion.state in ("copying", "indexing")
 
+    def blocks_writes(self, job: Job) -> bool:
+        """Always: its namespace is read-only."""
+        return True
+
     def can_cancel(self, job: Job) -> bool:
         """Whether its publication has not begun."""
         return (conversion := self._find(job)) is not None and conversion.state not in ("publishing", "done")

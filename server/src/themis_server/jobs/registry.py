@@ -90,6 +90,11 @@ class JobRegistry:
         job = self._table.active.get(job_id)
         return job is not None and job.state == "paused" and self.resumers[job.kind].can_pause(job)
 
+    def paused_blockers(self) -> list[Job]:
+        """Return the paused jobs that block writes, which only an operator can end."""
+        known = [job for job in self._table.active.values() if job.kind in self.resumers]
+        return [job for job in known if self.is_paused(job.id) and self.resumers[job.kind].blocks_writes(job)]
+
     def owns(self, affinity: Affinity, claimant: str) -> bool:
         """Whether this node must run a job that `claimant` ran last."""
         return self._ownership.owner(affinity, claimant) == self.membership.me

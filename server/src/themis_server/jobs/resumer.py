@@ -70,6 +70,10 @@ class Resumer(ABC):
         """Whether a pause is accepted, and still holds. A job whose subject is gone must go on, to its end."""
         return True
 
+    def blocks_writes(self, job: Job) -> bool:
+        """Whether some writes of clients fail until it has ended."""
+        return False
+
     def can_cancel(self, job: Job) -> bool:
         """Whether a cancellation is offered. If not, `steer` must change nothing."""
         return True

@@ -262,6 +262,7 @@ def build_services(components: Components) -> Services:
         components.topology_manager,
         coordinator=components.coordinator,
         metadata=components.metadata,
+        paused_blockers=gateway.jobs.paused_blockers,
     )
     reading = PointReader(gateway, components.shards)
     asking = SeriesExecutor(reading)

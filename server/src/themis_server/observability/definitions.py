@@ -268,6 +268,9 @@ BACKUP_FAILURES: Final = MetricSpec(
 JOBS: Final = MetricSpec(
     "themis_jobs", Kind.GAUGE, "Unfinished jobs of the whole cluster, by state: running, paused.", ("kind", "state")
 )
+JOBS_BLOCKING: Final = MetricSpec(
+    "themis_paused_jobs_blocking_writes", Kind.GAUGE, "Paused jobs of the whole cluster that block writes.", ("kind",)
+)
 JOB_STALLED: Final = MetricSpec(
     "themis_job_stalled_seconds",
     Kind.GAUGE,

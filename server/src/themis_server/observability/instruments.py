@@ -156,6 +156,7 @@ class Instruments:
         self.backup_interval: Final = gauge(definitions.BACKUP_INTERVAL).labels()
         self.backup_failures: Final = counter(definitions.BACKUP_FAILURES).labels()
         self.jobs: Final = gauge(definitions.JOBS)
+        self.jobs_blocking: Final = gauge(definitions.JOBS_BLOCKING)
         self.job_stalled: Final = gauge(definitions.JOB_STALLED)
         self.encryption_bytes: Final = gauge(definitions.ENCRYPTION_BYTES)
         self.encryption_key_since: Final = gauge(definitions.ENCRYPTION_KEY_SINCE)

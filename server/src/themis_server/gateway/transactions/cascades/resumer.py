@@ -100,6 +100,10 @@ class CascadeResumer(Resumer):
         """Whether it has anything left to do."""
         return (record := self._find(job)) is not None and not record.is_canceled
 
+    def blocks_writes(self, job: Job) -> bool:
+        """Always: the documents that it deletes are read-only."""
+        return True
+
     def can_cancel(self, job: Job) -> bool:
         """Whether it is undecided."""
         return (record := self._find(job)) is not None and not record.is_decided
