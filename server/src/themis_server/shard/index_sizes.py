@@ -2,7 +2,7 @@
 
 An index of up to `SCANNED_MAX` entries is scanned. A larger one is estimated from a sample of the documents, and so is
 one that is not built yet, which therefore counts with its final size from the start. Between measurements, a size
-follows the number of documents. Vector and full-text indexes, whose files span shards, are always estimated.
+follows the number of documents. Vector and full-text indexes, whose files span shards, count by their documents.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable
 from contextlib import suppress
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import Final, Literal, NamedTuple
 
 import msgspec
@@ -28,6 +28,8 @@ from themis_server.statemachine import collection_stats
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.storage import attributes, keys, ownership, values
 from themis_server.storage.engine import EngineError, ReadView
+from themis_server.storage.pages import Pair, bytes_of
+from themis_server.storage.placement import row_placement
 
 _UUID_BYTES: Final = 16
 ENTRY_OVERHEAD_BYTES: Final = len(keys.index_prefix(0, 0, 0)) + _UUID_BYTES
@@ -37,6 +39,10 @@ SCANNED_MAX: Final = 50_000
 _SAMPLE_RANGES: Final = 32
 _SAMPLE_DOCUMENTS: Final = 512
 _SAMPLE_BYTES: Final = 2 << 20
+_TEXT_SAMPLE_BYTES: Final = 16 << 20
+"""A few long texts can be most of a full-text index, and a small sample would have too many or too few of them."""
+_BYTES_PER_ROW: Final = 2 << 10
+"""Reading so much of a text counts as a row."""
 _SMALL_ROWS: Final = 1000
 """An index that took no more rows to measure is measured after every change."""
 _ROWS_PER_S: Final = 20_000
@@ -61,6 +67,8 @@ class IndexPart(NamedTuple):
 
 class _MeasuredIndexSize(NamedTuple):
     stats: CollectionStats
+    epoch: int
+    had_foreign_rows: bool
     is_built: bool
     size_bytes: int
     rows_read: int
@@ -84,6 +92,9 @@ class IndexSizes:
             return None
         last = self._measured.get(key)
         if last is None or (not last.is_built and _is_built(replica.indexes(part.collection), part)):
+            return self._start(*key)
+        has_move_ended = last.had_foreign_rows and not replica.ownership.has_foreign_rows
+        if has_move_ended or not replica.ownership.is_unmoved(part.collection, last.epoch):
             return self._start(*key)
         if last.stats == stats:
             return None
@@ -161,32 +172,42 @@ def _is_built(layout: layouts.IndexLayout, part: IndexPart) -> bool:
 def _measure(view: ReadView, group: int, part: IndexPart) -> _MeasuredIndexSize:
     stats = collection_stats.decode(view.get(keys.count(group, part.collection)))
     is_built = _is_built(layouts.decode(view.get(keys.indexes(group, part.collection))), part)
+    owned = ownership.load(view, group)
+    measured = partial(_MeasuredIndexSize, stats, owned.epoch, owned.has_foreign_rows, is_built)
     scanned_bytes = rows = 0
-    if is_built and not ownership.load(view, group).has_foreign_rows:  # another shard counts the rows of a move
+    if is_built:
         prefix = keys.index_prefix(group, part.collection, part.definition.number)
         for key, value in view.scan(prefix, keys.after_prefix(prefix), SCANNED_MAX + 1):
-            scanned_bytes += len(key) + len(value)
+            if not owned.has_foreign_rows or row_placement(key) in owned.ranges:  # else another shard counts it
+                scanned_bytes += len(key) + len(value)
             rows += 1
         if rows <= SCANNED_MAX:
-            return _MeasuredIndexSize(stats, is_built, scanned_bytes, rows)
-    sample = _sample(view, group, part.collection, stats)
+            return measured(scanned_bytes, rows)
+    is_text = part.kind == "segments" and not part.dimensions
+    limits = (SCANNED_MAX, _TEXT_SAMPLE_BYTES) if is_text else (_SAMPLE_DOCUMENTS, _SAMPLE_BYTES)
+    pairs = _sample(view, keys.entity_range(group, part.collection), stats, *limits)
+    if owned.has_foreign_rows:
+        pairs = [pair for pair in pairs if row_placement(pair[0]) in owned.ranges] or pairs
+    sample = {key[-_UUID_BYTES:]: stored for key, stored in pairs}
     estimate = _size_for(part, sample) * stats.entities // max(len(sample), 1)
-    return _MeasuredIndexSize(stats, is_built, max(estimate, scanned_bytes), rows + min(stats.entities, SCANNED_MAX))
+    rows += max(min(stats.entities, SCANNED_MAX), bytes_of(pairs) // _BYTES_PER_ROW if is_text else 0)
+    return measured(max(estimate, scanned_bytes), rows)
 
 
-def _sample(view: ReadView, group: int, collection: int, stats: CollectionStats) -> dict[bytes, bytes]:
-    """Return stored entities by uuid, from evenly spaced keys: time-ordered uuids put the oldest documents first."""
-    start, end = keys.entity_range(group, collection)
-    if stats.entities <= _SAMPLE_DOCUMENTS and stats.size_bytes <= _SAMPLE_BYTES:
-        pairs = view.page(start, end, _SAMPLE_DOCUMENTS, _SAMPLE_BYTES)
-    else:
-        bounds = [key for key, _ in view.scan(start, end, 1)] + view.last_keys(start, end, 1)
-        low, high = [int.from_bytes(key[-_UUID_BYTES:]) for key in bounds]
-        pairs = []
-        for step in range(_SAMPLE_RANGES):
-            uuid = (low + (high - low) * step // _SAMPLE_RANGES).to_bytes(_UUID_BYTES)
-            pairs += view.page(start + uuid, end, _SAMPLE_DOCUMENTS // _SAMPLE_RANGES, _SAMPLE_BYTES // _SAMPLE_RANGES)
-    return {key[-_UUID_BYTES:]: stored for key, stored in pairs}
+def _sample(
+    view: ReadView, span: tuple[bytes, bytes], stats: CollectionStats, limit: int, bytes_max: int
+) -> list[Pair]:
+    """Return all entities, or some from evenly spaced keys: time-ordered uuids put the oldest documents first."""
+    start, end = span
+    if stats.entities <= limit and stats.size_bytes <= bytes_max:
+        return view.page(start, end, limit, bytes_max)
+    bounds = [key for key, _ in view.scan(start, end, 1)] + view.last_keys(start, end, 1)
+    low, high = [int.from_bytes(key[-_UUID_BYTES:]) for key in bounds]
+    pairs = []
+    for step in range(_SAMPLE_RANGES):
+        uuid = (low + (high - low) * step // _SAMPLE_RANGES).to_bytes(_UUID_BYTES)
+        pairs += view.page(start + uuid, end, limit // _SAMPLE_RANGES, bytes_max // _SAMPLE_RANGES)
+    return pairs
 
 
 def _size_for(part: IndexPart, entities: dict[bytes, bytes]) -> int:

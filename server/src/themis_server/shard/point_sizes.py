@@ -1,8 +1,8 @@
 """Measures the time series points in a shard, for quotas. The collection statistics cover only entities.
 
 A collection is scanned once, and what the leader appends afterwards is added. It is scanned again only after something
-else has changed it, and large ones so rarely that all scans together read about `_BYTES_PER_S`. A delete of
-series does not wait for that.
+else has changed it, and large ones so rarely that all scans together read about `_BYTES_PER_S`. A delete or
+a move of series does not wait for that.
 """
 
 from __future__ import annotations
@@ -63,16 +63,20 @@ class PointSizes:
         key = replica.group, collection
         last = self._last(replica, collection)
         state = _state(replica, collection)
-        has_shrunk = last is not None and state.series < last.state.series
-        is_due = last is None or has_shrunk or (last.state != state and self._now_s() >= last.repeat_at_s)
+        is_urgent = last is not None and (state.series < last.state.series or _has_moved(last, replica, collection))
+        is_due = last is None or is_urgent or (last.state != state and self._now_s() >= last.repeat_at_s)
         if is_due and key not in self._running:
             self._running[key] = asyncio.create_task(self._scan(replica, collection), name="point-sizes")
-        return None if last is not None and last.is_large and not has_shrunk else self._running.get(key)
+        return None if last is not None and last.is_large and not is_urgent else self._running.get(key)
 
     def size(self, replica: Replica, collection: int) -> int | None:
         """Return the bytes of a collection's points; None before its first scan has ended."""
         last = self._last(replica, collection)
         return None if last is None else last.size_bytes + replica.appended_bytes[collection] - last.appended_bytes
+
+    def is_outdated(self, replica: Replica, collection: int) -> bool:
+        """Whether a move has brought or taken series since the scan that `size` reports."""
+        return (last := self._last(replica, collection)) is not None and _has_moved(last, replica, collection)
 
     def retain(self, groups: Container[int], collections: Container[int]) -> None:
         """Forget all other shards and collections."""
@@ -101,6 +105,10 @@ class PointSizes:
             _log.warning("points.measure.failed", shard=replica.shard_id, why=str(error))
         finally:
             del self._running[key]
+
+
+def _has_moved(last: _Scan, replica: Replica, collection: int) -> bool:
+    return not replica.ownership.is_unmoved(collection, last.state.epoch)
 
 
 def _state(replica: Replica, collection: int) -> _State:

@@ -21,7 +21,9 @@ from themis_server.shard import index_sizes
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.index_sizes import IndexPart, IndexSizes
 from themis_server.shard.step_sizes import StepSizes
+from themis_server.statemachine.command import SetOwnership, encode_command
 from themis_server.storage import keys, values
+from themis_server.storage.ownership import Ownership
 
 
 @pytest.mark.parametrize(("scanned_max", "tolerance"), [(index_sizes.SCANNED_MAX, 0), (1500, 0.1)])
@@ -81,3 +83,28 @@ def test_the_estimate_of_a_search_index_is_near_its_segment(form, field, dimensi
     )
     estimate = sum(index_sizes.size_in_segments((field,), dimensions, one) for one in stored)
     assert estimate == pytest.approx(sum(map(len, out.sections)), rel=tolerance)
+
+
+async def test_a_few_long_values_count_exactly_and_only_in_the_shard_that_owns_them(monkeypatch):
+    monkeypatch.setattr(index_sizes, "_SAMPLE_DOCUMENTS", 32)
+    async with InProcess() as node:
+        collection, sizes = await node.catalog.ensure(prefix(), 5), IndexSizes(node.state.snapshot, ManualClock())
+        texts = ["x" * (5 if n % 37 else 5000) for n in range(300)]
+        await asyncio.gather(*[put(node, n, orjson.dumps({"t": text})) for n, text in enumerate(texts)])
+        definition = IndexRecord(0, "t", "persistent", ("t",), sparse=False, created_ms=0)
+        index = (await indexes.create(node.catalog, collection, definition, lambda _: NO_EXTRAS)).index
+        while [one async for one in IndexBuilder(node.replicas, node.catalog, StepSizes(lambda: 0.0)).steps()]:
+            pass
+        replicas = list(node.replicas.by_shard.values())
+
+        async def measure(kind):
+            part = IndexPart(collection.id, "app", index, kind)
+            await asyncio.gather(*filter(None, [sizes.refresh(replica, part) for replica in replicas]))
+            return sum([sizes.size(replica, part) for replica in replicas])
+
+        assert await measure("segments") == sum([56 + len(orjson.dumps(text)) for text in texts])
+        whole = await measure("entries")
+        for replica in replicas:
+            await replica.propose(encode_command(SetOwnership(Ownership(2, 2, ((0, 2**63),), has_foreign_rows=True))))
+        owned = [row for one in replicas for row in one.engine.scan(*keys.entries_range(one.group, collection.id))]
+        assert 0 < await measure("entries") == sum([len(key + value) for key, value in owned]) < whole

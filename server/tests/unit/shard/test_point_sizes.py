@@ -10,9 +10,12 @@ from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
 from themis_server.metadata.catalog_records import CollectionOptions
 from themis_server.observability.instruments import Instruments
+from themis_server.shard import point_sizes
 from themis_server.shard.point_compaction import PointCompactor
 from themis_server.shard.point_sizes import PointSizes
+from themis_server.statemachine.command import SetOwnership, encode_command
 from themis_server.storage import keys
+from themis_server.storage.ownership import Ownership
 from themis_server.timeseries.columns import kind_of
 from themis_server.timeseries.rows import RawPoints
 
@@ -53,3 +56,19 @@ async def test_the_size_is_that_of_the_stored_rows() -> None:
         await node.catalog.alter_collection("app", "cpu", CollectionOptions(points_retention_days=1), later_ms)
         await compactor.run_once(node.clock.unix_ms())
         assert (await measure())[0] == 0
+
+
+async def test_a_move_does_not_wait_for_the_next_scan_of_a_large_collection(monkeypatch):
+    monkeypatch.setattr(point_sizes, "_SMALL_BYTES", 0)
+    async with InProcess() as node:
+        writer = PointWriter(node.gateway, node.clock, Instruments("test").points_dropped.labels("retention"))
+        await writer.append_input(BACKGROUND, "app", "cpu", [SeriesInput({}, RawPoints([1], FIELDS, [[1.0]]))])
+        sizes, number = PointSizes(node.state.snapshot, ManualClock()), node.catalog.collection("app", "cpu").id
+        (replica,) = [one for one in node.replicas.by_shard.values() if one.stats(number).entities]
+        await sizes.refresh(replica, number)
+        assert sizes.size(replica, number) > 0
+
+        await replica.propose(encode_command(SetOwnership(Ownership(2, 2, (), has_foreign_rows=True))))
+        assert sizes.is_outdated(replica, number)
+        await sizes.refresh(replica, number)
+        assert (sizes.size(replica, number), sizes.is_outdated(replica, number)) == (0, False)

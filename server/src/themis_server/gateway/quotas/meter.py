@@ -39,6 +39,8 @@ R = TypeVar("R")
 METHOD: Final = "quota.usage"
 _CATALOG: Final = "catalog"
 _SCAN_WAIT_S: Final = 1.0
+_REPORT_ROUNDS: Final = 10
+"""A report asks this often while scans are in progress. A write asks once."""
 _INTENT_WAIT_S: Final = 1.0
 _YIELD_EVERY: Final = 500
 
@@ -109,7 +111,7 @@ class QuotaMeter:
 
     async def stored_bytes(self, namespace: str) -> Mapping[str, int | None]:
         """Return `Usage.stored_bytes` of a namespace."""
-        return (await self._ask_holders(namespace, self._wanted(namespace))).stored_bytes
+        return (await self._ask_holders(namespace, self._wanted(namespace), rounds=1)).stored_bytes
 
     async def collection_size(self, collection: Collection) -> tuple[int, bool]:
         """Return the bytes of a collection with its indexes, and whether all its shards are fully measured."""
@@ -126,18 +128,18 @@ class QuotaMeter:
             raise not_ready(f"the quota needs the index's size, which is not known yet in {', '.join(missing)}; retry")
         return sum([usage.stored_bytes.get(shard) or 0 for shard in shards])
 
-    async def _ask_holders(self, namespace: str, wanted: _Wanted) -> Usage:
+    async def _ask_holders(self, namespace: str, wanted: _Wanted, rounds: int = _REPORT_ROUNDS) -> Usage:
         holders = {node_id for shard in self._shards(wanted) for node_id in self._routing.placement(shard).nodes}
         nodes = [node for node in self._routing.topology.current.nodes if node.node_id in holders]
-        return (await self._measure({namespace: wanted}, nodes))[namespace]
+        return (await self._measure({namespace: wanted}, nodes, rounds))[namespace]
 
     async def measure(self, namespaces: Sequence[str]) -> dict[str, Usage]:
         """Return the usage of namespaces."""
         return await self._measure(
-            {name: self._wanted(name) for name in namespaces}, self._routing.topology.current.nodes
+            {name: self._wanted(name) for name in namespaces}, self._routing.topology.current.nodes, _REPORT_ROUNDS
         )
 
-    async def _measure(self, wanted: Mapping[str, _Wanted], nodes: Sequence[Node]) -> dict[str, Usage]:
+    async def _measure(self, wanted: Mapping[str, _Wanted], nodes: Sequence[Node], rounds: int) -> dict[str, Usage]:
         shards = {name: self._shards(one) for name, one in wanted.items()}
         others = [node for node in nodes if node.node_id != self._routing.me]
         running = [node for node in others if self._health.health(node.node_id).health != "down"]
@@ -145,6 +147,8 @@ class QuotaMeter:
             self._of_node(wanted), self._calls.read_each(running, METHOD, msgspec.msgpack.encode(wanted), _decode_usage)
         )
         responses = [local, *[response for response in remote.values() if response is not None]]
+        if rounds > 1 and any([usage.unscanned for response in responses for usage in response.values()]):
+            return await self._measure(wanted, nodes, rounds - 1)
         silent = [node.node_id for node in others if remote.get(node.node_id) is None]
         usages = {name: _merged([response[name] for response in responses], shards[name], silent) for name in wanted}
         for name, usage in usages.items():
@@ -186,7 +190,7 @@ class QuotaMeter:
                 scanned = [self._points.size(replica, number) for number in one.time_series]
                 scanned += await _map_paced(partial(self._indexes.size, replica), one.indexes)
                 sizes[replica.shard_id] = await _entity_bytes(replica, one.collections) + sum(filter(None, scanned))
-                if None in scanned:
+                if None in scanned or any([self._points.is_outdated(replica, number) for number in one.time_series]):
                     unscanned.append(replica.shard_id)
             usage[name] = NodeUsage(sizes, unscanned, *self._requests.usage(name))
         return usage
