@@ -3935,7 +3935,7 @@ paths:
       operationId: cancelJob
       tags: [Jobs]
       summary: Cancel a job.
-      description: It is `canceling` until it has cleaned up. Canceling an index build drops the index. It may need more than the role reader; see `actions`.
+      description: It is `canceling` until it has cleaned up. Canceling the first build of an index drops the index. It may need more than the role reader; see `actions`.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small

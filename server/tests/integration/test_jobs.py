@@ -67,6 +67,22 @@ def _paused_import(db: ThemisClient, collection: str) -> tuple[str, str]:
     return upload, job
 
 
+def test_a_paused_conversion_shows_in_the_status_and_the_metrics(node: Node, jobs: Jobs) -> None:
+    with ThemisClient([node.endpoint], namespace="frozen") as db:
+
+        def reported() -> tuple[bool, bool]:
+            sample = 'themis_paused_jobs_blocking_writes{kind="conversion"} 1'
+            return job in " ".join(db.admin_status().findings), sample in httpx.get(f"{node.endpoint}/metrics").text
+
+        db.collection("rows").put_many({f"r{n}": {"n": n} for n in range(500)})
+        db.create_index("rows", ["n"], unique=True, wait=True)  # so that the conversion outlasts two requests
+        db.set_placement("frozen", "colocated")
+        job = db.pause_job(_newest(db, "conversion")).job_id
+        wait_for(lambda: reported() == (True, True), "the reports")
+        jobs("cancel", job)
+        wait_for(lambda: db.get_job(job).state == "canceled" and reported() == (False, False), "their end")
+
+
 def test_a_restore_that_is_interrupted_by_hand_waits_for_the_next_command(
     node: Node, db: ThemisClient, jobs: Jobs, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

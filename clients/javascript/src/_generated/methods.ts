@@ -2707,8 +2707,9 @@ export abstract class OperationMethods {
   /**
    * Cancel a job.
    *
-   * It is `canceling` until it has cleaned up. Canceling an index build drops
-   * the index. It may need more than the role reader; see `actions`.
+   * It is `canceling` until it has cleaned up. Canceling the first build of an
+   * index drops the index. It may need more than the role reader; see
+   * `actions`.
    *
    * @param jobId The id of the job.
    * @throws NotFoundError: There is no job with this id.

@@ -73,6 +73,10 @@ class SearchIndexStatus:
         """Return the collection id and the number of each index that this node is building."""
         return [(key.collection, number) for key in self._indexes.unfinished() for number in self._numbers(key)]
 
+    def is_built_here(self, collection: int, index: IndexRecord) -> bool:
+        """Whether this node has the files of an index, or needs none."""
+        return self._indexes.is_built(key_of(collection, index))
+
     def obey(self, is_paused: Callable[[int, int], bool]) -> None:
         """Have this node's builds ask, by collection id and index number, whether they are paused."""
         self._indexes.is_paused = lambda key: any([is_paused(key.collection, one) for one in self._numbers(key)])

@@ -179,6 +179,11 @@ class SearchIndexes:
         has_failed = not (index.segments or index.error is None or isinstance(index.error, ShardsUnreadableError))
         return BuildStatus(index.progress(), str(index.error) if has_failed else "")
 
+    def is_built(self, key: IndexKey) -> bool:
+        """Whether this node has the files of an index, or needs none."""
+        index = self._indexes.get(key)
+        return not self._local.generations(key.collection) if index is None else bool(index.segments)
+
     def unfinished(self) -> list[IndexKey]:
         """Return the declared indexes that are being built here."""
         return [key for key, index in self._indexes.items() if index.is_declared and index.is_building]

@@ -17,6 +17,7 @@ from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, job_conflict, job_id
 from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
+from themis_server.maintenance.new_indexes import NewIndexes
 from themis_server.metadata import exclusions, indexes
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import IndexRecord
@@ -26,6 +27,7 @@ from themis_server.shard.index_build import IndexBuilder
 _PARALLEL_MAX: Final = 4
 """A step mostly waits for round trips and commits, which concurrent steps share."""
 _MEASURE_EVERY_S: Final = 1.0
+_IS_FIRST: Final = "is_first"
 
 
 class SearchBuilds(Protocol):
@@ -33,6 +35,10 @@ class SearchBuilds(Protocol):
 
     def unfinished(self) -> list[tuple[int, int]]:
         """Return the collection id and the number of each index that this node is building."""
+        ...
+
+    def is_built_here(self, collection: int, index: IndexRecord) -> bool:
+        """Whether this node has the files of an index, or needs none."""
         ...
 
     def obey(self, is_paused: Callable[[int, int], bool]) -> None:
@@ -72,6 +78,7 @@ class IndexBuildResumer(Resumer):
         self._catalog_lock = asyncio.Lock()
         self._unbuilt: dict[int, list[Job]] = {}
         """By collection, the jobs for its unfinished claims and copies."""
+        self._new = NewIndexes(catalog, self._is_built_here, clock)
         self._changed = set(catalog.by_id)
         catalog.subscribers.append(self._changed)
         local.is_paused = self.is_paused
@@ -83,9 +90,11 @@ class IndexBuildResumer(Resumer):
 
     def discover(self) -> Iterator[Job]:
         """Yield the builds that the catalog has as unfinished, and those that run on this node."""
+        self._new.refresh()
         while self._changed:
             self._unbuilt.pop(collection_id := self._changed.pop(), None)
             if (collection := self._catalog.by_id.get(collection_id)) is not None:
+                self._new.observe(collection)
                 routed = (*collection.unique, *collection.global_indexes)
                 if unbuilt := [self._job(collection, index) for index in routed if not index.is_built]:
                     self._unbuilt[collection_id] = unbuilt
@@ -129,19 +138,31 @@ class IndexBuildResumer(Resumer):
     def can_pause(self, job: Job) -> bool:
         """Whether it is a build of its own. Writers wait for one after a recovery, or within a conversion."""
         found = self._find(job)
-        return found is not None and not (found[0].record.staged_for or found[1].recovery or found[1].failure)
+        return found is not None and not (_is_part_of_other_work(*found) or found[1].failure)
+
+    def blocks_writes(self, job: Job) -> bool:
+        """Whether a foreign key needs the index: no parent can be deleted until it is built."""
+        keys = self._catalog.foreign_keys.by_child.get(job.collection_id, ())
+        return any([key.index == job.payload["index"] for key in keys])
 
     def can_cancel(self, job: Job) -> bool:
-        """Whether it is a build of its own."""
-        return (found := self._find(job)) is None or not (found[0].record.staged_for or found[1].recovery)
+        """Whether it is the build that the creation of its index began."""
+        return (found := self._find(job)) is None or (
+            not _is_part_of_other_work(*found) and bool(job.payload.get(_IS_FIRST))
+        )
 
     async def steer(self, job: Job, action: JobAction) -> None:
         """Cancel a build by dropping its index."""
         if action != "cancel" or (found := self._find(job)) is None:
             return
         collection, index = found
-        if not self.can_cancel(job):
+        if _is_part_of_other_work(collection, index):
             raise job_conflict(f"the job {job.id} is part of a restore, a conversion or a recovery; wait for it")
+        if not self.can_cancel(job):
+            raise job_conflict(
+                f"cannot cancel the job {job.id}: it rebuilds the existing index {index.name}; "
+                "pause the job, or drop the index"
+            )
         if await self._is_ready(collection, index):
             raise job_conflict(f"it is too late to cancel the job {job.id}; drop the index {index.name} instead")
         if (found := self._find(job)) is None:
@@ -156,6 +177,11 @@ class IndexBuildResumer(Resumer):
     async def progress(self, handle: CollectionHandle, index: IndexRecord, entries: float) -> float:
         """Return the built fraction of an index, given that of its local entries: 1 only if it is ready."""
         return min(entries, await builder.progress(self._gateway, handle.collection, index))
+
+    def _is_built_here(self, collection_id: int, index: IndexRecord) -> bool:
+        if index.is_search:
+            return self._searches.is_built_here(collection_id, index)
+        return index.is_built and self._local.is_built_here(collection_id, index.number)
 
     async def _is_ready(self, collection: Collection, index: IndexRecord) -> bool:
         if index.is_search:
@@ -188,7 +214,7 @@ class IndexBuildResumer(Resumer):
             collection.name,
             collection.id,
             unit="documents",
-            payload={"index": index.number},
+            payload={"index": index.number, _IS_FIRST: int(self._new.is_first_build(collection.id, index.number))},
         )
 
     def _find(self, job: Job) -> tuple[Collection, IndexRecord] | None:
@@ -199,3 +225,8 @@ class IndexBuildResumer(Resumer):
             return None
         defined = indexes.indexes_of(self._catalog, collection)
         return next(((collection, index) for index in defined if index.number == number), None)
+
+
+def _is_part_of_other_work(collection: Collection, index: IndexRecord) -> bool:
+    """Whether a restore, a conversion or a recovery builds an index."""
+    return bool(collection.record.staged_for or index.recovery)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Callable
 
 from themis_server.errors import ThemisServerError
+from themis_server.indexes.secondary.lookup import is_complete
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
@@ -17,6 +18,7 @@ from themis_server.statemachine.command import SetIndexes, encode_command
 from themis_server.statemachine.move_commands import Phase
 from themis_server.statemachine.rules import COMPUTED_INDEXES, INDEXES
 from themis_server.storage import keys
+from themis_server.storage.engine import CorruptionError
 
 
 class IndexBuilder:
@@ -34,6 +36,14 @@ class IndexBuilder:
     def unfinished(self) -> set[tuple[int, int]]:
         """Return the collection ids and numbers of the indexes that need more than one step, apart from moves."""
         return {(collection, number) for (_, collection), numbers in self._unfinished.items() for number in numbers}
+
+    def is_built_here(self, collection: int, number: int) -> bool:
+        """Whether an index is complete in all of this node's replicas that may hold its collection."""
+        holders = [one for one in self._replicas.by_shard.values() if one.ownership.ranges.may_hold(collection)]
+        try:
+            return all(is_complete(one.storage, [one.group], collection, number) for one in holders)
+        except CorruptionError:  # the engine has reported it, and the job registry must go on to run the repair
+            return False
 
     async def steps(self) -> AsyncIterator[int]:
         """Run one step in each unfinished shard, and yield its group. Failures are retried on the next run."""

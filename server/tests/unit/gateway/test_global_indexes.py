@@ -53,7 +53,9 @@ projections = pytest.mark.parametrize("kept", [(), ("title",)])
 async def declare(node, *fields, collection="users", name="g", unique=False, sparse=False, is_global=True, stored=()):
     found = node.catalog.collections.get("app", {}).get(collection) or await node.catalog.ensure(prefix(collection), 0)
     uniqueness = Uniqueness.RELEASING if unique else None
-    wanted = IndexRecord(0, name, "persistent", fields, sparse, 0, 0, stored, uniqueness, is_global=is_global)
+    wanted = IndexRecord(
+        0, name, "persistent", fields, sparse, node.clock.unix_ms(), 0, stored, uniqueness, is_global=is_global
+    )
     return await indexes.create(node.catalog, found, wanted, lambda _: NO_EXTRAS)
 
 

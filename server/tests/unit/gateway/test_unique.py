@@ -52,7 +52,7 @@ def record(node):
 
 async def declare(node, *fields, sparse=False, name="u"):
     collection = await node.catalog.ensure(prefix(), 0)
-    wanted = IndexRecord(0, name, "persistent", fields, sparse, 0, uniqueness=Uniqueness.RELEASING)
+    wanted = IndexRecord(0, name, "persistent", fields, sparse, node.clock.unix_ms(), uniqueness=Uniqueness.RELEASING)
     return await indexes.create(node.catalog, collection, wanted, lambda _: NO_EXTRAS)
 
 

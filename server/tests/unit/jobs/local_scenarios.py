@@ -194,10 +194,13 @@ class SearchIndex(Scenario):
     def search_builds(self, world):
         self.world, self.is_written = world, False
         state = SimpleNamespace(get=lambda _: None, watch=lambda watch: watch.join(0), unwatch=lambda _: None)
-        local, declared = SimpleNamespace(generations=lambda _: {1: 0}), DeclaredIndexes(world.catalog).current
+        local, declared = (
+            SimpleNamespace(generations=lambda _: {1: 0}),
+            DeclaredIndexes(world.catalog).current,
+        )
         kinds, schedule = {"vectors": KindSettings(1 << 20)}, Schedule(poll_s=0.2)
         files = SearchIndexes(state, local, self, PLAINTEXT_FILES, self.directory, kinds, declared, schedule)
-        health = SimpleNamespace(topology=world.topology.current)
+        self.files, health = files, SimpleNamespace(topology=world.topology.current)
         return SearchIndexStatus(world.me.node_id, files, world.catalog, health, NodeCalls(None, world.clock))
 
     async def run(self, command, _shards, _on_progress):
@@ -209,7 +212,7 @@ class SearchIndex(Scenario):
 
     async def begin(self, world):
         await super().begin(world)
-        record = IndexRecord(0, "v", "vector", ("v",), True, 0, dimensions=1)
+        record = IndexRecord(0, "v", "vector", ("v",), True, world.clock.unix_ms(), dimensions=1)
         await indexes.create(world.catalog, await world.db.collection("users"), record, lambda _: NO_EXTRAS)
 
     async def check(self, world, *, is_done):

@@ -6,6 +6,7 @@ import pytest
 
 from server.tests.unit.gateway.references import CASCADE, foreign_key
 from server.tests.unit.inprocess import refused
+from server.tests.unit.jobs.local_scenarios import SearchIndex
 from server.tests.unit.jobs.scenarios import Cascade, Conversion, LocalIndex, Rebalance, SchemaValidation, UniqueIndex
 from server.tests.unit.jobs.test_contract import finish, steer
 from server.tests.unit.jobs.world import simulate
@@ -65,10 +66,56 @@ def test_a_cancellation_drops_no_index_that_is_ready():
     simulate(LocalIndex(), run)
 
 
+async def _invalidate_files(world):
+    (index,) = world.scenario.files._indexes.values()
+    index.is_intact = lambda: False
+
+
+async def _restart_without_files(world):
+    await world.restart()
+
+
+@pytest.mark.parametrize("cause", [_invalidate_files, _restart_without_files])
+def test_a_rebuild_cannot_be_canceled(cause):
+    async def run(world):
+        await finish(world)
+        await cause(world)
+        await world.until(lambda: world.job and world.job.state == "running")
+        assert world.jobs.actions(world.job) == ["pause"]
+        assert "rebuilds" in (await refused(steer(world, "cancel"), CONFLICT)).detail
+        await finish(world)
+
+    simulate(SearchIndex(), run)
+
+
+@pytest.mark.parametrize("kind", [LocalIndex, UniqueIndex, SearchIndex])
+def test_a_first_build_can_be_canceled_after_a_restart(kind):
+    async def run(world):
+        await steer(world, "pause")
+        await world.restart()
+        await steer(world, "cancel")
+        await world.settle()
+        await world.scenario.check(world, is_done=False)
+
+    simulate(kind(), run)
+
+
+@pytest.mark.parametrize(("kind", "blocks"), [(Conversion, True), (Cascade, True), (UniqueIndex, False)])
+def test_a_job_that_blocks_writes_is_reported_while_it_is_paused(kind, blocks):
+    async def run(world):
+        await steer(world, "pause")
+        assert [job.id for job in world.jobs.paused_blockers()] == [world.job.id] * blocks
+        await steer(world, "resume")
+        assert world.jobs.paused_blockers() == []
+
+    simulate(kind(), run)
+
+
 def test_a_cancellation_drops_no_index_that_a_foreign_key_needs():
     async def run(world):
         await steer(world, "pause")
         await world.db.define("users", foreign_key("v", "teams", CASCADE), build=False)
+        assert [job.id for job in world.jobs.paused_blockers()] == [world.job.id]
         assert "foreign key" in (await refused(steer(world, "cancel"), CONFLICT)).detail
 
     simulate(LocalIndex(), run)

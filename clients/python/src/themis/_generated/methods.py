@@ -2202,8 +2202,8 @@ class OperationMethods(Methods):
     def cancel_job(self, job_id: str, *, timeout: float | None = None) -> Job:
         """Cancel a job.
 
-        It is `canceling` until it has cleaned up. Canceling an index build drops the index. It may need more than the
-        role reader; see `actions`.
+        It is `canceling` until it has cleaned up. Canceling the first build of an index drops the index. It may need
+        more than the role reader; see `actions`.
 
         Args:
             job_id: The id of the job.

@@ -132,8 +132,8 @@ abstract class JobCalls extends DetachedQueryCalls {
   /**
    * Cancels a job.
    *
-   * <p>It is {@code canceling} until it has cleaned up. Canceling an index build drops the index.
-   * It may need more than the role reader; see {@code actions}.
+   * <p>It is {@code canceling} until it has cleaned up. Canceling the first build of an index drops
+   * the index. It may need more than the role reader; see {@code actions}.
    *
    * <p>Fails with {@link ErrorCode#JOB_NOT_FOUND}, {@link ErrorCode#JOB_CONFLICT}, or an error
    * common to all calls.
