@@ -139,6 +139,7 @@ def test_a_server_with_lower_limits_gets_smaller_batches(server: ScriptedServer,
     assert [ok.urn.uuid for ok in result.ok] == uuids
 
 
+@pytest.mark.medium
 def test_batches_are_cut_by_bytes(server: ScriptedServer, connect: Connect) -> None:
     client, uuids = connect(server.urls), new_uuids(20)
     client.batch_put("document", "users", {uuid: {"t": "x" * 1_000_000} for uuid in uuids}).raise_for_errors()

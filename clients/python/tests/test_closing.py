@@ -28,6 +28,7 @@ def put(client: Any) -> Any:
     return client.put("document", "users", str(uuid4()), {})
 
 
+@pytest.mark.medium
 def test_a_write_that_waits_for_its_next_attempt(
     server: ScriptedServer, connect: Connect, elsewhere: ThreadPoolExecutor
 ) -> None:
@@ -42,6 +43,7 @@ def test_a_write_that_waits_for_its_next_attempt(
     assert len(server.entity_requests()) == 1
 
 
+@pytest.mark.medium
 def test_a_write_that_may_have_been_made(
     server: ScriptedServer, connect: Connect, elsewhere: ThreadPoolExecutor
 ) -> None:
@@ -56,6 +58,7 @@ def test_a_write_that_may_have_been_made(
     assert "may have happened" in str(error)
 
 
+@pytest.mark.medium
 def test_a_batch_of_which_some_would_be_sent_again(
     server: ScriptedServer, connect: Connect, elsewhere: ThreadPoolExecutor
 ) -> None:

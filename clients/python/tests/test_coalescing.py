@@ -123,6 +123,7 @@ async def test_a_slow_part_holds_up_neither_its_batch_nor_later_calls(node: Node
     assert not any(call.done() for call in again)
 
 
+@pytest.mark.medium
 async def test_a_deadline_ends_only_its_call_and_the_last_call_frees_the_connection(node: Node) -> None:
     hasty, patient = node.call("hasty", 2), node.call("patient")
     batch = await node.requests.get()

@@ -83,6 +83,7 @@ def test_insert_takes_the_key_that_a_document_has(server: ScriptedServer, connec
     assert users.get("alice") == {"age": 30}
 
 
+@pytest.mark.medium
 def test_put_many_writes_what_any_iterable_gives(server: ScriptedServer, connect: Connect) -> None:
     users = connect(server.urls).collection("users")
     done = users.put_many({"_id": f"user-{n}", "n": n} for n in range(2500))
@@ -110,6 +111,7 @@ def test_put_many_takes_keys_from_where_they_are(server: ScriptedServer, connect
     assert users.put_many([]).written == 0
 
 
+@pytest.mark.medium
 def test_put_many_raises_what_was_not_written_once_all_has_ended(server: ScriptedServer, connect: Connect) -> None:
     users = connect(server.urls).collection("users")
     documents: list[Any] = [{"_key": f"user-{n}", "n": n} for n in range(3000)]
@@ -182,6 +184,7 @@ def test_an_error_of_the_source_is_raised_after_what_is_on_its_way(server: Scrip
     assert len(server.store) == 1000
 
 
+@pytest.mark.medium
 def test_of_two_with_one_name_the_later_one_stays(server: ScriptedServer, connect: Connect) -> None:
     """The first is slow: sent beside it, the second would be there before it."""
     server.faults = [Fault("delay", path="/batch", delay_s=0.2)]
@@ -191,6 +194,7 @@ def test_of_two_with_one_name_the_later_one_stays(server: ScriptedServer, connec
     assert users.get("twice") == {"n": 2}
 
 
+@pytest.mark.medium
 def test_a_few_batches_are_on_their_way_at_once() -> None:
     """Each but the first is answered when another one is there, too."""
     both = threading.Barrier(2, timeout=60)
@@ -233,6 +237,7 @@ async def test_put_many_takes_an_async_iterable(server: ScriptedServer) -> None:
         assert (await client.collection("users").put_many(rows())).written == 3
 
 
+@pytest.mark.medium
 async def test_put_many_ends_when_it_is_cancelled(server: ScriptedServer) -> None:
     server.faults = [Fault("delay", path="/batch", delay_s=60, skip=1, times=9)]
     async with AsyncThemisClient(server.urls) as client:

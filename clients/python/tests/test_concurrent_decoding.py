@@ -5,6 +5,8 @@ import sys
 
 import pytest
 
+pytestmark = pytest.mark.medium
+
 # Evaluating the annotation of `Item` suspends the first thread in the middle of `Order`.
 PROGRAM = """
 import dataclasses, threading, typing

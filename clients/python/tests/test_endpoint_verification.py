@@ -31,6 +31,7 @@ def probes(server: ScriptedServer) -> int:
     return sum(seen.target == "/health/live" for seen in server.log)
 
 
+@pytest.mark.medium
 def test_another_database_at_a_advertised_address_receives_no_data(
     server: ScriptedServer, here: ScriptedServer, connect: Connect
 ) -> None:
@@ -50,6 +51,7 @@ def test_another_database_at_a_advertised_address_receives_no_data(
     assert len(server.store) == 21
 
 
+@pytest.mark.medium
 def test_advertised_nodes_of_the_same_cluster_are_used_once_verified(cluster: ScriptedServer, connect: Connect) -> None:
     cluster.cluster_id = "aa"
     cluster.faults = [Fault("status", path="/health/live", times=999)]
@@ -75,6 +77,7 @@ def test_given_endpoints_are_never_probed(cluster: ScriptedServer, connect: Conn
     assert [seen.node for seen in cluster.entity_requests()] == [0, 1, 2]
 
 
+@pytest.mark.medium
 def test_discover_keeps_to_the_given_endpoints(cluster: ScriptedServer, connect: Connect) -> None:
     client = connect([cluster.url(0)], discover=False, refresh_interval=0.05)
     for uuid in uuids_at(cluster, 0, 1, 2):

@@ -111,6 +111,7 @@ def test_retries_end_at_the_limit_and_the_error_reports_how_many(server: Scripte
     assert error.request_id == server.entity_requests()[0].headers["x-request-id"]
 
 
+@pytest.mark.medium
 def test_retry_after_is_waited_for(server: ScriptedServer, connect: Connect) -> None:
     server.faults = [Fault("status", status=429, code="too_many_requests", headers={"Retry-After": "1"})]
     began = time.monotonic()
@@ -170,6 +171,7 @@ def test_a_read_is_repeated_without_a_key(server: ScriptedServer, connect: Conne
     assert client.get("document", "users", uuid) == {"a": 1}
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("action", ["delay", "stall"])
 def test_the_deadline_holds_and_a_write_reports_that_its_outcome_is_unknown(
     server: ScriptedServer, connect: Connect, action: Any
@@ -184,6 +186,7 @@ def test_the_deadline_holds_and_a_write_reports_that_its_outcome_is_unknown(
     assert caught.value.attempts == 1
 
 
+@pytest.mark.medium
 def test_a_node_that_hangs_does_not_use_up_the_call(cluster: ScriptedServer, connect: Connect) -> None:
     cluster.faults = [Fault("delay", delay_s=30)]
     retry = RetryPolicy(backoff_base_s=0.001, attempt_timeout_s=1.0)
@@ -303,6 +306,7 @@ def test_an_older_epoch_is_ignored(cluster: ScriptedServer, connect: Connect) ->
     assert cluster.log[-1].node == before
 
 
+@pytest.mark.medium
 def test_a_dead_node_is_dropped_and_comes_back(cluster: ScriptedServer, connect: Connect) -> None:
     cluster.leaders = dict.fromkeys(cluster.leaders, 0)
     client, uuid = connect(cluster.urls, retry=QUICK), new_uuid()
@@ -336,6 +340,7 @@ def test_connections_are_reused(server: ScriptedServer, connect: Connect) -> Non
     assert server.connections == 1
 
 
+@pytest.mark.medium
 def test_a_busy_pool_makes_requests_wait_their_turn(server: ScriptedServer, connect: Connect) -> None:
     client = connect(server.urls, pool_size=2)
     server.faults = [Fault("delay", delay_s=0.05, times=8)]
@@ -448,6 +453,7 @@ async def test_a_token_callback_that_hung_once_is_called_again(server: ScriptedS
     assert asked == 2
 
 
+@pytest.mark.medium
 async def test_a_call_that_joins_a_hanging_token_callback_fetches_again(server: ScriptedServer) -> None:
     asked = 0
 
@@ -514,6 +520,7 @@ def test_one_async_client_serves_one_loop_after_another(server: ScriptedServer) 
     gc.collect()
 
 
+@pytest.mark.medium
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
 def test_an_async_client_is_closed_in_a_later_loop(server: ScriptedServer) -> None:
     client = AsyncThemisClient(server.urls)

@@ -171,6 +171,7 @@ class Visit:
     day: date
 
 
+@pytest.mark.medium
 def test_frozen_time_is_written_and_read() -> None:
     with freeze_time("2025-06-01", ignore=["pandas", "numpy", "pyarrow", "themis_server"]):
         visit = Visit(datetime.now(UTC), date.today())

@@ -131,6 +131,7 @@ def test_warnings_of_the_query_are_those_of_python(connect: Connect) -> None:
         client.query_arrow("RETURN {n: 1 / 0}")
 
 
+@pytest.mark.medium
 def test_a_missing_library_is_reported_before_the_query_runs() -> None:
     program = """
 import sys

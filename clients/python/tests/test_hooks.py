@@ -80,6 +80,7 @@ def test_a_hook_that_raises_is_logged_and_breaks_nothing(connect: Connect, caplo
     assert "a hook failed" in caplog.text
 
 
+@pytest.mark.medium
 def test_opentelemetry_spans() -> None:
     pytest.importorskip("opentelemetry.sdk")
     from opentelemetry.sdk.trace import TracerProvider

@@ -22,6 +22,7 @@ def parse(data: bytes, method: str = "GET") -> ResponseParser:
     return parser
 
 
+@pytest.mark.medium
 @given(st.sampled_from([PLAIN, CHUNKED]), st.lists(st.integers(1, 20), min_size=1))
 def test_however_the_bytes_are_cut(data: bytes, cuts: list[int]) -> None:
     parser = ResponseParser("GET")
@@ -35,6 +36,7 @@ def test_however_the_bytes_are_cut(data: bytes, cuts: list[int]) -> None:
     assert parser.reusable
 
 
+@pytest.mark.medium
 @given(st.binary(max_size=200))
 def test_rubbish_is_a_failure_or_waits_for_more(data: bytes) -> None:
     parser = ResponseParser("GET")

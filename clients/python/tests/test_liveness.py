@@ -15,7 +15,7 @@ import themis
 from themis.options import DefaultTimeout
 
 STATEMENT = "FOR m IN mails REMOVE m IN mails"
-pytestmark = pytest.mark.parametrize("is_async", [False, True])
+pytestmark = [pytest.mark.medium, pytest.mark.parametrize("is_async", [False, True])]
 
 
 class SlowNode(ThreadingHTTPServer):

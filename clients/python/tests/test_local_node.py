@@ -13,6 +13,8 @@ import pytest
 from themis import ConfigurationError, ThemisClient, TooLarge
 from themis.testing import LocalNode
 
+pytestmark = pytest.mark.medium
+
 needs_a_server = pytest.mark.skipif(
     importlib.util.find_spec("themis_server") is None, reason="themis-server is not installed"
 )

@@ -11,6 +11,8 @@ from hypothesis import strategies as st
 from themis.colocation import NAMESPACES_MAX, PlacementCache
 from themis.placement import HASH_MAX, TokenTable, build_token_table
 
+pytestmark = pytest.mark.medium
+
 TABLES = st.lists(st.tuples(st.integers(0, HASH_MAX), st.sampled_from("abcd")), min_size=1, max_size=30)
 
 

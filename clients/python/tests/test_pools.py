@@ -20,6 +20,8 @@ from themis import AsyncThemisClient, RetryPolicy, ThemisClient, TimeoutError
 from themis.transport import Endpoint, Request
 from themis.transport.sockets import SocketTransport
 
+pytestmark = pytest.mark.medium
+
 ONCE = RetryPolicy(retries_max=0)
 linux_only = pytest.mark.skipif(sys.platform != "linux", reason="/proc, and all of 127.0.0.0/8 on loopback")
 

@@ -219,6 +219,7 @@ def test_a_query_that_may_write_is_sent_again_when_it_reached_no_server() -> Non
         assert client.query(INSERT) == [1]
 
 
+@pytest.mark.medium
 def test_a_query_may_take_longer_than_an_attempt_and_its_node_is_not_taken_for_dead(server: ScriptedServer) -> None:
     ScriptedQueries(server)
     server.faults.append(Fault("delay", "POST", "/query/aql", delay_s=0.4))
@@ -285,6 +286,7 @@ def test_a_lost_response_loses_no_row(connect: Connect, server: ScriptedServer, 
     assert queries.after == [10, 10, 20]
 
 
+@pytest.mark.medium
 def test_a_stream_is_renewed_while_its_user_is_busy(
     connect: Connect, server: ScriptedServer, queries: ScriptedQueries
 ) -> None:
@@ -313,6 +315,7 @@ async def test_an_async_stream_that_is_closed_early_ends_its_query(
         assert [row async for row in rows] == []
 
 
+@pytest.mark.medium
 def test_a_stream_that_is_abandoned_ends_its_query(
     connect: Connect, server: ScriptedServer, queries: ScriptedQueries
 ) -> None:

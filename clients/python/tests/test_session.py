@@ -20,6 +20,7 @@ def text(entries: dict[str, int]) -> str:
     return ",".join(f"{shard}:{version}" for shard, version in entries.items())
 
 
+@pytest.mark.medium
 @given(st.lists(ENTRIES))
 def test_the_greatest_version_of_each_shard_stays_whatever_the_order(answers: list[dict[str, int]]) -> None:
     forwards, backwards, merged = Session(), Session(), Session()
@@ -35,6 +36,7 @@ def test_the_greatest_version_of_each_shard_stays_whatever_the_order(answers: li
     assert all(forwards.entry(shard) == f"{shard}:{version}" for shard, version in greatest.items())
 
 
+@pytest.mark.medium
 @given(st.text())
 def test_no_response_makes_it_fail_and_no_token_is_half_merged(anything: str) -> None:
     session = Session()

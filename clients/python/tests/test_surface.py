@@ -16,6 +16,8 @@ from themis.testing import FakeTransport, json_response
 from themis.transport import Request, Response
 from tools.codegen.targets import load_spec
 
+pytestmark = pytest.mark.medium
+
 LIFE = {"close": "aclose"}
 ITERATORS = {"changes", "iterate", "stream"}
 HANDLES = {"collection", "transaction"}

@@ -16,6 +16,8 @@ import pytest
 from clients.python.tests.scripted_server import ScriptedServer
 from themis import AsyncThemisClient, ThemisClient, TimeoutError
 
+pytestmark = pytest.mark.medium
+
 
 def new_uuid() -> str:
     return str(uuid4())

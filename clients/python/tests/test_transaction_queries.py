@@ -25,6 +25,8 @@ from themis.shell import batch
 from themis.shell.interactive import run_repl
 from themis.shell.session import Session
 
+pytestmark = pytest.mark.medium
+
 INSERT = "INSERT {_key: 'a'} INTO things"
 KEYS = "FOR t IN things SORT t._key RETURN t._key"
 FAIL = "RETURN FAIL('no')"

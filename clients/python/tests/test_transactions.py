@@ -22,6 +22,8 @@ from themis import (
 )
 from themis.testing import FakeTransport, json_response
 
+pytestmark = pytest.mark.medium
+
 
 @pytest.fixture
 def db(endpoint: str, namespace: str) -> Any:

@@ -79,6 +79,7 @@ def test_the_environment_names_the_authority_unless_an_option_does(
         TlsOptions().context()
 
 
+@pytest.mark.medium
 def test_an_unknown_authority_is_rejected(tls_server: ScriptedServer, connect: Connect) -> None:
     with pytest.raises(TransportError, match=r"(?i)certificate") as caught:
         connect(tls_server.urls, max_retries=0).get("document", "users", str(uuid4()))
@@ -102,6 +103,7 @@ def httpx_transport(kind: str) -> Any:
     return httpx.HTTPTransport() if kind == "sync" else httpx.AsyncHTTPTransport()
 
 
+@pytest.mark.medium
 def test_httpx_transports_carry_requests(server: ScriptedServer, connect: Connect, kind: str) -> None:
     client, uuid = connect(server.urls, transport=httpx_transport(kind), retry=QUICK), str(uuid4())
     assert client.put("document", "users", uuid, {"a": 1}).created
@@ -249,6 +251,7 @@ def test_arguments_that_are_invalid_are_rejected_before_anything_is_sent(
     assert server.log == []
 
 
+@pytest.mark.medium
 @pytest.mark.skipif(sys.platform != "linux", reason="/proc")
 def test_closed_clients_leave_nothing_open(server: ScriptedServer, connect: Connect) -> None:
     def descriptors() -> int:

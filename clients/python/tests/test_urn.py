@@ -24,6 +24,8 @@ from themis.urn import (
     uuid_to_bytes,
 )
 
+pytestmark = pytest.mark.medium
+
 TEXT = "urn:themis:document:default:users:550e8400-e29b-41d4-a716-446655440000"
 NAMES = st.from_regex(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}", fullmatch=True)
 UUIDS = st.uuids().filter(lambda value: value.int != 0).map(str)

@@ -14,6 +14,8 @@ from clients.python.tests.conftest import Connect
 from clients.python.tests.test_faults import wait_until
 from themis import ClientClosed, RetryPolicy, ThemisClient, feed_registry
 
+pytestmark = pytest.mark.medium
+
 PATIENT: dict[str, Any] = {"timeout": 60, "retry": RetryPolicy(attempt_timeout_s=60), "pool_size": 1}
 
 

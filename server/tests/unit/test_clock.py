@@ -37,6 +37,7 @@ def test_a_manual_clock_stands_still_until_advanced() -> None:
     assert (clock.unix_ms(), clock.monotonic_s()) == (1_000, 5.0)
 
 
+@pytest.mark.medium
 @given(st.lists(st.integers(0, 10_000_000), max_size=30))
 def test_many_small_advances_add_up_exactly(steps_ms: list[int]) -> None:
     clock = ManualClock(unix_ms=0)

@@ -23,6 +23,7 @@ def test_two_starts_have_different_prefixes() -> None:
     assert RequestIds().next() != RequestIds().next()
 
 
+@pytest.mark.medium
 @given(st.binary(min_size=1, max_size=32))
 def test_a_request_id_is_one_a_caller_could_have_sent(boot: bytes) -> None:
     assert REQUEST_ID.fullmatch(RequestIds(boot).next())
@@ -39,6 +40,7 @@ def test_the_raft_id_of_a_name_never_changes() -> None:
     assert raft_id("node-1") == 1613676655550338725
 
 
+@pytest.mark.medium
 @given(st.text(max_size=63))
 def test_a_raft_id_is_the_hash_cut_to_63_bits_and_never_zero(name: str) -> None:
     found = raft_id(name)
@@ -54,6 +56,7 @@ def test_uuids_are_lower_case_text() -> None:
     assert uuid.UUID(made).version == 4
 
 
+@pytest.mark.medium
 @given(st.text())
 def test_a_natural_key_has_one_uuid(name: str) -> None:
     made = named_uuid(uuid.NAMESPACE_URL, name)

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from themis_server.lru import LruCache
+
+pytestmark = pytest.mark.medium
 
 _operations = st.lists(st.tuples(st.sampled_from(["get", "peek", "put", "pop"]), st.integers(0, 5), st.integers(0, 6)))
 

@@ -35,6 +35,7 @@ print((portability.memory_of("self").anonymous - before) >> 20)
 """
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize(("block_bytes", "retained_mib_max"), [(16 * MIB, 12), (8192, 48)])
 def test_six_threads_that_each_used_16_mib_do_not_keep_them(block_bytes: int, retained_mib_max: int) -> None:
     output = subprocess.check_output([sys.executable, "-c", THREADS_TAKE_TURNS, str(block_bytes)])

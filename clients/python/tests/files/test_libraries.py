@@ -173,6 +173,7 @@ def test_parquet_may_nest_any_type(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.medium
 def test_parquet_of_duckdb(tmp_path: Path) -> None:
     row = "select interval '1 month 3 days 5 seconds' span, time '24:00:00' as until, map{'a': {'b': [1]}} nested"
     import_module("duckdb").sql(row).write_parquet(str(tmp_path / "t.parquet"))
@@ -255,6 +256,7 @@ def test_every_data_file_of_a_dump_belongs_to_one_collection(tmp_path: Path) -> 
         list(read_dump_collections(tmp_path))
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize(("content", "extra"), [(b"PK", "xlsx"), (b"PAR1", "parquet"), (b"\x28\xb5\x2f\xfd", "zstd")])
 def test_a_missing_library_is_named_with_its_command(content: bytes, extra: str, tmp_path: Path) -> None:
     path = tmp_path / "file"

@@ -128,6 +128,7 @@ def test_other_columns_and_the_decimal_comma_determine_the_order_of_dates(csv: A
     assert read(csv("a;b\n01/02/2024;1,5\n"))[0]["a"] == "2024-02-01"
 
 
+@pytest.mark.medium
 def test_one_cell_decides_for_its_column(csv: Any) -> None:
     rows = "".join(f"{number},{number}\n" for number in range(10, 5000))
     assert read(csv(f"zip,n\n{rows}007,7\n"))[0] == {"zip": "10", "n": 10}
@@ -214,6 +215,7 @@ def test_a_broken_line_of_json_costs_no_other(csv: Any) -> None:
     assert "line 2" in piece.rejects[0].reason
 
 
+@pytest.mark.medium
 def test_records_longer_than_what_is_read_at_once(csv: Any) -> None:
     rows = [{"text": "é" * 700_000, "n": number} for number in range(5)]
     assert read(csv(json.dumps(rows, ensure_ascii=False), "long.json")) == rows

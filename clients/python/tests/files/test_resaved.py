@@ -13,6 +13,8 @@ from themis.files.formats import open_reader
 from themis.files.import_options import ImportOptions
 from themis.files.source import InputFile
 
+pytestmark = pytest.mark.medium
+
 
 def refuse(unclear: AmbiguousInputError) -> Choice:
     raise unclear

@@ -109,6 +109,7 @@ PLAIN = [
 ]
 
 
+@pytest.mark.medium
 def test_other_readers_see_ordinary_tables() -> None:
     cells: list[list[Any]] = [
         list(PLAIN[0]),

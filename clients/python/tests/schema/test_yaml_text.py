@@ -5,11 +5,14 @@ from __future__ import annotations
 import json
 from typing import Any
 
+import pytest
 import yaml
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from themis.schema.yaml_text import YamlDocument, format_yaml
+
+pytestmark = pytest.mark.medium
 
 AWKWARD = [
     "no",

@@ -106,6 +106,7 @@ def test_a_log_that_was_cut_while_the_node_was_stopped_lacks_a_kept_head(tmp_pat
     assert "lacks the given head 6" in verify(files, [kept], chain.head).problems[0]
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("is_encrypted", [False, True])
 def test_rotation_keeps_the_limit_and_explains_every_deletion(tmp_path: Path, is_encrypted: bool) -> None:
     files, header = AuditFiles(tmp_path, "log", _keys() if is_encrypted else None), HEADER_BYTES * is_encrypted
@@ -127,6 +128,7 @@ def test_rotation_keeps_the_limit_and_explains_every_deletion(tmp_path: Path, is
     chain.close()
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("before", [0, 30, 260])
 def test_a_disk_that_fills_anywhere_loses_and_repeats_nothing(tmp_path: Path, before: int) -> None:
     for free in (0, 1, 150, 151, 152, 153, 154, 155, 700, 5000, 9000):
@@ -230,6 +232,7 @@ def test_events_wait_while_their_file_cannot_be_opened(tmp_path: Path) -> None:
     assert _users(chain.files) == [0, 1, 2]
 
 
+@pytest.mark.medium
 async def test_a_flood_of_refusals_is_counted_and_displaces_nothing(tmp_path: Path) -> None:
     clock, instruments = ManualClock(), Instruments("test")
     recorder = Recorder(tmp_path, BYTES_MAX, clock, instruments)

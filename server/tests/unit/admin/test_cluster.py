@@ -218,6 +218,7 @@ async def test_a_node_is_not_removed_before_others_have_taken_over(cluster: Clus
     assert (await cluster.operations.remove("node-3", force=False)).node("node-3") is None
 
 
+@pytest.mark.medium
 async def test_a_node_is_not_removed_while_its_shards_have_no_leader(cluster: Clustered) -> None:
     move_off(cluster, "node-3")
     for group in range(3):
@@ -240,6 +241,7 @@ async def test_a_sole_voter_is_not_removed_even_by_force(cluster: Clustered) -> 
     assert "shard_002" in error.detail
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("told", ["node-3", "node-2", ""])
 async def test_without_a_leader_the_replicas_identify_a_sole_voter(cluster: Clustered, told: str) -> None:
     """`told` is the voters known to the other nodes; empty if they have not received any state."""
@@ -256,6 +258,7 @@ async def test_without_a_leader_the_replicas_identify_a_sole_voter(cluster: Clus
         assert (await cluster.operations.remove("node-3", force=True)).node("node-3") is None
 
 
+@pytest.mark.medium
 async def test_a_node_is_removed_when_leaders_that_were_moving_have_arrived(cluster: Clustered) -> None:
     move_off(cluster, "node-3")
     for group in range(3):

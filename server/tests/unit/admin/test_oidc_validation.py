@@ -22,6 +22,8 @@ from themis_server.errors import ThemisServerError
 from themis_server.security.rights import Grant
 from themis_server.security.tokens import TokenRefused
 
+pytestmark = pytest.mark.medium
+
 KEY, OTHER_KEY = (ec.generate_private_key(ec.SECP256R1()) for _ in range(2))
 SECRET = "s3:cr+t"
 LOGIN = ("code", "v" * 43, "https://db.example.org:8080/console/", "192.0.2.1")

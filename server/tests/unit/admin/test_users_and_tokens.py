@@ -56,6 +56,7 @@ async def test_each_change_checks_its_caller_again(cluster: Cluster) -> None:
     await refused(users.set_mode(ann, "open"), ErrorCode.FORBIDDEN)
 
 
+@pytest.mark.medium
 async def test_a_password_is_not_set_for_a_caller_who_was_removed_during_the_hashing(
     cluster: Cluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -98,6 +99,7 @@ async def test_ended_tokens_are_swept(cluster: Cluster) -> None:
     assert list(tokens) == [kept.token_id]
 
 
+@pytest.mark.medium
 async def test_short_lived_tokens_do_not_pile_up(cluster: Cluster) -> None:
     ann = await cluster.user("ann")
     for _ in range(2 * TOKENS_MAX):

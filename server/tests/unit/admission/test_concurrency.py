@@ -14,6 +14,8 @@ from themis_server.api import overload
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.observability.instruments import Instruments
 
+pytestmark = pytest.mark.medium
+
 LOUD, QUIET = Flow("loud"), Flow("quiet")
 STEP_S = 0.05
 

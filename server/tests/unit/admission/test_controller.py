@@ -16,6 +16,8 @@ from themis_server.admission.limiter import WINDOW_S, QueueLoad
 from themis_server.admission.probes import LoopProbe, probing
 from themis_server.clock import ManualClock
 
+pytestmark = pytest.mark.medium
+
 SERVICE_S, STEP_S, SHARE_MIN = 0.001, 0.004, 0.2
 
 

@@ -75,6 +75,7 @@ def console() -> Console:
     return Console()
 
 
+@pytest.mark.medium
 async def test_topology_lists_shards_with_all_details(console: Console) -> None:
     body = await console.request("adminTopology")
 

@@ -182,6 +182,7 @@ def test_empty_pairs_are_skipped() -> None:
     assert call("listEntities", query="&&limit=7&").query()["limit"] == 7
 
 
+@pytest.mark.medium
 @given(st.text(max_size=30) | st.text("limit=&%+1f", max_size=20))
 def test_any_query_string_gives_a_declared_response(query: str) -> None:
     try:
@@ -201,6 +202,7 @@ def test_lengths_are_those_of_the_spec() -> None:
             call(operation, query=f"name={text}").query()
 
 
+@pytest.mark.medium
 @given(st.text(st.characters(exclude_categories=["Cs"])))
 def test_percent_escapes_give_back_what_was_escaped(text: str) -> None:
     assert decode_percent(quote(text, safe="")) == text

@@ -23,6 +23,8 @@ from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.statemachine.command import WriteOp
 
+pytestmark = pytest.mark.medium
+
 
 async def _no_search_indexes(*_: object) -> dict[int, Any]:
     return {}

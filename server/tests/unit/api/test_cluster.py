@@ -129,6 +129,7 @@ async def test_a_node_reports_its_details_unless_unreachable(served: ClusterApi)
     assert "details" not in await served.request("adminNode", "node-2")
 
 
+@pytest.mark.medium
 async def test_draining_and_removing(served: ClusterApi) -> None:
     assert await served.request("adminDrainNode", "node-3") == {"node_id": "node-3", "state": "leaving", "epoch": 43}
     assert (await served.request("adminUndrainNode", "node-3"))["state"] == "up"
@@ -174,6 +175,7 @@ async def test_replicas_are_set_and_replaced(served: ClusterApi) -> None:
 # Join tokens
 
 
+@pytest.mark.medium
 async def test_a_token_is_shown_once(served: ClusterApi) -> None:
     made = await served.raw("adminCreateJoinToken", body={"ttl_s": 60, "description": "rack 4"})
     token = json.loads(made.body)

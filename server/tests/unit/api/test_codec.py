@@ -61,12 +61,14 @@ def rejection(raw: bytes, rules: DocumentRules = RULES, *, patch: bool = False) 
 # Documents
 
 
+@pytest.mark.medium
 @given(documents, st.booleans())
 def test_every_json_object_within_the_limits_is_accepted(document: dict[str, Any], strict: bool) -> None:
     check_document(json.dumps(document).encode(), DocumentRules(64, strict))
     check_document(json.dumps(document, ensure_ascii=False, indent=1).encode(), DocumentRules(64, strict))
 
 
+@pytest.mark.medium
 @given(st.binary(max_size=40) | st.text('{}[]",:0129eE+-.tfn\\u ', max_size=40).map(str.encode))
 def test_any_document_gives_a_declared_response(raw: bytes) -> None:
     try:
@@ -181,6 +183,7 @@ def test_a_member_that_occurs_twice_is_rejected_where_that_is_wanted(raw: bytes)
     assert "'a'" in error.detail
 
 
+@pytest.mark.medium
 def test_a_duplicate_among_many_members_is_found_in_time() -> None:
     members = b",".join(b'"member %d":1' % number for number in range(50_000))
 
@@ -210,6 +213,7 @@ def test_a_body_of_another_shape_is_rejected_with_a_pointer_to_the_place(
     assert (raised.value.code, raised.value.fields) == (ErrorCode.INVALID_BODY, {"pointer": pointer})
 
 
+@pytest.mark.medium
 @given(st.binary(max_size=40), st.booleans())
 def test_any_body_gives_a_declared_response(raw: bytes, strict: bool) -> None:
     with pytest.raises(ThemisServerError) as raised:
@@ -241,6 +245,7 @@ def test_a_member_that_occurs_twice_in_a_body_is_rejected_where_that_is_wanted()
 # ETags
 
 
+@pytest.mark.medium
 @given(st.lists(st.integers(1, VERSION_MAX), min_size=1, max_size=5))
 def test_etags_that_were_given_are_taken_back(versions: list[int]) -> None:
     text = " , ".join(map(etag, versions))
@@ -287,6 +292,7 @@ def test_tags_that_are_no_versions_are_compared_whole(condition: str, named: boo
 # Cursors
 
 
+@pytest.mark.medium
 @given(st.text(st.characters(exclude_categories=["Cs"])), st.text(st.characters(exclude_categories=["Cs"])))
 def test_a_cursor_goes_on_where_it_was_made_and_fits_into_a_query(scope: str, position: str) -> None:
     cursor = encode_cursor(scope, position)
@@ -300,6 +306,7 @@ def test_a_cursor_of_another_listing_is_rejected() -> None:
         decode_cursor(encode_cursor("namespaces", "a"), "collections/a")
 
 
+@pytest.mark.medium
 @given(st.text())
 def test_a_text_that_is_no_cursor_is_rejected_and_nothing_else_happens(text: str) -> None:
     with pytest.raises(ThemisServerError) as raised:
@@ -316,6 +323,7 @@ def test_a_forged_cursor_is_rejected(inside: bytes) -> None:
     assert raised.value.code == ErrorCode.INVALID_CURSOR
 
 
+@pytest.mark.medium
 def test_the_fast_check_accepts_only_what_the_full_parser_accepts() -> None:
     samples = [
         b'{"v":[-0.0012345678901234567,1E-7,0,12.5e+30,999999999999999999]}',

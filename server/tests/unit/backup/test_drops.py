@@ -33,6 +33,8 @@ from themis_server.gateway.series.writer import PointWriter
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.observability.instruments import Instruments
 
+pytestmark = pytest.mark.medium
+
 USERS = Selection("app/users")
 
 

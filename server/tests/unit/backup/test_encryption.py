@@ -31,6 +31,8 @@ from themis_server.config.backup_sections import check_backup
 from themis_server.observability.instruments import Instruments
 from themis_server.security.master_keys import create_key_file
 
+pytestmark = pytest.mark.medium
+
 SECRET = bytes(range(32))
 KEY, OTHER_KEY = BackupKey(SECRET), BackupKey(bytes(32))
 DOCUMENTS = 12

@@ -26,6 +26,8 @@ from themis_server.cli.admin.backup_choice import choose_backup
 from themis_server.cli.admin.client import AdminError
 from themis_server.errors import disk_full
 
+pytestmark = pytest.mark.medium
+
 
 @pytest.fixture
 def repository(tmp_path: Path) -> Repository:

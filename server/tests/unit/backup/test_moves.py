@@ -35,6 +35,8 @@ from themis_server.storage import values
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.timeseries.json_output import as_json
 
+pytestmark = pytest.mark.medium
+
 _MODELS = ("document", "relational", "graph", "vector")
 _NUMBERS = range(24)
 _HOSTS = "abcdefgh"

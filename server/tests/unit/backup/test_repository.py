@@ -27,6 +27,8 @@ from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.statemachine.command import WriteOp
 
+pytestmark = pytest.mark.medium
+
 
 @pytest.fixture(params=[[], [BackupKey(bytes(32))]], ids=["plaintext", "encrypted"])
 def repository(tmp_path: Path, request: pytest.FixtureRequest) -> Repository:

@@ -96,6 +96,7 @@ async def _change(node: SeriesNode, chance: random.Random) -> None:
         await node.changes.drop_collection("app", name, NO_EXTRAS)
 
 
+@pytest.mark.medium
 async def test_an_increment_follows_a_rename_and_a_truncate(repository: Repository) -> None:
     async with SeriesNode() as source, SeriesNode() as target:
         await _fill(source)
@@ -112,6 +113,7 @@ async def test_an_increment_follows_a_rename_and_a_truncate(repository: Reposito
         assert await _contents(target) == await _contents(source)
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("seed", range(6))
 async def test_every_backup_of_a_chain_restores_the_state_of_its_moment(seed: int, repository: Repository) -> None:
     chance, moments, manifest = random.Random(seed), [], None
@@ -140,6 +142,7 @@ async def test_bytes_that_a_write_would_normalize_are_kept(repository: Repositor
         assert values.document_of(target.document(urn(0)) or b"") == edge
 
 
+@pytest.mark.medium
 async def test_writes_and_drops_during_a_backup_are_not_in_it_and_its_chunks_are_bounded() -> None:
     async with InProcess() as node:
         await _fill(node, 200)
@@ -207,6 +210,7 @@ async def test_points_that_expired_under_an_earlier_retention_stay_away(reposito
         assert len((await target.find("cpu"))[0]["time"]) == 1
 
 
+@pytest.mark.medium
 async def test_an_interrupted_restore_replaces_nothing_and_resumes_after_a_crash(repository: Repository) -> None:
     async with SeriesNode() as node:
         await _fill(node)
@@ -349,6 +353,7 @@ def _structs(kind: Any) -> Iterator[tuple[str, str]]:
         yield from _structs(part)
 
 
+@pytest.mark.medium
 def test_every_record_and_field_of_the_catalog_has_been_considered() -> None:
     """A restore copies a new field as it is. That is wrong if it holds an id, a revision or the state of a job: then
     handle it in `backup.restore` or `backup.publication`. A new kind of record must be added to `backup.definitions`.

@@ -23,6 +23,8 @@ from themis_server.backup.verification import verify_backups
 from themis_server.config import Backup
 from themis_server.observability.instruments import Instruments
 
+pytestmark = pytest.mark.medium
+
 _URL = "s3://bucket"
 
 

@@ -34,6 +34,7 @@ def _schedule(
     return BackupSchedule(name, config, node.gateway, node.store, node.clock, metrics), metrics
 
 
+@pytest.mark.medium
 async def test_one_of_several_nodes_takes_each_backup_and_old_chains_expire(tmp_path: Path) -> None:
     repository = open_repository(str(tmp_path))
     async with InProcess() as node:
@@ -119,6 +120,7 @@ async def test_a_failure_is_counted_and_retried_and_does_not_pass_for_a_backup(t
         assert (state.failure, [backup.is_full for backup in state.recent]) == ("", [True])
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("lost", [["manifests/{}"], ["data/{}/*1"], ["manifests/{}", "data/{}/*"]])
 @pytest.mark.parametrize("position", range(3))
 async def test_a_new_chain_begins_when_the_last_has_lost_files(position: int, lost: list[str], tmp_path: Path) -> None:

@@ -28,6 +28,8 @@ from themis_server.statemachine.command import SetIndexes, WriteOp, encode_comma
 from themis_server.statemachine.indexes import PROVISIONAL
 from themis_server.statemachine.move_commands import BeginMove
 
+pytestmark = pytest.mark.medium
+
 __all__ = ["ingested"]
 
 USERS = {number: b'{"n": %d}' % number for number in range(80)}

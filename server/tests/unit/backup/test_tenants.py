@@ -80,6 +80,7 @@ async def target() -> AsyncIterator[Node]:
         yield node
 
 
+@pytest.mark.medium
 async def test_a_new_cluster_gets_all_but_sessions_and_no_file_has_a_secret(
     source: Node, target: Node, repository: Repository
 ) -> None:
@@ -97,6 +98,7 @@ async def test_a_new_cluster_gets_all_but_sessions_and_no_file_has_a_secret(
     assert "uses 1 of its quota of 0 collections" in str(notes)
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("selection", [Selection(), APP])
 @pytest.mark.parametrize("is_replacement", [False, True])
 async def test_nothing_that_was_revoked_comes_back(

@@ -36,6 +36,7 @@ class Shard:
         assert {self.count(-1 - number) for number in range(times)} == {0}
 
 
+@pytest.mark.medium
 def test_a_full_filter_has_no_false_negatives_and_few_false_positives():
     entries = BloomFilter(20_000)
     for number in range(20_000):
@@ -78,6 +79,7 @@ def churn(seed):
     return shard
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("seed", range(2))
 def test_writes_during_and_after_builds_are_found(seed):
     assert churn(seed).cache.filters.negatives > 1000
@@ -129,6 +131,7 @@ def test_an_index_that_is_no_longer_complete_is_not_answered():
     assert shard.count(-1) is None
 
 
+@pytest.mark.medium
 def test_a_filter_grows_when_documents_have_many_entries():
     shard = Shard()
     overlay = Overlay(shard.writer)

@@ -331,6 +331,7 @@ def test_a_view_is_of_the_engine() -> None:
     view.release()
 
 
+@pytest.mark.medium
 @given(
     st.lists(
         st.one_of(

@@ -89,6 +89,7 @@ def test_a_key_created_during_its_read_is_not_cached_as_absent(at):
     assert [at.cache.get(key(5000)), at.cache.get(key(5000))] == [None, b"now"]
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("seed", range(5))
 def test_sizes_are_accounted_for_and_bounded(at, seed):
     random, segments = Random(seed), at.cache.segments

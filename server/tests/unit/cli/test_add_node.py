@@ -78,6 +78,7 @@ def test_an_invalid_ttl_is_rejected_by_flag_name(
     assert "--ttl: must be 60 to 2592000 seconds" in capsys.readouterr().err
 
 
+@pytest.mark.medium
 def test_a_certificate_without_a_host_prints_a_warning(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     make_ca(tmp_path, "shop", now=NOW)
 

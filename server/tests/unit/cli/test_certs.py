@@ -13,6 +13,8 @@ from themis_server.config import load, machine
 from themis_server.security.certificates import hosts_of
 from themis_server.security.preflight import check_tls_files
 
+pytestmark = pytest.mark.medium
+
 ADDRESSES = ["10.0.0.7", "fd00::7"]
 
 

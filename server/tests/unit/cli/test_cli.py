@@ -191,6 +191,7 @@ def test_config_print_refuses_what_start_would_refuse(capsys: pytest.CaptureFixt
     assert "http.port (command line): 'x' is not allowed" in capsys.readouterr().err
 
 
+@pytest.mark.medium
 def test_version_is_printed_as_text_and_json(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["version"]) == 0
     assert capsys.readouterr().out.startswith(f"themis-server {__version__} (Python ")
@@ -199,6 +200,7 @@ def test_version_is_printed_as_text_and_json(capsys: pytest.CaptureFixture[str])
     assert json.loads(capsys.readouterr().out)["server"] == __version__
 
 
+@pytest.mark.medium
 def test_a_closed_pipe_is_not_an_error() -> None:
     code = "import sys; from themis_server.cli import main; sys.exit(main(['config', 'print', '--defaults']))"
     command = subprocess.Popen([sys.executable, "-c", code], stdout=subprocess.PIPE, stderr=subprocess.PIPE)

@@ -14,6 +14,8 @@ import pytest
 from themis_server.cli.admin import main
 from themis_server.security.certificates import issue_client, issue_node, make_ca
 
+pytestmark = pytest.mark.medium
+
 NOW = datetime.now(UTC)
 
 

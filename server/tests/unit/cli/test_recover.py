@@ -71,6 +71,7 @@ def test_a_plan_is_saved_once_and_not_applied_without_confirmation(
     assert "is not the data directory of a node" in capsys.readouterr().err
 
 
+@pytest.mark.medium
 def test_an_invalid_survey_is_rejected(surveys: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     empty = tmp_path / "empty.json"
     empty.touch()

@@ -7,6 +7,8 @@ import pytest
 from themis_server.cli.admin import main, waiting
 from themis_server.cli.admin.client import Client
 
+pytestmark = pytest.mark.medium
+
 SILENT = {"node": {"state": "up", "health": "healthy"}}
 RUNNING = SILENT | {"details": {}}
 DOWN = {"node": {"state": "up", "health": "down"}}

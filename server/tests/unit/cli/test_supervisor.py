@@ -7,6 +7,10 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
+pytestmark = pytest.mark.medium
+
 READY = "echo READY=1 >&$THEMISDB_SUPERVISOR_FD"
 
 

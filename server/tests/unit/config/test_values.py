@@ -26,6 +26,7 @@ DATA = SETTINGS["node.data_dir"]
 AB = ("http://a", "http://b")
 
 
+@pytest.mark.medium
 @given(st.integers())
 def test_an_integer_is_accepted_within_its_bounds_only(number: int) -> None:
     if 0 <= number <= 65535:
@@ -37,6 +38,7 @@ def test_an_integer_is_accepted_within_its_bounds_only(number: int) -> None:
             from_text(PORT, str(number))
 
 
+@pytest.mark.medium
 @given(st.floats())
 def test_a_number_is_accepted_within_its_bounds_only(number: float) -> None:
     if 0.05 <= number <= 3600:
@@ -160,6 +162,7 @@ def test_a_prefix_under_which_something_may_be_stored_stays_as_it_was_written() 
     assert from_text(SETTINGS["metadata.etcd_prefix"], '"/a/" ') == '"/a/" '
 
 
+@pytest.mark.medium
 @given(st.text())
 def test_no_text_does_anything_but_pass_or_be_refused(text: str) -> None:
     for setting in SETTINGS.values():

@@ -30,6 +30,8 @@ from themis_server.metadata.catalog import NO_EXTRAS, stored_ids
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.placement import slot_of
 
+pytestmark = pytest.mark.medium
+
 CONTENTS = PEOPLE, ORDERS, POINTS
 CONVERTING = ErrorCode.NAMESPACE_CONVERTING
 

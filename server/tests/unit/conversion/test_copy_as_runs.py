@@ -9,6 +9,8 @@ from themis_server.conversion import copier
 from themis_server.errors import ErrorCode, not_ready
 from themis_server.gateway import run_loader
 
+pytestmark = pytest.mark.medium
+
 __all__ = ["ingested"]
 
 

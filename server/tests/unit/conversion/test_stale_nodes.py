@@ -19,6 +19,8 @@ from themis_server.shard.read_guard import Consistency, Level
 from themis_server.statemachine.command import DropCollection, encode_command
 from tools.matrices import sample
 
+pytestmark = pytest.mark.medium
+
 GENERATION = 8
 
 

@@ -11,6 +11,8 @@ from themis_server.query.transactions import read_set
 from themis_server.query.transactions.reads import READS_MAX
 from themis_server.worker.write_messages import RequirementsRequest
 
+pytestmark = pytest.mark.medium
+
 TAKEN_VALUE = "INSERT {n: 1} INTO children"
 MISSING_PARENT = "INSERT {n: 2, up: 'q'} INTO children"
 RESTRICTED = "REMOVE 'p' IN parents"

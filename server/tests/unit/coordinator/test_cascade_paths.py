@@ -22,6 +22,8 @@ from themis_server.query.transactions.reads import StatementReads
 from themis_server.storage import values
 from tools.matrices import seeds
 
+pytestmark = pytest.mark.medium
+
 KEYS = range(1, 11)
 FIELDS = {"owner": (CASCADE, 0.7), "sponsor": (CASCADE, 0.2), "friend": (SET_NULL, 0.5), "guard": (RESTRICT, 0.15)}
 """Each with the share of the rows that have it."""

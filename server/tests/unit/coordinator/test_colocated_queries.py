@@ -24,7 +24,7 @@ from themis_server.metadata.catalog_records import Quota
 from themis_server.security.rights import NOBODY, Grant, Principal
 from themis_server.shard.read_guard import Consistency, Level
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 FILL = [
     "FOR n IN 0..99 INSERT {_key: CONCAT('u', n), n, boss: CONCAT('u', FLOOR(n / 3))} INTO users",

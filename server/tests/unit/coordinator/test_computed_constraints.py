@@ -42,6 +42,7 @@ async def test_a_query_skips_exactly_the_rows_that_enter_a_unique_index_with_a_t
         assert (await db.query("FOR u IN users SORT u._key RETURN u.gone")).rows == [None, 2, 0, 1]
 
 
+@pytest.mark.medium
 async def test_a_query_in_parts_releases_a_value_before_it_is_taken():
     async with InProcess() as node:
         db = Database(node)

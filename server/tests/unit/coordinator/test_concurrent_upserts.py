@@ -17,7 +17,7 @@ from themis_server.coordinator.committer import Committer
 from themis_server.errors import ErrorCode, outcome_unknown
 from themis_server.gateway.read_session import ReadSession
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 SEARCHES = {
     "exact": "{day: 2, hour: i}",

@@ -15,7 +15,7 @@ from server.tests.unit.coordinator.test_scatter import add_index, on_one_node
 from themis_server.gateway import scatter
 from tools.matrices import sample
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 USERS, ORDERS, ITEMS = 300, 2400, 200
 WRITTEN = ("-choose-by-cost",)

@@ -15,7 +15,7 @@ from themis_server.gateway import session
 from themis_server.metadata.access import UserRecord
 from themis_server.security.rights import Grant, Principal
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")

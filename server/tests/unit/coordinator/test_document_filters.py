@@ -79,6 +79,7 @@ def found_by_aql(where: dict[str, Any]) -> set[str]:
     return set(run_query(f"FOR d IN things {text} RETURN d._key", store, params).rows)
 
 
+@pytest.mark.medium
 @settings(max_examples=200, deadline=None)
 @given(_filters)
 def test_the_query_and_the_predicate_find_what_the_model_finds(where: dict[str, Any]) -> None:
@@ -91,6 +92,7 @@ def nested(depth: int) -> dict[str, Any]:
     return {"x": "é"} if depth == 0 else {"$or": [nested(depth - 1), {"x": {"$gt": "z"}}], "y": {"$ne": 1}}
 
 
+@pytest.mark.medium
 def test_filters_at_the_limits_run() -> None:
     ranges = [{"x": {"$gt": "z" * (at + 1)}} for at in range(COMPARISONS_MAX)]
     for where in (nested(DEPTH_MAX), {"$or": ranges}, {"$and": ranges}):

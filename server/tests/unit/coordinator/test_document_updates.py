@@ -27,6 +27,7 @@ async def increment(node, key, **options):
     return await updater_of(node).update(BACKGROUND, update, key, Provenance(""))
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("is_colocated", [False, True])
 async def test_each_request_takes_one_number_even_if_all_nodes_get_it_at_once(is_colocated):
     async with InProcessCluster() as cluster:

@@ -25,7 +25,7 @@ from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys
 from themis_server.worker.pool import WorkerPool
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 INCREMENT = "LET c = DOCUMENT('jobs/j1') UPDATE c WITH {n: c.n + 1} IN jobs RETURN [NEW.n, NEW._rev]"
 PATCH = "UPDATE 'j1' WITH {at: RAND()} IN jobs"

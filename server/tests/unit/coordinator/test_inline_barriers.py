@@ -14,6 +14,8 @@ from server.tests.unit.inprocess_cluster import InProcessCluster, leads_all, put
 from themis_server.gateway import local_state, read_session
 from themis_server.shard.replica import BARRIER_WAIT_S
 
+pytestmark = pytest.mark.medium
+
 BY_KEY = "FOR u IN users FILTER u._key == @key RETURN u.n", {"key": uuid(1)}
 SCAN = "FOR u IN users FILTER u.n != null RETURN u.n", {}
 

@@ -18,6 +18,8 @@ from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes
 from themis_server.statemachine.command import WriteOp
 
+pytestmark = pytest.mark.medium
+
 __all__ = ["node"]
 
 TENANTS = ["t1", "t2", "t3"]

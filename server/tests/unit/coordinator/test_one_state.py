@@ -22,7 +22,7 @@ from themis_server.metadata.catalog_records import NamespaceOptions
 from themis_server.security.rights import Grant, Principal
 from themis_server.shard import snapshot_views
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 _USERS = "FOR n IN 1..9 RETURN n < 5 ? DOCUMENT('users/u1').round : DOCUMENT(CONCAT('users/u', n)).round"
 _parser = QueryRequestParser(Config().query, StatementCache(), strict_json=False)

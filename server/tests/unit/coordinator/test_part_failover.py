@@ -9,6 +9,8 @@ from server.tests.unit.coordinator.query_cluster import five_nodes
 from themis_server.shard.remote import MUTATE, TRANSACT
 from themis_server.worker.write_messages import DocumentLock
 
+pytestmark = pytest.mark.medium
+
 JOBS = {f"j{n}": {"n": n, "hits": 0} for n in range(14)}
 TOUCHED = {key: job | {"hits": 1} for key, job in JOBS.items()}
 UPDATE = "FOR j IN jobs UPDATE j WITH {hits: j.hits + 1} IN jobs RETURN NEW"

@@ -22,6 +22,8 @@ from themis_server.worker.messages import Fetch
 from themis_server.worker.write_messages import DocumentLock, RequirementsRequest
 from tools.matrices import sample
 
+pytestmark = pytest.mark.medium
+
 FEW, ALL = 6, 10_000
 SIZES = pytest.mark.parametrize("writes_max", [FEW, ALL])
 IGNORE = "OPTIONS {ignoreErrors: true}"

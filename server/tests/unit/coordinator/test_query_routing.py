@@ -14,7 +14,7 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.security.rights import NOBODY
 from themis_server.shard.read_guard import Consistency, Level
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 BY_KEY = "FOR u IN users FILTER u._key == @key RETURN u.n"
 

@@ -19,6 +19,7 @@ def _restore_timer():
     signal.signal(signal.SIGALRM, handler)
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("start", [InProcess, InProcessCluster])
 async def test_lookups_read_few_shards_and_joins_find_every_row(start):
     async with start() as started:

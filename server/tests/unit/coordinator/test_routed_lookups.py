@@ -19,6 +19,8 @@ from themis_server.gateway.routed_reads import RoutedReader
 from themis_server.indexes.secondary.routes import routing_key
 from themis_server.shard.read_guard import Consistency, Level
 
+pytestmark = pytest.mark.medium
+
 BY_EMAIL = "FOR u IN users FILTER u.email == @v RETURN u.n"
 
 

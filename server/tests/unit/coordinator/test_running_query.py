@@ -305,6 +305,7 @@ async def test_an_expired_cursor_releases_its_worker() -> None:
     assert (stage.workers.worker.forgotten, stage.workers.given_back) == (1, 1)
 
 
+@pytest.mark.medium
 async def test_fetching_the_last_batch_again_renews_the_cursor() -> None:
     stage = Stage(rows(1, more=True), idle_ttl_s=0.2)
     with without_stalls():

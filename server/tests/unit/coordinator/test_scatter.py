@@ -26,7 +26,7 @@ from themis_server.shard.read_guard import Consistency, Level
 from themis_server.worker.snapshot import Snapshot
 from themis_server.worker.store import NodeStore
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 PEOPLE, TICKETS = 500, 1500
 BIG = 1 << 53

@@ -7,6 +7,8 @@ import pytest
 from server.tests.unit.coordinator.database import Database
 from server.tests.unit.inprocess import InProcess
 
+pytestmark = pytest.mark.medium
+
 KEYS = "abcde"
 OPTIONS = "OPTIONS {ignoreErrors: true}"
 

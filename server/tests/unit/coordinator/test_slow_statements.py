@@ -17,6 +17,8 @@ from themis_server.query.index_advisor import IndexSuggestion
 from themis_server.query.parser.normalized_text import normalize
 from themis_server.security.rights import NOBODY, Grant, Principal
 
+pytestmark = pytest.mark.medium
+
 
 @pytest.fixture(autouse=True)
 def _wait_for_advice(monkeypatch):

@@ -18,7 +18,7 @@ from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.snapshot_views import SnapshotViews
 from themis_server.worker.pool import WorkerPool
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 ROUNDS = "FOR n IN 1..9 RETURN n < 5 ? DOCUMENT('users/u1').round : DOCUMENT(CONCAT('users/u', n)).round"
 

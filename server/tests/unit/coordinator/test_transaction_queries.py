@@ -37,7 +37,7 @@ from themis_server.security.rights import Grant, Principal
 from themis_server.shard import lock_queue, snapshot_views
 from themis_server.statemachine.command import WriteOp
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 VALUES = [None, 0, 1, 2, 2.5, 3, 1 << 60, "a", (1 << 60) + 1, [1]]
 QUERIES = [

@@ -24,7 +24,7 @@ from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import Commit, Prepare
 from themis_server.statemachine.read_validation import ReadValidator
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 UPSERT = "UPSERT {day: 2, hour: @h} INSERT {_key: @key, day: 2, hour: @h, n: 1} UPDATE {n: OLD.n + 1} IN @@c"
 

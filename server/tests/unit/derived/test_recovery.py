@@ -310,6 +310,7 @@ async def test_the_size_limit_applies_to_recovered_files(node: _Node, bytes_max:
     assert len(list(node.folder.iterdir())) == 2 * count
 
 
+@pytest.mark.medium
 async def test_a_stop_leaves_the_file_whose_successor_is_not_ready(node: _Node) -> None:
     path = await node.make()
     node.write(*range(1001))

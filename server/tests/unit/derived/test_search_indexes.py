@@ -209,6 +209,7 @@ async def test_a_flush_deletes_rows_from_a_merge_that_ends_after_it(node: _Node)
     await node.check()
 
 
+@pytest.mark.medium
 async def test_a_changed_document_is_read_once(node: _Node) -> None:
     await node.check()
     node.held.add("FlushKeys")

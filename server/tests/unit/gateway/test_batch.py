@@ -161,6 +161,7 @@ async def test_another_batch_under_the_key_of_the_first_is_refused(node: InProce
     assert values.document_of(stored) == b"{}"
 
 
+@pytest.mark.medium
 async def test_what_one_shard_cannot_say_does_not_silence_the_others() -> None:
     async with InProcess(timeout_s=1) as node:
         await put(node, WriteItem(urn(99)))
@@ -231,6 +232,7 @@ async def test_parts_of_one_shard_go_one_after_the_other() -> None:
         assert set(at_once) == {1}
 
 
+@pytest.mark.medium
 async def test_a_retry_of_a_half_known_batch_completes_it() -> None:
     async with InProcess(timeout_s=1) as node:
         await put(node, WriteItem(urn(99)))

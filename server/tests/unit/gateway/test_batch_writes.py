@@ -96,6 +96,7 @@ async def test_a_batch_that_release_0_4_recorded_is_replayed(shop, rules, count,
     assert await put(shop, rows) == await put(shop, rows) == first
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("key", [None, "key"])
 async def test_a_chain_through_two_collections_is_written_in_order(shop, key):
     await shop.define("users", foreign_key("to", "teams"))
@@ -131,6 +132,7 @@ async def test_children_wait_for_parents_that_have_to_be_sent_again(shop):
     assert await shop.batch(family, "key") == {}
 
 
+@pytest.mark.medium
 async def test_a_batch_stores_what_single_writes_would_under_a_unique_index_and_a_self_reference(shop):
     await shop.define("users", foreign_key("boss", "users"))
     await unique(shop.node, "v", sparse=True)

@@ -15,6 +15,8 @@ from themis_server.storage import values
 from themis_server.storage.writes import WriteOp
 from themis_server.worker.offload import OffloadLimitError
 
+pytestmark = pytest.mark.medium
+
 SCHEMA = {"properties": {"n": {"type": "integer"}, "note": {"default": "x" * 100}}}
 VALID = [{"n": 1, "note": "é"}, {"n": 2}]
 INVALID = [{"n": "one"}, {"n": -1}, {"n": 1, "id": "another"}, {"n": 1, "text": "x" * 920}]

@@ -170,6 +170,7 @@ async def test_a_drop_that_a_crash_interrupted_is_finished_at_the_next_start(nod
     assert await node.catalog.unfinished_drops() == []
 
 
+@pytest.mark.medium
 async def test_a_drop_that_a_shard_did_not_confirm_stays_owed() -> None:
     async with InProcess(timeout_s=1) as node:
         await filled(node, "users")

@@ -45,6 +45,7 @@ async def test_names_that_do_not_exist_cost_a_few_rounds_however_many_ask(cluste
     assert node.catalog_sync.rounds - before <= 3
 
 
+@pytest.mark.medium
 async def test_a_collection_that_was_dropped_and_made_anew_elsewhere_is_the_new_one(cluster: InProcessCluster) -> None:
     nodes = list(cluster.nodes.values())
     for turn in range(6):
@@ -178,6 +179,7 @@ async def test_a_write_under_a_key_goes_to_the_collection_that_has_the_name_now(
         assert (again.replayed, again.version) == (True, written.version)
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("key", [None, "k"])
 async def test_a_batch_goes_to_the_collection_that_has_the_name_now(cluster: InProcessCluster, key: str | None) -> None:
     asker, maker = await remade(cluster)

@@ -21,6 +21,8 @@ from themis_server.statemachine import change_log, command, transactions
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.placement import placement_key
 
+pytestmark = pytest.mark.medium
+
 NAMES = ("customers", "orders")
 ENTITIES = [f"{name}/{number}" for name in NAMES for number in range(12)]
 

@@ -151,6 +151,7 @@ async def test_a_colocated_write_is_one_command_and_other_collections_need_no_tr
         assert [(group, type(command)) for group, command in sent] == [(2, Commit)]
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("changed_max", [2, 1000])
 async def test_the_listing_is_the_state_at_its_start_whatever_is_written_meanwhile(shop, changed_max, monkeypatch):
     monkeypatch.setattr(listing, "_CHANGED_MAX", changed_max)

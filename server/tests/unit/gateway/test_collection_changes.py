@@ -22,6 +22,8 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
 from tools.matrices import sample
 
+pytestmark = pytest.mark.medium
+
 
 @pytest.fixture(autouse=True)
 def without_index_jobs(monkeypatch):

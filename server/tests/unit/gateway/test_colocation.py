@@ -29,6 +29,8 @@ from themis_server.storage import keys
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.placement import slot_text
 
+pytestmark = pytest.mark.medium
+
 ORDERS = {f"orders/o{n}": {"customer": "ann"} for n in range(12)}
 
 

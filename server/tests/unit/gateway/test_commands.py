@@ -16,6 +16,7 @@ WRITE = Write(WriteOp.PUT, 1, b"u" * 16, b'{"a":1}', (5,))
 keys = st.text(st.characters(min_codepoint=0x21, max_codepoint=0x7E), min_size=1, max_size=20)
 
 
+@pytest.mark.medium
 @given(keys, keys, st.integers(0, 20), st.integers(0, 20))
 def test_a_digest_stands_for_one_key_and_one_part(one: str, other: str, part: int, other_part: int) -> None:
     assert len(digest(one, part)) == 16

@@ -20,6 +20,8 @@ from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.memory import MemoryEngine
 
+pytestmark = pytest.mark.medium
+
 EVENTUAL = Consistency(Level.EVENTUAL)
 
 

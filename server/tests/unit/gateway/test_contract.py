@@ -62,6 +62,8 @@ from themis_server.storage.ownership import Ownership
 from themis_server.storage.placement import placement_key, prefix_placed
 from themis_server.timeseries.json_input import parse_points
 
+pytestmark = pytest.mark.medium
+
 USERS = prefix().text
 KEY = uuid_to_bytes(uuid(1))
 GROUPS = tuple(range(1, SHARDS + 1))

@@ -17,6 +17,8 @@ from themis_server.gateway.routing.hedge import Hedge
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import WriteOp
 
+pytestmark = pytest.mark.medium
+
 EVENTUAL = Consistency(Level.EVENTUAL)
 
 

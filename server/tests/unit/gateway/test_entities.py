@@ -138,6 +138,7 @@ async def test_a_retry_after_a_crash_is_still_a_retry(node: InProcess) -> None:
     assert (await put(node, urn(1), key="k")) == replace(first, replayed=True)
 
 
+@pytest.mark.medium
 async def test_a_write_that_is_not_answered_in_time_is_unknown_and_can_be_asked_for_again() -> None:
     async with InProcess(timeout_s=1) as node:
         await put(node, urn(1))

@@ -163,6 +163,7 @@ async def check_copy(seed):
     assert deleted <= {(change.key, change.version) for change in delivered}, "a delete is missing"
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("seed", range(2))
 async def test_a_copy_built_from_the_feed_equals_the_state(seed):
     await check_copy(seed)
@@ -280,6 +281,7 @@ async def test_a_write_wakes_all_followers_through_one_call_to_each_node(monkeyp
         follower.gateway.feeds.close()
 
 
+@pytest.mark.medium
 async def test_a_node_that_is_cut_off_fails_rather_than_report_no_changes():
     async with InProcessCluster(leader_wait_s=0.3) as cluster:
         node = cluster.nodes["node-1"]
@@ -308,6 +310,7 @@ async def test_a_read_that_was_slow_before_its_wait_still_returns_the_write_that
         node.gateway.feeds.close()
 
 
+@pytest.mark.medium
 async def test_closing_ends_a_wait_and_refuses_further_reads():
     async with InProcess() as node:
         await put(node, "a")
@@ -462,6 +465,7 @@ async def test_a_feed_that_was_turned_off_has_no_gap_afterwards():
         assert (await drain(node, since))[0] == [("delete", "a")]
 
 
+@pytest.mark.medium
 async def test_the_changes_of_2048_shards_share_their_cursors(cluster):
     node = cluster.nodes["node-1"]
     await put(node, "a")

@@ -111,6 +111,7 @@ async def test_live_listing_and_lagging_consumers_follow_random_moves(seed, even
         await check_moves([node], seed, writes_per_move=15)
 
 
+@pytest.mark.medium
 async def test_consumers_follow_random_moves_through_any_node():
     async with InProcessCluster(lease_reads=True) as cluster:
         await check_moves(list(cluster.nodes.values()), 0, writes_per_move=8)
@@ -133,6 +134,7 @@ def list_later_writes(monkeypatch):
     monkeypatch.setattr(reader.FeedReader, "_written_later", none)
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("plant", [skip_moved_entities, overtake_the_source, list_later_writes])
 async def test_the_check_finds_a_planted_fault(plant, monkeypatch):
     plant(monkeypatch)

@@ -12,6 +12,8 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog import NO_EXTRAS
 
+pytestmark = pytest.mark.medium
+
 CHILDREN = {"kept": RESTRICT, "owned": CASCADE, "loose": SET_NULL}
 
 

@@ -143,6 +143,7 @@ async def test_restrict_keeps_a_parent_until_its_children_are_gone(shop):
     assert not await shop.rows("customers")
 
 
+@pytest.mark.medium
 async def test_restrict_finds_the_one_child_that_a_transaction_leaves_among_many(shop):
     await orders_of_customers(shop)
     children = [f"orders/many{number}" for number in range(300)]
@@ -200,6 +201,7 @@ async def test_self_references_and_cycles_cascade_once(shop):
     await shop.delete("a/own")
 
 
+@pytest.mark.medium
 async def test_a_deep_cascade_fits_a_transaction_up_to_its_limit(shop):
     depth = violations.CASCADE_DEPTH_MAX
     await shop.define("posts", foreign_key("parent", "posts", CASCADE))
@@ -229,6 +231,7 @@ async def test_a_cascade_that_fits_by_itself_fits_in_any_batch(shop, monkeypatch
     assert not await shop.rows("orders")
 
 
+@pytest.mark.medium
 async def test_a_batch_whose_cascades_are_too_large_together_is_split_and_replayed_alike(shop, monkeypatch):
     await shop.define("orders", foreign_key("customer", "customers", CASCADE))
     sizes = {f"c{number}": 30 if number == 2 else 8 for number in range(7)}
@@ -289,6 +292,7 @@ async def test_a_delete_is_retryable_until_the_index_is_built(shop, monkeypatch)
     assert not await shop.rows("orders")
 
 
+@pytest.mark.medium
 async def test_expiry_cascades_and_passes_restricted_parents_by(shop, monkeypatch):
     monkeypatch.setattr(ttl, "_STEP_ENTRIES", 4)
     await shop.define("orders", foreign_key("customer", "customers"))
@@ -309,6 +313,7 @@ async def test_expiry_cascades_and_passes_restricted_parents_by(shop, monkeypatc
     assert (await shop.rows("customers")).keys() == (await shop.rows("carts")).keys() == set(map(str, range(40)))
 
 
+@pytest.mark.medium
 async def test_expiry_pauses_a_parent_whose_cascade_is_too_large(shop, monkeypatch):
     await orders_of_customers(shop, CASCADE)
     versions = {

@@ -157,6 +157,7 @@ async def test_a_partial_copy_is_not_written_when_other_attributes_change():
         assert stored(node, index.copies) == before
 
 
+@pytest.mark.medium
 @projections
 async def test_a_build_resumes_on_any_node_under_concurrent_writers(monkeypatch, kept):
     monkeypatch.setattr(builder, "STEP_DOCUMENTS", 12)
@@ -181,6 +182,7 @@ async def test_a_build_resumes_on_any_node_under_concurrent_writers(monkeypatch,
         assert await check(nodes[0]) > 10
 
 
+@pytest.mark.medium
 async def test_a_node_that_has_not_heard_of_the_index_cannot_write_past_it():
     async with InProcessCluster() as cluster:
         node, stale, _ = cluster.nodes.values()
@@ -200,6 +202,7 @@ async def test_a_node_that_has_not_heard_of_the_index_cannot_write_past_it():
         assert await check(node) == 1
 
 
+@pytest.mark.medium
 async def test_copies_do_not_count_against_the_size_of_a_transaction():
     async with InProcess(document_bytes_max=1 << 20) as node:
         for number in range(indexes.GLOBAL_INDEXES_MAX):
@@ -328,6 +331,7 @@ async def test_a_node_that_has_not_heard_of_a_dropped_index_does_not_trust_it(is
         assert await look_up(stale, 1) is None
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("is_global", [True, False])
 async def test_no_write_is_acknowledged_before_every_shard_knows_of_a_dropped_index(monkeypatch, is_global):
     async def unavailable(_):

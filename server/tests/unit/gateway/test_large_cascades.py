@@ -27,6 +27,8 @@ from themis_server.shard.schema_validation import SchemaScanner
 from themis_server.statemachine.command import WriteOp
 from tools.matrices import sample
 
+pytestmark = pytest.mark.medium
+
 FEW = 8
 FIVE_RACKS = tuple("abcde")
 TREE = ("trips", "legs", "points", "notes")

@@ -8,6 +8,8 @@ import pytest
 from themis_server.clock import SystemClock
 from themis_server.gateway.routing.leader_watch import LeaderWatch
 
+pytestmark = pytest.mark.medium
+
 
 async def test_a_call_that_is_slow_to_end_does_not_stop_the_watch_of_others():
     leaders = {"first": "old", "second": "old"}

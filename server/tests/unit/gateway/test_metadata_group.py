@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 
+import pytest
+
 from server.tests.unit.inprocess import InProcess, refused, urn
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.urn import split_urn
@@ -46,6 +48,7 @@ async def test_a_new_collection_waits_for_a_leader_of_the_metadata() -> None:
         assert (await writing).version > 0
 
 
+@pytest.mark.medium
 async def test_a_node_that_is_alone_says_so_when_its_patience_ends() -> None:
     async with InProcessCluster(leader_wait_s=0.3) as cluster:
         node = await alone(cluster)

@@ -19,6 +19,8 @@ from themis_server.query.transactions.reads import CollectionReads, StatementRea
 from themis_server.statemachine.command import WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
 
+pytestmark = pytest.mark.medium
+
 FIRST, SECOND = (IdempotencyKey(text, KeyOrigin.CALLER) for text in "ab")
 
 

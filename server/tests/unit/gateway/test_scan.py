@@ -60,6 +60,7 @@ async def test_all_shards_are_merged_in_key_order(node: InProcess) -> None:
     assert (found, pages) == ([uuid(number) for number in range(1, 61)], 1)
 
 
+@pytest.mark.medium
 @settings(deadline=None, max_examples=25)
 @given(st.sets(st.integers(1, 500), max_size=80), st.integers(1, 30))
 def test_pages_of_any_size_show_everything_once(numbers: set[int], limit: int) -> None:

@@ -49,6 +49,7 @@ async def order_of_ann(shop, on_delete, **schema):
     await shop.transact({"customers/ann": {}, "customers/bob": {}, "orders/old": {"customer": "ann"}})
 
 
+@pytest.mark.medium
 async def test_steps_that_succeed_one_by_one_have_the_same_effect_together(shop):
     defaults = {"properties": {"size": {"default": {"w": 1}}}}
     for name in ("single", "together"):
@@ -139,6 +140,7 @@ async def test_auto_rewrites_a_restricted_parent_and_leaves_no_orphan(shop):
     assert await shop.rows("orders") == {"old": {"customer": "ann"}}
 
 
+@pytest.mark.medium
 async def test_auto_has_the_effect_of_the_net_writes_wherever_both_succeed(shop):
     for name in ("net", "auto"):
         await shop.define(name, *[foreign_key(action.value, name, action) for action in (CASCADE, SET_NULL)])
@@ -181,6 +183,7 @@ async def test_preconditions_refer_to_the_version_before_the_transaction(shop):
     await refused(commit(shop, *steps), ErrorCode.TRANSACTION_CONFLICT)
 
 
+@pytest.mark.medium
 async def test_concurrent_steps_lose_no_update_and_leave_one_generation_of_children(shop):
     await order_of_ann(shop, CASCADE)
     await shop.put("notes/a")

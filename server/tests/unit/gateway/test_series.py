@@ -92,6 +92,7 @@ async def test_a_longer_retention_does_not_make_a_cut_window_whole(node: SeriesN
     assert await values(node, "kept") == [{"n_sum": [7, 13]}]
 
 
+@pytest.mark.medium
 async def test_series_with_fields_of_their_own_keep_them(node: SeriesNode) -> None:
     written = {f"h{n}": {"all": [n, n], f"own{n // 2}": [None, str(n) if n % 2 else n]} for n in range(400)}
     series = [SeriesInput({"host": host}, parse_points([2, 1], "ms", columns)) for host, columns in written.items()]
@@ -105,6 +106,7 @@ async def test_series_with_fields_of_their_own_keep_them(node: SeriesNode) -> No
     assert {one["tags"]["host"]: one["values"] for one in await node.find("raw")} == expected
 
 
+@pytest.mark.medium
 async def test_aggregates_of_many_series_with_fields_of_their_own_need_names(node: SeriesNode) -> None:
     series = [SeriesInput({"host": str(n)}, parse_points([1], "ms", {f"own{n}": [n]})) for n in range(1500)]
     await node.appending().append_input(BACKGROUND, "app", "raw", series)
@@ -135,6 +137,7 @@ async def test_windows_longer_than_the_retention_cannot_be_kept_up_to_date(node:
     assert await values(node, "kept") == [{"n_sum": [3]}]
 
 
+@pytest.mark.medium
 async def test_downsampling_says_what_the_retention_of_its_target_drops(node: SeriesNode) -> None:
     await node.write("raw", HOST, [0, NOW], n=[1, 2])
     await downsample(node, "1d", "sum", start=NOW * 10**6)

@@ -17,6 +17,8 @@ import pytest
 from server.tests.unit.series_node import DAY_MS, SeriesNode
 from tools.matrices import is_sampled, seeds
 
+pytestmark = pytest.mark.medium
+
 MINUTE_MS = 60_000
 CHANGES = [
     ("UTC", "1970-01-01"),

@@ -17,6 +17,7 @@ shard_ids = st.from_regex(r"\A[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")
 sessions = st.dictionaries(shard_ids, st.integers(1, VERSION_MAX), min_size=1, max_size=20)
 
 
+@pytest.mark.medium
 @given(sessions)
 def test_a_token_is_read_as_it_was_written(seen: dict[str, int]) -> None:
     assert session.parse(session.render(seen)) == seen
@@ -63,6 +64,7 @@ def test_what_is_no_token_is_refused_by_the_name_of_its_header(text: str) -> Non
     assert len(raised.value.detail) < 300
 
 
+@pytest.mark.medium
 @given(st.text(max_size=60))
 def test_no_text_does_more_harm_than_to_be_refused(text: str) -> None:
     with suppress(ThemisServerError):

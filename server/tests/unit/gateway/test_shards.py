@@ -18,6 +18,8 @@ from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
+pytestmark = pytest.mark.medium
+
 EVENTUAL = Consistency(Level.EVENTUAL)
 
 

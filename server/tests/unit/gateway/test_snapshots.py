@@ -72,6 +72,7 @@ def before_capture(node: InProcess, work: Callable[[], object]) -> None:
 # What a snapshot has
 
 
+@pytest.mark.medium
 async def test_every_read_of_a_snapshot_has_the_writes_before_it_and_none_after():
     async with spread() as (_, nodes):
         node = nodes[1]
@@ -227,6 +228,7 @@ async def test_a_deposed_leader_that_does_not_know_it_does_not_capture(
         assert isinstance(result, Rejected) == has_barrier
 
 
+@pytest.mark.medium
 async def test_a_writer_that_goes_round_the_shards_is_seen_in_order_while_leaders_move():
     async with spread() as (cluster, nodes):
         numbers = [number_in(cluster, group) for group in (1, 2, 3, 4)]
@@ -329,6 +331,7 @@ async def test_views_live_while_their_origin_renews_them_and_expire_after_it():
             await refused(read(nodes[0], snapshot, 1), ErrorCode.SNAPSHOT_LOST)
 
 
+@pytest.mark.medium
 async def test_a_snapshot_survives_a_leader_change_but_not_the_loss_of_a_node():
     async with InProcessCluster(leader_wait_s=0.3) as cluster:
         keeper = await leads_all(cluster)

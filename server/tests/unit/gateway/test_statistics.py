@@ -17,6 +17,8 @@ from themis_server.query.cost.sampling import distribution_of
 from themis_server.query.execution.documents import decoder
 from themis_server.query.execution.size_checks import NeedsWorker
 
+pytestmark = pytest.mark.medium
+
 GROUPS = {"node-1": (0, 1, 2, 3, 4), "node-2": (0, 1, 2), "node-3": (0,)}
 
 

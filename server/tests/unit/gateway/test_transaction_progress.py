@@ -20,6 +20,7 @@ from themis_server.storage import values
 BYTES_MAX = 8 << 20
 
 
+@pytest.mark.medium
 async def test_a_transaction_of_the_maximum_size_commits_among_readers_and_small_writers():
     async with InProcess(proposal_bytes_max=64 << 20) as node:
         gateway, numbers = node.new_gateway(atomic_bytes_max=BYTES_MAX), range(1, WRITES_MAX + 1)

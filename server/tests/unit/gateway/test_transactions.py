@@ -123,6 +123,7 @@ async def test_a_lease_does_not_confirm_a_session_that_is_ahead_of_a_replica_wit
         await ahead
 
 
+@pytest.mark.medium
 async def test_a_conflict_is_reported_before_a_failure_that_the_stale_read_may_have_caused():
     async with InProcess() as node:
         a, b = spread(node, 2)
@@ -155,6 +156,7 @@ async def test_a_reported_failure_is_final_for_its_key():
         assert document(await get(node, a)) is None
 
 
+@pytest.mark.medium
 async def test_limits_and_repeated_entities_are_refused():
     async with InProcess() as node:
         for operations in (
@@ -328,6 +330,7 @@ async def test_concurrent_patches_under_a_constraint_all_get_through():
         assert len(orjson.loads(document(await get(node, 1)))) == 20
 
 
+@pytest.mark.medium
 async def test_transfers_from_all_nodes_keep_the_total_while_answers_are_lost_and_leaders_move():
     async with InProcessCluster() as cluster:
         nodes, chance = list(cluster.nodes.values()), random.Random(1)

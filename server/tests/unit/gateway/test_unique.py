@@ -219,6 +219,7 @@ async def test_writers_and_the_builder_agree_on_what_collides(fields, sparse, fi
         assert (await unique(node, *fields, sparse=sparse)).uniqueness == ("failed" if collides else "holds")
 
 
+@pytest.mark.medium
 async def test_too_many_values_fail_a_build_a_write_or_a_transaction(monkeypatch):
     async with InProcess(document_bytes_max=10_000) as node:
         await write(node, 1, a=list(range(VALUES_MAX + 1)))
@@ -256,6 +257,7 @@ async def test_a_build_over_duplicates_names_them_leaves_nothing_and_can_be_repe
         assert len(await check(node)) == 6
 
 
+@pytest.mark.medium
 async def test_a_build_continues_after_each_crash_and_reads_each_document_once(monkeypatch):
     monkeypatch.setattr(builder, "STEP_DOCUMENTS", 10)
     async with InProcess() as node:
@@ -370,6 +372,7 @@ async def test_a_stale_gateway_leaks_no_claim_writes_no_duplicate_and_forgets_a_
             await write(stale, 3, v=1)
 
 
+@pytest.mark.medium
 async def test_of_concurrent_writers_of_one_value_exactly_one_wins():
     async with InProcessCluster() as cluster:
         nodes = list(cluster.nodes.values())
@@ -463,6 +466,7 @@ async def test_the_checks_catch_a_writer_that_does_not_validate_the_absence_of_a
             await race_with_builder(node)
 
 
+@pytest.mark.medium
 async def test_the_model_catches_writers_that_never_release(monkeypatch):
     stage = Transaction.stage
     monkeypatch.setattr(Transaction, "stage", lambda self, write: write.op == DELETE or stage(self, write))

@@ -38,6 +38,7 @@ async def one_to_one(shop):
     return await unique(shop, "desks", "owner")
 
 
+@pytest.mark.medium
 async def test_a_parent_has_one_child_in_any_two_spellings(shop):
     await one_to_one(shop)
     for first, second in [*permutations(SEVEN, 2), *permutations(["é", "e\u0301"])]:

@@ -21,6 +21,8 @@ from themis_server.shard.wire import CountPart, CountResult, Failure, ShardReque
 from themis_server.statemachine.command import WriteOp
 from themis_server.statemachine.version import VERSION_MAX
 
+pytestmark = pytest.mark.medium
+
 WAITS_S: Final = 0.25
 
 Reading = Callable[[InProcess, Consistency], Coroutine[None, None, tuple[int, Provenance]]]

@@ -75,6 +75,7 @@ def lose_commands(gateway, rng):
     return gateway
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("mode", MODES)
 async def test_a_batch_is_applied_once_however_its_retries_are_split(mode):
     rng, model = random.Random(mode), {}
@@ -142,6 +143,7 @@ async def test_a_record_has_its_latest_value_after_moving_away_and_back():
         assert [await swap(name, b"f", None, b"") for name in names] == [b"vvv"] * len(names)
 
 
+@pytest.mark.medium
 async def test_a_moved_record_stays_in_its_pool():
     async with InProcess() as node, moving(node) as control:
         gateway, key = node.gateway, IdempotencyKey("import-1", KeyOrigin.CALLER)
@@ -213,6 +215,7 @@ def _batch_of(key, mode):
     return pytest.param(lambda node, _number: _batch(node, key, mode), id=f"{mode}-{key}")
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize(
     "work", [*[_batch_of(key, mode) for key in (None, "key") for mode in MODES], _swaps, _points, _locks, _background]
 )

@@ -29,6 +29,7 @@ def test_a_text_becomes_words(analyzer: str, text: str, words: list[str]) -> Non
     assert query_terms(text, analyzer) == words
 
 
+@pytest.mark.medium
 @given(st.text("abAZ09_.,;:'- \n\t\"\x00/", max_size=12))
 def test_words_of_ascii_texts_are_those_of_unicode(text: str) -> None:
     by_unicode = regex.findall(r"\b\w.*?\b", text.lower(), regex.V1 | regex.WORD | regex.DOTALL)

@@ -2,8 +2,12 @@
 
 from itertools import product
 
+import pytest
+
 from themis_server.indexes.secondary.digests import digest_of
 from themis_server.query.values.order import equal
+
+pytestmark = pytest.mark.medium
 
 _SCALARS = [
     *[None, False, True, 0, -0.0, 1, 1.0, 1.5, -1, 10, 2**53, 2**53 + 1, float(2**53), 2**63, float(2**63), 1e300],

@@ -6,6 +6,7 @@ from unittest.mock import patch
 
 import msgspec
 import numpy as np
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -15,6 +16,8 @@ from themis_server.indexes.fulltext import inverted_index
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, TextSegment, field_names, term_range
 from themis_server.indexes.segments import KEY_BYTES, NO_KEYS, MemoryWriter, Part, Segment
 from themis_server.storage import values
+
+pytestmark = pytest.mark.medium
 
 BODY = Field("body", "text_en")
 FORMAT = TextFormat(field_names([BODY]))

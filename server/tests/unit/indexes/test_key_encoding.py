@@ -11,6 +11,8 @@ from hypothesis import strategies as st
 from themis_server.indexes.secondary.key_encoding import BYTES_MAX, DEPTH_MAX, encode_sortable, ordering_prefix
 from themis_server.query.values.order import compare
 
+pytestmark = pytest.mark.medium
+
 _TEXTS = st.text(st.characters(codec="utf-8"), max_size=4) | st.sampled_from(["", "a", "ab", "a\0", "a\1", "\0", "\1"])
 _NUMBERS = (
     st.integers(-(2**70), 2**70) | st.floats(allow_nan=False) | st.sampled_from([0, -0.0, 1, 1.0, 2**53, 2**53 + 1])

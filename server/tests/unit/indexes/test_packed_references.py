@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from themis_server._generated.urn import NIL_UUID, uuid_from_bytes
 from themis_server.indexes.columnar.packed_references import ReferencePacker
 from themis_server.storage.references import canonical_prefix, canonical_reference
+
+pytestmark = pytest.mark.medium
 
 _UUID = "5198d141-0000-4000-8000-00000000ab00"
 _NAMES = st.text("aZ09_-.@", min_size=1, max_size=35)

@@ -36,6 +36,7 @@ def matrix_of(vectors: Any) -> Matrix:
     return segment_of(VectorFormat([vector_name("v", len(vectors[0]))]), pairs).content.matrix
 
 
+@pytest.mark.medium
 @given(_SCORES, st.sampled_from([0, 0.01, 1]), st.integers(0, 20))
 def test_they_are_parted_where_the_order_is_certain(scores: list[float], doubt: float, first: int) -> None:
     found, ranking = np.array(scores), ranked(scores, doubt, first)
@@ -62,6 +63,7 @@ def test_indistinguishable_scores_share_a_page() -> None:
     assert [sorted(page) for page in pages(ranking)] == [[0, 1, 2]]
 
 
+@pytest.mark.medium
 @given(st.lists(st.tuples(_NUMBERS, _NUMBERS), min_size=1, max_size=40), st.sampled_from([None, 2]))
 def test_vectors_are_measured_as_python_does(pairs: list[tuple[float, float]], indent: int | None) -> None:
     one, other = map(list, zip(*pairs, strict=True))
@@ -113,6 +115,7 @@ def test_rounding_never_brings_a_vector_onto_too_late_a_page(metric: str, dimens
     assert all(min(exact[page]) > max(exact[following]) for page, following in pairwise(parted))
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("metric", _METRICS)
 @pytest.mark.parametrize("dimension", [2, 48, 1100])
 def test_vectors_that_8_bits_cannot_tell_apart_come_in_order(metric: str, dimension: int) -> None:

@@ -21,6 +21,8 @@ from themis_server.node.job_metrics import watch_jobs
 from themis_server.observability.instruments import Instruments
 from tools.matrices import sample
 
+pytestmark = pytest.mark.medium
+
 
 async def send_chunks(world):
     restore = world.scenario

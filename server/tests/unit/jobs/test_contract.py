@@ -16,7 +16,7 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.statemachine.command import Commit, Mutate, decode_entry, encode_entry
 from tools.matrices import sample
 
-pytestmark = pytest.mark.parametrize("kind", [*SCENARIOS, *LOCAL_SCENARIOS])
+pytestmark = [pytest.mark.medium, pytest.mark.parametrize("kind", [*SCENARIOS, *LOCAL_SCENARIOS])]
 
 
 async def steer(world, action):

@@ -134,6 +134,7 @@ def test_a_rebuild_after_a_recovery_is_neither_paused_nor_canceled():
     simulate(UniqueIndex(), run)
 
 
+@pytest.mark.medium
 def test_a_canceled_cascade_refuses_its_requests_and_their_retries_but_not_a_new_one():
     async def run(world):
         await steer(world, "pause")

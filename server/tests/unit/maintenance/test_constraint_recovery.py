@@ -1,5 +1,7 @@
 """Constraints after a recovery in which some shards lost writes that others kept."""
 
+import pytest
+
 from server.tests.unit.gateway.references import Shop, address, foreign_key
 from server.tests.unit.gateway.test_unique import (
     DELETE,
@@ -87,6 +89,7 @@ async def test_an_index_is_rebuilt_once_for_all_survivors_and_again_after_anothe
         assert claims[0] < claims[1] == claims[2] < claims[3]
 
 
+@pytest.mark.medium
 async def test_duplicates_are_reported_until_repaired_and_no_more_come_in(monkeypatch):
     monkeypatch.setattr(builder, "STEP_DOCUMENTS", 4)
     twins = range(1, targets.DUPLICATES_MAX + 3)

@@ -69,6 +69,7 @@ async def test_a_move_reads_its_source_once_and_of_its_target_only_what_it_broug
         assert read == {1: before[1], 2: moved}
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("has_manifest", [True, False])
 async def test_a_step_takes_fewer_rows_the_more_indexes_they_have(has_manifest, monkeypatch):
     monkeypatch.setattr(service, "_STEP", StepSize(60, 1 << 20))
@@ -108,6 +109,7 @@ async def test_the_record_of_a_batch_brings_only_the_items_that_move():
         assert await write_batch(node, "key") == versions
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("has_manifest", [True, False])
 async def test_a_move_that_is_interrupted_among_writes_loses_and_leaves_nothing(has_manifest, monkeypatch):
     monkeypatch.setattr(service, "_STEP", StepSize(4, 1 << 20))
@@ -165,6 +167,7 @@ async def test_a_gradual_move_asks_for_admission_by_every_replica(monkeypatch):
         assert asked == {node.me.node_id for node in cluster.nodes.values()}
 
 
+@pytest.mark.medium
 async def test_the_rate_limit_is_a_ceiling_also_on_an_idle_node():
     async with Node() as node:
         await write_batch(node)

@@ -27,6 +27,8 @@ from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.runs.workspace import LocalWorkspace
 from themis_server.worker.bulk import WorkerLost
 
+pytestmark = pytest.mark.medium
+
 MOST = ~HashRanges([(0, 1 << 61)])
 INDEXES = (Index(1, ("n",)), Index(2, ("_from",), stored=("n",)))
 

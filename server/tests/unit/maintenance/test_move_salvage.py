@@ -18,6 +18,8 @@ from themis_server.statemachine.move_commands import (
 )
 from themis_server.storage import keys
 
+pytestmark = pytest.mark.medium
+
 
 async def test_a_target_that_a_recovery_has_emptied_gets_the_rows_again(monkeypatch):
     async with Node() as node:

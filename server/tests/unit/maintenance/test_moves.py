@@ -25,6 +25,8 @@ from themis_server.statemachine.command import WriteOp
 from themis_server.statemachine.move_commands import AbortMove, BeginMove, Phase
 from themis_server.storage import keys, values
 
+pytestmark = pytest.mark.medium
+
 NUMBERS = range(1, 121)
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from server.tests.unit.backup.test_moves import Node
 from server.tests.unit.conversion.converting import ORDERS, PEOPLE, POINTS, Tenant
 from server.tests.unit.inprocess import SHARDS, prefix, refused, urn
@@ -14,6 +16,8 @@ from themis_server.gateway.local_state import LocalShards, LocalState
 from themis_server.metadata.rebalance.tenants import slot_ranges
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.placement import slot_key
+
+pytestmark = pytest.mark.medium
 
 
 async def test_a_small_tenant_moves_without_a_scan_of_either_shard(monkeypatch):

@@ -34,6 +34,7 @@ def catalog(node: InProcess) -> Catalog:
 # The first write
 
 
+@pytest.mark.medium
 async def test_a_first_write_creates_the_namespace_and_collection(catalog: Catalog) -> None:
     collection = await catalog.ensure(USERS, 5)
 

@@ -178,6 +178,7 @@ async def test_an_ended_lease_removes_its_keys_and_watchers_learn_it(store: Embe
     assert await taken(store.watch("/nodes/", start), 1) == [WatchEvent("/nodes/1", None, start + 1)]
 
 
+@pytest.mark.medium
 async def test_an_unknown_outcome_is_not_reported_as_a_conflict() -> None:
     async with InProcess(timeout_s=1) as node:
         node.lost = lambda group: True

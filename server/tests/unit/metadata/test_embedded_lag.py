@@ -257,6 +257,7 @@ async def until(condition: Callable[[], object]) -> None:
             await asyncio.sleep(0.01)
 
 
+@pytest.mark.medium
 async def test_a_copy_is_saved_as_soon_as_there_is_space(group: LaggingGroup) -> None:
     local = SmallDisk()
     await CachingStore(group.leader.store, local, "/catalog/").list("/catalog/")
@@ -267,6 +268,7 @@ async def test_a_copy_is_saved_as_soon_as_there_is_space(group: LaggingGroup) ->
     await until(lambda: "catalog" in local.values)
 
 
+@pytest.mark.medium
 async def test_a_full_disk_keeps_no_node_from_stopping(group: LaggingGroup) -> None:
     local = SmallDisk()
     remembering = CachingStore(group.leader.store, local, "/catalog/")

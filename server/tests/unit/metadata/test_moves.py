@@ -22,6 +22,7 @@ def members(ranges, probes):
     return {probe for probe in probes if any(start <= probe <= end for start, end in ranges.pairs)}
 
 
+@pytest.mark.medium
 def test_set_operations_agree_with_sets():
     rng, edges = random.Random(1), [0, 1, 2, 3, 7, 8, 9, HASH_MAX - 1, HASH_MAX]
     probes = {*edges, 5, 1 << 63}

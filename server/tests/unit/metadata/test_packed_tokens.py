@@ -43,6 +43,7 @@ def test_the_vectors_are_read_and_written():
         assert unpacked_elsewhere(packed_tokens.pack(tokens)) == tokens
 
 
+@pytest.mark.medium
 def test_nodes_and_clients_read_the_same_table_after_any_moves():
     rng, tokens = random.Random(3), TOPOLOGY.tokens
     for _ in range(300):
@@ -96,6 +97,7 @@ def test_a_copy_that_release_0_3_saved_without_tokens_is_replaced_and_never_writ
     assert fencing.Fence(local).seen == TOPOLOGY
 
 
+@pytest.mark.medium
 async def test_a_client_is_sent_the_table_only_when_it_has_changed():
     cluster = Clustered()
     view = cluster.view

@@ -113,6 +113,7 @@ def test_a_rack_that_is_added_later_takes_replicas_out_of_a_shared_one() -> None
 # A node joins
 
 
+@pytest.mark.medium
 def test_a_new_node_takes_its_share_with_as_few_moves_as_that_needs() -> None:
     world = World([node(n) for n in range(1, 6)], shards=40)
     world.settle()
@@ -125,6 +126,7 @@ def test_a_new_node_takes_its_share_with_as_few_moves_as_that_needs() -> None:
     assert world.moves == 20 == world.replicas_by_node()["n006"]
 
 
+@pytest.mark.medium
 def test_no_more_shards_move_at_once_than_allowed() -> None:
     world = World([node(n) for n in range(1, 4)], shards=40, settings=Settings(moves_max=2), settle_s=5)
     world.settle()
@@ -374,6 +376,7 @@ def test_leaders_come_back_to_a_node_that_came_back() -> None:
     assert spread(world.leaders_by_node()) <= 1
 
 
+@pytest.mark.medium
 def test_few_leaders_move_at_once_and_none_twice_in_a_row() -> None:
     settings = Settings(transfers_max=3, transfer_pause_s=10)
     world = World([node(1), node(2), node(3)], shards=40, settings=settings)

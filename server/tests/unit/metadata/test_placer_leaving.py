@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections import Counter
 
+import pytest
+
 from server.tests.unit.metadata.world import World, node
 from themis_server.metadata import transitions
 from themis_server.metadata.placer import Settings
@@ -117,6 +119,7 @@ def test_if_the_replacement_goes_away_too_another_is_chosen() -> None:
     assert not shard.node_ids & {"n002", target}
 
 
+@pytest.mark.medium
 def test_a_node_that_runs_full_keeps_no_replica_waiting() -> None:
     world = World([node(n) for n in range(1, 6)], settings=SOON, shards=30)
     world.settle()
@@ -154,6 +157,7 @@ def test_nodes_that_fill_up_in_turn_do_not_make_replicas_oscillate() -> None:
     assert all(shard.voters == {"n001", "n002", "n003"} for shard in world.topology.shards)
 
 
+@pytest.mark.medium
 def test_a_slow_node_keeps_its_pending_replicas() -> None:
     world = World([node(n) for n in range(1, 6)], settings=SOON, shards=30, settle_s=50)
     world.settle()
@@ -238,6 +242,7 @@ def test_without_a_spare_a_drained_node_gives_up_its_leaders_only() -> None:
     assert world.voters(GROUP) == {"n001", "n002", "n003"}
 
 
+@pytest.mark.medium
 def test_a_drain_waits_while_another_voter_is_away() -> None:
     world = World([node(n) for n in range(1, 6)], shards=20, settings=Settings(replace_after_s=1000))
     world.settle()

@@ -40,6 +40,7 @@ def clusters(draw):
     return owned, planner.weigh(owned, usage)
 
 
+@pytest.mark.medium
 @settings(max_examples=60, deadline=None)
 @given(clusters())
 def test_a_plan_balances_with_few_moves_and_leaves_nothing_to_plan(cluster):
@@ -56,6 +57,7 @@ def test_a_plan_balances_with_few_moves_and_leaves_nothing_to_plan(cluster):
     assert arcs[1] <= arcs[0] + len(transfers)
 
 
+@pytest.mark.medium
 @settings(max_examples=40, deadline=None)
 @given(clusters().filter(lambda cluster: len(cluster[0]) > 1))
 def test_an_evacuated_shard_keeps_nothing_and_overloads_no_other(cluster):

@@ -77,6 +77,7 @@ def test_oversized_tenants_end_up_alone_and_call_for_no_further_moves(giants):
     assert shards.layout().balance() == []
 
 
+@pytest.mark.medium
 def test_a_rebalance_of_a_few_uneven_tenants_is_final():
     for seed in range(150):
         chance = random.Random(seed)

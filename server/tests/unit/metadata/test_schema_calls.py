@@ -78,6 +78,7 @@ def test_backtracking_that_is_cut_short_is_no_verdict() -> None:
         call_inline(Schema(_of({"not": {"pattern": r"^(?!-)(\w|\d)+$"}}), 1), *_prepare({"a": "1" * 60 + " "}))
 
 
+@pytest.mark.medium
 async def test_a_process_gives_the_same_results(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(schema_calls, "_INLINE_US_MAX", 0)
     edges = Schema(SchemaRecord({"additionalProperties": False}), 1)
@@ -99,6 +100,7 @@ async def test_a_namespace_gets_one_slice_of_each_iteration(monkeypatch: pytest.
     assert order == list("abaa")
 
 
+@pytest.mark.medium
 async def test_a_document_over_the_limit_is_a_violation(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(offload, "CPU_S_MAX", 0.1)
     async with InProcess() as node:

@@ -126,6 +126,7 @@ async def test_a_change_with_an_unknown_outcome_is_applied_once(cluster: Cluster
     assert topologies.decode(stored.data) == topology
 
 
+@pytest.mark.medium
 async def test_an_outcome_that_cannot_be_checked_stays_unknown(cluster: Cluster) -> None:
     follower = cluster.group.followers[0]
 
@@ -150,6 +151,7 @@ class SlowStore(EmbeddedStore):
         """Let nothing happen."""
 
 
+@pytest.mark.medium
 async def test_a_late_response_is_not_mistaken_for_a_rollback(cluster: Cluster) -> None:
     leader = cluster.group.leader
     store = SlowStore(leader.engine, cluster.group.change, leader.barrier)

@@ -18,6 +18,8 @@ from themis_server.metadata import topology as topologies
 from themis_server.metadata.topology import ReplicaPlacement, Topology, TopologyView
 from themis_server.storage.hash_ranges import HashRanges
 
+pytestmark = pytest.mark.medium
+
 ETCD_REQUEST_BYTES = 3 << 19
 """What etcd takes by default (`--max-request-bytes`)."""
 

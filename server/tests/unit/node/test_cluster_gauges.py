@@ -302,6 +302,7 @@ def test_the_lag_for_the_history_is_that_of_reachable_followers(world: World) ->
     assert lag() is None
 
 
+@pytest.mark.medium
 def test_group_stats_report_member_lag_and_retained_log() -> None:
     network = Network((1, 2, 3), dict.fromkeys(range(1, 5), (1, 2, 3)), DriverLimits(entry_bytes_max=1))
     leader = network.leader(1)
@@ -324,6 +325,7 @@ def test_group_stats_report_member_lag_and_retained_log() -> None:
     assert found.log_bytes > 1001 * 20
 
 
+@pytest.mark.medium
 def test_a_voter_lags_if_it_lacks_entries_committed_before_the_last_collection() -> None:
     """Under load the slowest voter always lacks what was just written: that alone must not raise an alarm."""
     network = Network((1, 2, 3), {1: (1, 2, 3)}, DriverLimits(entry_bytes_max=1))

@@ -34,6 +34,8 @@ from themis_server.storage.directory import FORMAT, DataDirectoryError
 from themis_server.storage.engine import Overlay
 from tools.matrices import sample
 
+pytestmark = pytest.mark.medium
+
 MARKER = b"CONFIDENTIAL"
 NO_KEY = Encryption()
 

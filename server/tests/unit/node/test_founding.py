@@ -69,6 +69,7 @@ class Caller:
         return response
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("loss", [0.0, 0.4])
 async def test_concurrent_and_repeated_requests_found_one_cluster(tmp_path: Path, loss: float) -> None:
     for seed in range(20):

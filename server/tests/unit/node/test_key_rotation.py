@@ -43,6 +43,8 @@ from themis_server.storage.rocks import RocksEngine
 from themis_server.threads import finish_in_thread
 from tools.matrices import sample
 
+pytestmark = pytest.mark.medium
+
 CHECKPOINT = "before-0.4"
 COLUMN = Path("columns/7/1.col")
 VALUES = {b"z1": b"flushed" * 1000, b"z2": b"only in the log"}

@@ -20,6 +20,8 @@ from themis_server.security.keyring import public_key_of
 from themis_server.storage.directory import DataDirectoryError
 from tools import node_keys
 
+pytestmark = pytest.mark.medium
+
 
 def configured(path: Path, settings: dict[str, str] | None = None) -> Config:
     common = {"node.data_dir": str(path), "http.port": "0", "shards.count": "1"}

@@ -52,6 +52,8 @@ from themis_server.storage.engine import Overlay
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 
+pytestmark = pytest.mark.medium
+
 NAMES = ("node-1", "node-2", "node-3", "node-4", "node-5")
 STRANGER = 77
 SHARDS = 3

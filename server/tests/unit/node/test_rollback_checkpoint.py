@@ -20,6 +20,8 @@ from themis_server.observability.instruments import Instruments
 from themis_server.storage.directory import DataDirectoryError
 from themis_server.storage.engine import Engine, Overlay
 
+pytestmark = pytest.mark.medium
+
 ALONE = replace(topologies.initial(replace(node(1), version="0.1.0"), 2, 1), release="0.1")
 
 

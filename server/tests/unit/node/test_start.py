@@ -45,6 +45,7 @@ async def test_a_new_node_whose_etcd_cannot_be_reached_does_not_start(
         await lifecycle.Node(configured(tmp_path)).start()
 
 
+@pytest.mark.medium
 async def test_a_setting_cannot_switch_embedded_metadata_to_etcd(tmp_path: Path) -> None:
     node = lifecycle.Node(configured(tmp_path))
     await node.start()

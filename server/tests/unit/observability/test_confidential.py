@@ -7,6 +7,8 @@ import sys
 
 import pytest
 
+pytestmark = pytest.mark.medium
+
 PROGRAM = """
 import asyncio, errno, logging, sys, threading, warnings
 from themis_server.errors import ErrorCode, ThemisServerError

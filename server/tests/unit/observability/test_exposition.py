@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import math
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from prometheus_client import Metric
@@ -9,6 +10,8 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from themis_server.observability.exposition import render
 from themis_server.observability.metrics import Kind, MetricSpec, Registry
+
+pytestmark = pytest.mark.medium
 
 OPERATION = MetricSpec("requests_total", Kind.COUNTER, "Requests.", ("operation", "status"))
 DEPTH = MetricSpec("depth", Kind.GAUGE, 'Depth \\ of\n"it".')

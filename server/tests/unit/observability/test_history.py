@@ -35,6 +35,7 @@ def history() -> History:
     return made
 
 
+@pytest.mark.medium
 def test_older_rows_have_a_coarser_resolution(history: History) -> None:
     now_ms = 8 * 86_400_000
     for minutes, step_ms, count in ((15, 5000, 180), (16, 60_000, 15), (360, 60_000, 359), (10_080, 600_000, 1007)):
@@ -46,6 +47,7 @@ def test_older_rows_have_a_coarser_resolution(history: History) -> None:
     assert set(figure(history.rows(10_080, now_ms), "rss_bytes")) == {None}
 
 
+@pytest.mark.medium
 def test_the_history_survives_a_restart(history: History) -> None:
     again = History()
     again.load(history.encode())

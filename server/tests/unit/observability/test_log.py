@@ -152,6 +152,7 @@ values = st.recursive(
 )
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("format", ["json", "console"])
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(
@@ -176,6 +177,7 @@ def test_whatever_the_fields_hold_it_is_one_line(
         assert json.loads(line)["event"] == "a"
 
 
+@pytest.mark.medium
 @given(secret=st.from_regex(r"[A-Za-z0-9]{8,20}", fullmatch=True))
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture], max_examples=30)
 @pytest.mark.parametrize("format", ["json", "console"])

@@ -64,6 +64,7 @@ async def test_it_starts_once() -> None:
     await periodic.stop()
 
 
+@pytest.mark.medium
 async def test_a_blocked_loop_shows_as_lag() -> None:
     histogram = Histogram(LAG)
     monitor = LoopLagMonitor(histogram, interval_s=0.001)

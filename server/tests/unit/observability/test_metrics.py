@@ -51,6 +51,7 @@ def test_an_observation_on_a_bound_belongs_to_the_bucket_below_it() -> None:
     assert filled([0.1, 0.100001, 5.0, 5.1]).snapshot().counts == (1, 1, 0, 1, 1)
 
 
+@pytest.mark.medium
 @given(observations)
 def test_a_histogram_loses_nothing(values: list[float]) -> None:
     snapshot = filled(values).snapshot()
@@ -59,6 +60,7 @@ def test_a_histogram_loses_nothing(values: list[float]) -> None:
     assert snapshot.sum == pytest.approx(math.fsum(values))
 
 
+@pytest.mark.medium
 @given(observations, st.floats(0, 1))
 def test_an_estimated_quantile_lies_in_the_bucket_of_the_true_one(values: list[float], q: float) -> None:
     estimate = filled(values).snapshot().quantile(q)
@@ -85,6 +87,7 @@ def test_a_quantile_outside_of_0_to_1_is_refused(q: float) -> None:
         filled([1.0]).snapshot().quantile(q)
 
 
+@pytest.mark.medium
 @given(observations, observations)
 def test_what_came_since_a_snapshot_is_the_difference(before: list[float], after: list[float]) -> None:
     histogram = filled(before)

@@ -13,6 +13,7 @@ from themis_server.observability.monitors import Monitors
 from themis_server.security.data_keys import DataKeys
 
 
+@pytest.mark.medium
 async def test_monitors_start_and_stop_as_one(tmp_path: Path) -> None:
     instruments = Instruments("0.1.0")
     monitors = Monitors(instruments, SystemClock())

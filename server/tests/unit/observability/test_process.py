@@ -51,6 +51,7 @@ def test_they_are_read_at_every_scrape() -> None:
     assert time.time() - 3600 * 24 < float(figures["process_start_time_seconds"]) <= time.time()
 
 
+@pytest.mark.medium
 def test_runs_of_the_garbage_collector_are_counted_while_watched() -> None:
     registry = Registry()
     collections = registry.counter(definitions.GC_COLLECTIONS)

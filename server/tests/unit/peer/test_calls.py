@@ -18,6 +18,8 @@ from themis_server.peer import (
     Rejection,
 )
 
+pytestmark = pytest.mark.medium
+
 
 async def echo(_: Identity, payload: bytes) -> bytes:
     return payload

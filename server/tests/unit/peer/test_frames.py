@@ -7,6 +7,7 @@ from hypothesis import strategies as st
 from themis_server.peer.frames import PING, FrameReader, MalformedFrame, header
 
 
+@pytest.mark.medium
 @given(st.lists(st.binary(max_size=40), max_size=8), st.lists(st.integers(1, 60), min_size=1))
 def test_payloads_come_out_as_they_went_in_however_the_stream_is_cut(payloads: list[bytes], cuts: list[int]) -> None:
     stream = b"".join(header(len(payload)) + payload for payload in payloads)

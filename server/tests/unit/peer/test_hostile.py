@@ -29,6 +29,8 @@ from themis_server.peer.messages import (
 from themis_server.peer.sockets import preamble
 from themis_server.security import certificates
 
+pytestmark = pytest.mark.medium
+
 LIMITS = PeerLimits(connect_timeout_s=60, frame_bytes_max=1 << 20, unauthenticated_max=6)
 """Timeouts are too long to fire, so a connection only ends because of what was sent on it."""
 

@@ -115,6 +115,7 @@ def test_unknown_addresses_share_a_rate_limit_that_known_nodes_bypass() -> None:
     assert isinstance(gate.enter("node", 10.0), Permit)
 
 
+@pytest.mark.medium
 def test_the_gate_remembers_a_bounded_number_of_addresses() -> None:
     gate = ConnectionLimiter(
         PeerLimits(unknown_connects_per_s=1e9, unknown_connects_burst=1_000_000, unauthenticated_max=1_000_000)

@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -9,6 +10,7 @@ from themis_server.peer.outbox import CHUNK_BYTES, Outbox
 sizes = st.one_of(st.integers(0, 50), st.integers(CHUNK_BYTES - 8, CHUNK_BYTES + 8), st.just(3 * CHUNK_BYTES + 1))
 
 
+@pytest.mark.medium
 @given(st.lists(sizes, max_size=12), st.lists(st.integers(5000, 2 * CHUNK_BYTES), min_size=1, max_size=5))
 def test_what_goes_in_comes_out_in_order_and_is_counted(sizes: list[int], takes: list[int]) -> None:
     outbox, reader = Outbox(), FrameReader(4 * CHUNK_BYTES)

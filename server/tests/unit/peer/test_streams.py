@@ -14,6 +14,8 @@ from server.tests.unit.peer.cluster import WAIT_S, Certificates, PeerNode, conne
 from themis_server.ids import raft_id
 from themis_server.peer import MalformedFrame, PeerAddress, PeerLimits, Rejection, keepalive
 
+pytestmark = pytest.mark.medium
+
 
 @pytest.fixture(params=["tls", "plain"])
 def secured(request: pytest.FixtureRequest) -> bool:

@@ -15,6 +15,8 @@ from server.tests.unit.peer.cluster import WAIT_S, Certificates, PeerNode, until
 from themis_server.errors import StartRefusedError
 from themis_server.peer import KIND_BULK, KIND_CALLS, KIND_RAFT, Identity, PeerListener, Rejection, Route
 
+pytestmark = pytest.mark.medium
+
 T = TypeVar("T")
 
 

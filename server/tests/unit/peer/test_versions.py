@@ -7,6 +7,8 @@ import pytest
 from server.tests.unit.peer.cluster import Certificates, PeerNode, connected, until
 from themis_server.peer import Versions
 
+pytestmark = pytest.mark.medium
+
 
 @pytest.mark.parametrize(
     ("ours", "theirs", "shared"),

@@ -114,6 +114,7 @@ def test_merged_partial_states_equal_a_single_aggregate(name: str, rows: list[An
     assert alike(name, aggregate(name, rows[:at], rows[at:]), aggregate(name, rows))
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("name", NAMES)
 @settings(max_examples=40)
 @given(rows=ROWS, moves=st.lists(st.booleans(), max_size=100))

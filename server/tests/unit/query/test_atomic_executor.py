@@ -69,6 +69,7 @@ def test_without_transactions_a_query_says_that_it_writes_in_parts() -> None:
     assert "before all nodes had release 0.4" in told.execution.run.warnings[0][1]
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("has_index", [False, True])
 @pytest.mark.parametrize("seed", range(20))
 def test_a_query_sees_its_buffered_writes_as_it_sees_committed_ones(seed: int, has_index: bool) -> None:
@@ -135,6 +136,7 @@ def test_a_conflict_repeats_the_query_with_the_same_random_values() -> None:
     assert contents(store, "log") == [{**contents(calm, "log")[0], "left": 10}]
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("during", ["evaluation", "commit"])
 @pytest.mark.parametrize(("size", "conflicts"), [(12, 2), (2500, 1)])
 def test_a_query_that_keeps_conflicting_locks_its_documents(size: int, conflicts: int, during: str) -> None:

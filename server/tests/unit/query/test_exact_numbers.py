@@ -19,6 +19,8 @@ from themis_server.query.errors import QueryError
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.storage import exact_json
 
+pytestmark = pytest.mark.medium
+
 NUMBERS = [
     *("-19.90", "0.00", "0.00000001", "0.10000000000000001", "2.5", "7.000000000000000321", "9007199254740993"),
     *("18446744073709551615", "123456789012345678901234567890e0", "923456789012345678901234567890.10"),

@@ -15,6 +15,8 @@ from themis_server.query.spill.space import SpillSpace
 from themis_server.query.writes import seen_versions
 from themis_server.worker.read_progress import ReadProgress
 
+pytestmark = pytest.mark.medium
+
 
 def test_a_spilled_read_set_takes_little_memory_and_finds_conflicts(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch

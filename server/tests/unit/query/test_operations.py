@@ -134,6 +134,7 @@ def test_rows_come_before_all_documents_are_read() -> None:
     assert told.execution.stats.documents_scanned == 100
 
 
+@pytest.mark.medium
 def test_many_loops_and_many_levels_of_subqueries() -> None:
     loops = " ".join([f"FOR v{number} IN [{number}]" for number in range(40)])
     assert rows(f"{loops} RETURN v0 + v39") == [39]
@@ -161,6 +162,7 @@ def test_a_join_by_several_values_looks_for_all_of_them_at_once() -> None:
     assert "hash join on p.city and p.age" in str(plan())
 
 
+@pytest.mark.medium
 def test_signs_nest_as_deep_as_programs_may_and_are_rejected_beyond() -> None:
     assert rows("RETURN " + "!" * 150 + "1") == [True]
     with pytest.raises(QueryError) as refused:
@@ -168,6 +170,7 @@ def test_signs_nest_as_deep_as_programs_may_and_are_rejected_beyond() -> None:
     assert refused.value.number == Number.TOO_MUCH_NESTING
 
 
+@pytest.mark.medium
 def test_a_long_chain_of_operators() -> None:
     assert rows("RETURN " + " + ".join(["1"] * 400)) == [400]
     assert rows("FOR i IN 1..3 FILTER " + " || ".join([f"i == {n}" for n in range(3, 400)]) + " RETURN i") == [3]

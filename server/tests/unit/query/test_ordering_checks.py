@@ -15,6 +15,8 @@ from themis_server.gateway.resolve import QualifiedName
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.store import TransactionLimits
 
+pytestmark = pytest.mark.medium
+
 FEES = {"low": 7, "high": 80, "higher": 90, "highest": 99, "text": "7.50", "large": "75.00"}
 ALL = "FOR f IN fees"
 HIGH = f"{ALL} FILTER f.fee > 50"

@@ -89,6 +89,7 @@ def test_an_unused_index_has_a_reason(indexes, options, clauses, reason):
     assert f"; index {indexes[0].replace(' ', '_')} {reason}" in text
 
 
+@pytest.mark.medium
 def test_estimates_follow_the_values():
     store = store_with("b", "by")
     for bound in (7, 400):
@@ -134,6 +135,7 @@ def test_a_profile_reports_a_node_that_chose_another_index():
     assert profiler.changes(1, "index range scan using a (x)") == ["chose index range scan using b (x) (on b)"]
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize(
     ("indexes", "clauses", "suggested"),
     [

@@ -3,8 +3,12 @@
 import cProfile
 import pstats
 
+import pytest
+
 from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.memory_store import MemoryStore
+
+pytestmark = pytest.mark.medium
 
 
 def calls(filters):

@@ -21,11 +21,13 @@ def test_what_is_printed_reads_as_the_same_tree(query: Query) -> None:
     assert without_offsets(parse(to_aql(query, indented=True))) == query
 
 
+@pytest.mark.medium
 @given(operators)
 def test_operators_get_the_parentheses_that_they_need(expression: Node) -> None:
     assert value(to_aql(expression)) == expression
 
 
+@pytest.mark.medium
 @given(operators, operators)
 def test_in_within_a_change_is_not_taken_for_the_one_before_its_collection(key: Any, document: Any) -> None:
     change = Update(key=key, document=document, collection=Name(name="users"))

@@ -34,6 +34,7 @@ def result(text, store):
     return json.loads(output.json, parse_float=str, object_pairs_hook=tuple), output.warnings
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize(
     "source",
     [

@@ -17,6 +17,8 @@ from themis_server.indexes.secondary.entries import Index
 from themis_server.schema.keys import KeyField
 from tools.matrices import sample, seeds
 
+pytestmark = pytest.mark.medium
+
 _PLAIN, _INDEXED = family(has_indexes=False), family(has_indexes=True)
 
 

@@ -8,6 +8,8 @@ from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.test_write_executor import counters
 from themis_server.query.errors import UnsupportedError
 
+pytestmark = pytest.mark.medium
+
 ROW = "RETURN {etag: d._rev, key: d._key, n: d.n}"
 WRITTEN = f"LET page = (FOR o IN c SORT o._key UPDATE o WITH {{n: 1}} IN c LET d = NEW {ROW})"
 COMMITTED = f"LET page = (FOR d IN c SORT d._key {ROW})"

@@ -12,6 +12,8 @@ from server.tests.unit.query.memory_store import MemoryStore
 from server.tests.unit.query.sharded_store import ShardedStore
 from themis_server.query.errors import Number
 
+pytestmark = pytest.mark.medium
+
 SHORT, LONG = "2026-05-04T00:00:00.000Z", "2026-05-04T00:00:00.000000000Z"
 
 

@@ -39,6 +39,7 @@ def modeled(document, operator, path, value):
     return result
 
 
+@pytest.mark.medium
 def test_a_history_of_updates_agrees_with_the_model():
     chance, document = random.Random(1), {}
     for _ in range(2000):

@@ -85,6 +85,7 @@ INCREMENTS = [
 ]
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("path", ["plain", "scan", "index", "columns"])
 @pytest.mark.parametrize("text", INCREMENTS)
 @BOTH_WAYS
@@ -145,6 +146,7 @@ def test_only_what_had_a_conflict_is_read_again_and_rows_keep_their_order() -> N
     assert store.asked.count("scan c") == 1
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize(("size", "tries", "written"), [(12, 20, 0), (12, 40, 11), (1200, 2, 1199)])
 def test_a_busy_document_holds_back_its_batch_only_for_a_while(size: int, tries: int, written: int) -> None:
     store = counters(*[f"k{number}" for number in range(size)], shards=1)
@@ -170,6 +172,7 @@ URGENT = "FOR i IN 1..8 INSERT {name: CONCAT('a', i), n: 0} INTO c"
 TAKE_THREE = "FOR d IN c FILTER d.n == 0 && d.name >= 'k' SORT d.name LIMIT 3 REMOVE d IN c"
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("at", range(8))
 @pytest.mark.parametrize("has_index", [False, True])
 @pytest.mark.parametrize("order", ["", "SORT d.name", "SORT RAND()"])
@@ -445,6 +448,7 @@ KEYED = [
 ]
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("at", range(9))
 @pytest.mark.parametrize("how", ["crash", "overtaken"])
 @pytest.mark.parametrize("text", KEYED)

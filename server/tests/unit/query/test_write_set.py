@@ -28,6 +28,7 @@ LOOK = (
 )
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("seed", range(6))
 def test_one_write_set_gives_what_a_commit_after_each_statement_gives(seed: int, monkeypatch) -> None:
     monkeypatch.setattr(read_log, "_RETAINED_BYTES_MAX", [1, 200, 1 << 20][seed % 3])

@@ -55,6 +55,7 @@ def test_a_worker_tells_damage_from_other_errors(state, tmp_path):
             list(scan(*EVERYTHING))
 
 
+@pytest.mark.medium
 def test_writes_go_on_after_a_compaction_has_met_damage(state):
     damage(state.path)
     write(state, {key(1, 0): b"before", key(2, 0): b"before"})
@@ -91,6 +92,7 @@ def test_the_scrub_finds_a_block_that_nobody_reads(state):
     assert "checksum" in state.damage.cause
 
 
+@pytest.mark.medium
 def test_the_scrub_finds_damage_that_the_block_cache_hides(state):
     scrub = scrubber(state)
     assert dict(state.scan(*EVERYTHING)) == ROWS

@@ -11,6 +11,8 @@ from server.tests.unit.repair.tables import EVERYTHING, key, largest_table, writ
 from themis_server.worker.messages import SnapshotInfo
 from themis_server.worker.snapshot import SnapshotSource
 
+pytestmark = pytest.mark.medium
+
 
 @pytest.fixture
 def count_rows(state):

@@ -9,11 +9,15 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from pathlib import Path
 
+import pytest
+
 from server.tests.unit.repair.tables import EVERYTHING, ROWS, damage, key, largest_table, open_state, write
 from themis_server.storage import file_swap, keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.replacement import Replacement
+
+pytestmark = pytest.mark.medium
 
 SECOND = {one: value for one, value in ROWS.items() if one >= key(2, 0)}
 

@@ -15,6 +15,8 @@ from themis_server.storage.engine import CorruptionError, Overlay
 from themis_server.storage.replacement import Replacement
 from themis_server.worker.bulk_pool import BulkPool
 
+pytestmark = pytest.mark.medium
+
 SECOND = {one: value for one, value in ROWS.items() if one >= key(2, 0)}
 
 

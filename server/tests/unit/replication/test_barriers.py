@@ -251,6 +251,7 @@ def test_a_leader_announces_no_commit_that_its_lease_reads_could_miss(monkeypatc
     assert not view.has_unapplied_commits
 
 
+@pytest.mark.medium
 def test_no_successor_is_elected_before_a_lease_has_run_out() -> None:
     for extra in range(12):
         network, old = leased()
@@ -262,6 +263,7 @@ def test_no_successor_is_elected_before_a_lease_has_run_out() -> None:
         assert network.clock.monotonic_s() > old.driver.views[1].lease_until_s
 
 
+@pytest.mark.medium
 def test_a_voter_that_was_started_again_helps_no_successor_before_the_lease_has_run_out() -> None:
     # One follower is cut off and stands again and again. The other has just confirmed the leader, then forgets it.
     for extra in range(16):

@@ -169,6 +169,7 @@ def test_only_its_group_waits_and_a_duplicate_ingests_nothing(node):
     assert [result.ticket for result in node.results[1:]] == [ticket, None]
 
 
+@pytest.mark.medium
 def test_a_kill_at_any_step_loses_nothing(on_disk, tmp_path, monkeypatch):
     def at_once(*calls):
         for call in calls:
@@ -269,6 +270,7 @@ def test_a_recovery_from_quorum_loss_ingests_the_run_or_ends_the_log_before_it(n
     assert restarted.propose(LOADED, LATER)
 
 
+@pytest.mark.medium
 def test_a_follower_without_the_run_bounds_its_log_and_catches_up_later():
     retain_bytes, document = 10_000, orjson.dumps({"text": "x" * 1000})
     network = Network((1, 2, 3), {LOADED: (1, 2, 3)}, DriverLimits(retain_bytes=retain_bytes))

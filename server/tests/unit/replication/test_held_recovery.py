@@ -12,6 +12,8 @@ from themis_server.replication import offline
 from themis_server.storage.binding import PLAINTEXT
 from themis_server.storage.databases import dry_run, open_databases
 
+pytestmark = pytest.mark.medium
+
 
 @pytest.mark.parametrize("has_run", [True, False])
 def test_the_dry_run_of_a_survey_ends_the_log_where_the_recovery_does(tmp_path, has_run):

@@ -140,6 +140,7 @@ def test_a_leader_that_is_cut_off_is_replaced_and_notices(network: Network) -> N
     assert any(member.driver.views[1].is_leader for member in network.members.values() if member is not old)
 
 
+@pytest.mark.medium
 def test_a_paused_node_does_not_consider_its_peers_dead(network: Network) -> None:
     put_to_sleep(network)
     leader, stopped = network.leader(1), follower_of(network)

@@ -295,6 +295,7 @@ def test_a_member_that_was_restored_from_an_old_copy_notices_until_it_has_everyt
 # Snapshots
 
 
+@pytest.mark.medium
 def test_a_replica_that_lags_beyond_the_log_is_sent_a_snapshot_and_goes_on_from_there() -> None:
     network = Network((1, 2, 3), {1: (1, 2, 3)}, DriverLimits(retain_bytes=128 << 10, compact_bytes=64 << 10))
     write(network, 0)
@@ -323,6 +324,7 @@ def test_a_replica_that_lags_beyond_the_log_is_sent_a_snapshot_and_goes_on_from_
     assert network[away].content(1) == leader.content(1)
 
 
+@pytest.mark.medium
 def test_a_replica_that_installs_for_long_under_writes_needs_one_snapshot() -> None:
     network = Network((1, 2), {1: (1,)}, DriverLimits(retain_bytes=128 << 10, compact_bytes=64 << 10))
     write(network, 0)

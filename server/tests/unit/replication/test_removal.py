@@ -171,6 +171,7 @@ def test_a_replica_is_destroyed_and_its_vote_stays() -> None:
     assert Log(follower.log).groups() == [2]
 
 
+@pytest.mark.medium
 def test_a_replica_that_comes_back_starts_from_a_snapshot_and_remembers_its_vote() -> None:
     network = Network((1, 2, 3), {1: (1, 2, 3)})
     write(network, *range(5))
@@ -207,6 +208,7 @@ def test_a_node_that_restarts_while_a_group_waits_for_its_snapshot_waits_on() ->
     assert held(network[2], *range(5))
 
 
+@pytest.mark.medium
 def test_one_removal_notice_is_not_enough_for_a_replica_that_missed_the_change() -> None:
     network = Network(range(1, 7), {1: (1, 2, 3)})
     write(network, *range(5))
@@ -276,6 +278,7 @@ def test_a_removed_replica_probes_the_successors_of_the_remaining_members() -> N
     network.until(lambda: network[goes].driver.views[1].released)
 
 
+@pytest.mark.medium
 def test_a_replica_that_was_taken_out_is_taken_in_again_by_a_snapshot_as_it_is() -> None:
     network = Network((1, 2, 3, 4), {1: (1, 2, 3)}, DriverLimits(retain_bytes=128 << 10, compact_bytes=64 << 10))
     write(network, 1)

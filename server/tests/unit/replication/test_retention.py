@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from server.tests.unit.replication.network import Network, put_command
 from themis_server.replication.driver import DriverLimits
 from themis_server.replication.retention import LogSize, compact_to
@@ -98,6 +100,7 @@ def test_followers_forget_what_the_leader_forgot() -> None:
     assert network[1].content(1) == network[2].content(1)
 
 
+@pytest.mark.medium
 def test_all_replicas_retain_the_log_for_an_absent_member_up_to_the_limit() -> None:
     network = Network((1, 2, 3), {1: (1, 2, 3)}, DriverLimits(retain_bytes=256 * KIB))
     written(network, 5)

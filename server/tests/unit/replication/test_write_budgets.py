@@ -14,6 +14,8 @@ from server.tests.unit.replication.network import Member, Network, put_command
 from themis_server.replication.driver import Work
 from themis_server.replication.outcome import Proposal
 
+pytestmark = pytest.mark.medium
+
 WRITES = 10
 
 

@@ -108,6 +108,7 @@ def _with_n(value: Any) -> Any:
     return [_with_n(member) for member in value] if isinstance(value, list) else value
 
 
+@pytest.mark.medium
 @given(_VALUES)
 def test_any_document_gets_them_all(value: Any) -> None:
     assert _filled(_EVERYWHERE, {"a": value}) == _with_n({"a": value})

@@ -16,6 +16,8 @@ from themis_server.node.services import client_tls
 from themis_server.security.certificates import CertificateFiles, issue_client, issue_node, make_ca
 from themis_server.security.tls import PeerTls
 
+pytestmark = pytest.mark.medium
+
 NOW = datetime.now(UTC)
 
 

@@ -148,6 +148,7 @@ def test_a_client_s_certificate_opens_no_peer_port(tmp_path: Path) -> None:
         PeerTls(*issued)
 
 
+@pytest.mark.medium
 def test_a_certificate_that_peers_would_refuse_is_found_at_the_start(tmp_path: Path) -> None:
     authority = make_ca(tmp_path / "ca", "prod", now=NOW)
     good = issue_node(authority, "node-1", [], tmp_path / "node", now=NOW)

@@ -26,6 +26,7 @@ def test_a_wildcard_advertises_an_address_that_it_listens_on(tmp_path: Path, mon
     assert configured(tmp_path).http.endpoint() == "https://192.0.2.1:8443"
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("keys", [None, DataKeys({1: bytes(32)})], ids=["plaintext", "encrypted"])
 def test_a_new_name_or_a_near_expiry_renews_it_under_the_same_ca(tmp_path: Path, keys: DataKeys | None) -> None:
     old, new = (configured(tmp_path, f"https://{name}.example.org") for name in ("old", "new"))

@@ -16,6 +16,8 @@ from themis_server.config import Config, Http
 from themis_server.security.handshake import handshake_in_memory
 from themis_server.security.preflight import check_tls_files
 
+pytestmark = pytest.mark.medium
+
 PAGE = Path(__file__).parents[4] / "docs" / "operate" / "tls.md"
 
 

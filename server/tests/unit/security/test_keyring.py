@@ -64,6 +64,7 @@ def test_a_key_that_could_not_be_saved_is_not_used(keyring: Keyring, monkeypatch
     assert keyring.keys.newest == Keyring.unlock(keyring.path, MASTER).keys.newest == 1
 
 
+@pytest.mark.medium
 def test_no_damage_yields_other_data_keys(keyring: Keyring) -> None:
     whole, refused = keyring.path.read_bytes(), 0
     for at in range(0, len(whole), 3):

@@ -163,6 +163,7 @@ async def test_under_load_the_next_barrier_waits_for_the_previous_readers(monkey
     await asyncio.gather(*second)
 
 
+@pytest.mark.medium
 async def test_readers_that_do_not_return_are_waited_for_briefly_and_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(barriers, "_GATHER_S", 0.5)
     world = World()

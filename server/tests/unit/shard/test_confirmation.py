@@ -182,6 +182,7 @@ async def test_a_strong_read_on_a_stable_leader_wakes_no_raft_thread() -> None:
             node.release()
 
 
+@pytest.mark.medium
 async def test_a_deposed_leader_that_reaches_the_others_serves_no_stale_read() -> None:
     async with InProcessCluster() as cluster:
         old = await stable_leader(cluster)

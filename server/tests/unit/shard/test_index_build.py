@@ -17,6 +17,8 @@ from themis_server.shard.step_sizes import StepSizes
 from themis_server.statemachine.command import BackfillIndex
 from themis_server.statemachine.indexes import BackfillProgress
 
+pytestmark = pytest.mark.medium
+
 _DOCUMENTS = 8000
 _DOCUMENT = b'{"a":1,"b":2,"ten":[0,1,2,3,4,5,6,7,8,9]}'
 _ANY_STEP_S = 0.0002

@@ -25,6 +25,8 @@ from themis_server.statemachine.command import SetOwnership, encode_command
 from themis_server.storage import keys, values
 from themis_server.storage.ownership import Ownership
 
+pytestmark = pytest.mark.medium
+
 
 @pytest.mark.parametrize(("scanned_max", "tolerance"), [(index_sizes.SCANNED_MAX, 0), (1500, 0.1)])
 async def test_the_size_follows_the_stored_entries(

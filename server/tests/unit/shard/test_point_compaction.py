@@ -17,6 +17,8 @@ from themis_server.storage import keys
 from themis_server.timeseries.json_input import parse_points
 from themis_server.timeseries.rows import MULTI_SERIES
 
+pytestmark = pytest.mark.medium
+
 HOSTS = [f"h{number}" for number in range(30)]
 
 

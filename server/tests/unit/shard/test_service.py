@@ -238,6 +238,7 @@ async def test_an_empty_request_has_an_empty_response(node: InProcess, method: s
     assert await node.handlers[method](PEER, shortest) == encode(ShardResponse([]))
 
 
+@pytest.mark.medium
 @settings(deadline=None, max_examples=60)
 @given(st.sampled_from(METHODS), st.binary(max_size=60).filter(lambda noise: not is_empty_request(noise)))
 def test_random_bytes_are_rejected_without_harm(method: str, noise: bytes) -> None:

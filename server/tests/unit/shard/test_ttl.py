@@ -80,6 +80,7 @@ def short_steps(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(ttl, "_STEP_ENTRIES", 4)
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("kind", _STAYING)
 async def test_what_is_due_goes_behind_any_number_of_values_that_stay(kind: str) -> None:
     left, _ = await _expire([*_STAYING[kind], *_DUE], 0)

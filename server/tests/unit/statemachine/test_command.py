@@ -32,6 +32,8 @@ from themis_server.statemachine.command import (
 )
 from themis_server.storage.ownership import Ownership
 
+pytestmark = pytest.mark.medium
+
 numbers = st.integers(0, 2**53 - 1)
 writes = st.builds(
     Write,

@@ -151,6 +151,7 @@ def test_versions_rise_through_a_restart_while_the_clock_goes_back() -> None:
     assert again.one(put(1))[1] > before
 
 
+@pytest.mark.medium
 def test_more_writes_than_a_millisecond_has_versions_borrow_from_the_next() -> None:
     fed = MachineHarness()
 

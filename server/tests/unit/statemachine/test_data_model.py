@@ -19,6 +19,8 @@ from themis_server.storage.engine import Engine, Overlay
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 
+pytestmark = pytest.mark.medium
+
 Place = tuple[int, bytes]
 
 documents = st.dictionaries(st.sampled_from("ab"), st.integers(0, 9) | st.none(), max_size=2).map(orjson.dumps)

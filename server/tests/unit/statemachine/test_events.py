@@ -26,6 +26,7 @@ def test_an_event_of_release_0_1_is_read() -> None:
     assert decode(event) == ChangeEvent(2, b"E", 7, b"u" * 16, 258)
 
 
+@pytest.mark.medium
 @given(st.binary(max_size=40))
 def test_what_is_no_event_is_refused_and_nothing_else_is_raised(noise: bytes) -> None:
     try:

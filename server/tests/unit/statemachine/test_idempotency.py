@@ -3,6 +3,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from unittest import mock
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -164,6 +165,7 @@ class CountingEngine(MemoryEngine):
         return super().scan(start, end, limit)
 
 
+@pytest.mark.medium
 def test_records_that_make_room_are_not_searched_for_each_time() -> None:
     fed = MachineHarness(CountingEngine())
     for number in range(3000):
@@ -181,6 +183,7 @@ class ScanningExpiryQueue(expiry_queue.ExpiryQueue):
         return [key for key, _ in overlay.scan(*keys.idempotency_expiry_range(SHARD), count)]
 
 
+@pytest.mark.medium
 @given(
     st.lists(st.tuples(st.integers(0, 30), st.integers(1, 40), st.integers(0, 9), st.integers(0, 12)), max_size=80),
     st.integers(0, 80),
@@ -218,6 +221,7 @@ requests = st.tuples(
 )
 
 
+@pytest.mark.medium
 @given(st.lists(requests, max_size=25))
 def test_requests_are_answered_as_by_a_dictionary_with_expiry(history: list[tuple[bytes, bytes, int, int]]) -> None:
     fed = MachineHarness()
@@ -238,6 +242,7 @@ def test_requests_are_answered_as_by_a_dictionary_with_expiry(history: list[tupl
         assert living <= records(fed) <= model.keys()
 
 
+@pytest.mark.medium
 @given(st.lists(st.tuples(st.integers(0, 9), st.integers(0, 50)), max_size=30), st.integers(0, 4))
 def test_there_are_never_more_records_than_allowed(history: list[tuple[int, int]], records_max: int) -> None:
     fed = MachineHarness()

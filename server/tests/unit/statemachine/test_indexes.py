@@ -71,6 +71,7 @@ _SPELLED = (
 _MEMBERS = st.lists(st.tuples(st.sampled_from(["a", "b", "\\u0061", "_from"]), _SPELLED), max_size=3)
 
 
+@pytest.mark.medium
 @given(st.lists(st.tuples(st.integers(1, 3), st.none() | _MEMBERS), min_size=2, max_size=8))
 def test_entries_are_the_same_however_values_are_spelled(writes: list[tuple[int, Any]]) -> None:
     """Simple values are written by compiled code and the others by Python, also one over the other."""
@@ -161,6 +162,7 @@ def test_a_build_makes_the_entries_that_a_write_removes(document: bytes) -> None
     assert entries(fed, 1) == entries(fed, 2) == []
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("seed", range(40))
 def test_it_is_exact_after_every_step_of_a_build(seed: int) -> None:
     random = Random(seed)

@@ -225,6 +225,7 @@ transactions = st.tuples(
 )
 
 
+@pytest.mark.medium
 @given(st.lists(transactions, max_size=15))
 def test_transactions_behave_like_a_dictionary_and_report_every_change(
     history: list[tuple[dict[str, bool], list[tuple[str, bytes | None]]]],

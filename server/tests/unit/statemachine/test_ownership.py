@@ -39,6 +39,7 @@ def write(fed: MachineHarness, *uuids: int, table_epoch: int = 0, **of: Any) -> 
     return result
 
 
+@pytest.mark.medium
 @given(st.lists(st.sampled_from(["a", "b", "c"]), min_size=1, max_size=3, unique=True), st.integers(0, 2**128 - 1))
 def test_exactly_the_owner_by_the_token_table_takes_a_key(shards: list[str], uuid: int) -> None:
     table = TokenTable(build_token_table(shards, 5))

@@ -14,6 +14,8 @@ from themis_server.config import Limits
 from themis_server.statemachine.patch import merge, merge_reencoding
 from themis_server.statemachine.text_patch import splice
 
+pytestmark = pytest.mark.medium
+
 # The table of RFC 7396, appendix A, whole. Ours takes an object for the patch only; rows that are not reach the same
 # rule one level down, so each row is tried as the value of a member.
 RFC_7396 = [

@@ -44,6 +44,8 @@ from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.ownership import Ownership
 from tools import previous
 
+pytestmark = pytest.mark.medium
+
 _ENTRIES = 400
 _RING = [[7, 50], [8, 50], [8, 51], [7, 50]]
 _CLOCKWISE = {"type": "Polygon", "coordinates": [_RING[::-1]]}

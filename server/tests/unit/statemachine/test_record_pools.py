@@ -33,6 +33,7 @@ def from_snapshot(shard):
     return MachineHarness(engine)
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("seed", range(4))
 def test_replicas_agree_with_a_model_and_with_each_other(seed, monkeypatch):
     monkeypatch.setattr(expiry_queue, "_PREFETCH", 2)

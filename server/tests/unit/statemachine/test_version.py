@@ -1,9 +1,12 @@
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from themis_server.statemachine import version
+
+pytestmark = pytest.mark.medium
 
 times = st.integers(version.EPOCH_UNIX_MS, version.to_unix_ms(version.VERSION_MAX))
 

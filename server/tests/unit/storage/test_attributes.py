@@ -79,6 +79,7 @@ def test_values_are_those_of_the_whole_document(documents: list[str], names: lis
     assert _exactly(list(zip(*reader.scan().columns(many), strict=True))) == _expected(names, many)
 
 
+@pytest.mark.medium
 @given(_document, st.sampled_from(SETS))
 def test_raw_json_is_returned_as_stored(document: str, names: list[str]) -> None:
     raw = msgspec.json.decode(document, type=dict[str, msgspec.Raw])
@@ -86,6 +87,7 @@ def test_raw_json_is_returned_as_stored(document: str, names: list[str]) -> None
     assert columns == [[bytes(raw.get(name, b"null"))] * MANY for name in names]
 
 
+@pytest.mark.medium
 def test_cached_values_are_not_confused_with_their_replacements() -> None:
     random = Random(7)
     written = [f"{random.choice('-1')}{random.randrange(10 ** random.randrange(1, 30))}" for _ in range(20_000)]
@@ -148,6 +150,7 @@ def test_fields_that_stay_readable_do_not_hide_the_document() -> None:
     assert attributes.reader(["a"]).row(stored) == (1,)
 
 
+@pytest.mark.medium
 @given(st.binary(max_size=60) | st.text('{}[]":,\\a1 \x00é', max_size=40).map(str.encode), st.sampled_from(SETS))
 def test_whatever_is_stored_is_read_or_rejected(stored: bytes, names: list[str]) -> None:
     for one in (stored, _stored(stored), _stored(b'{"a":' + stored), _stored(b'{"a":1,' + stored + b"}")):

@@ -235,6 +235,7 @@ def opened(path: Path) -> RocksEngine:
     return RocksEngine(path / "data", Role.STATE, block_cache_bytes=1 << 20, write_buffer_bytes=1 << 20)
 
 
+@pytest.mark.medium
 def test_rocksdb_after_a_kill_at_any_slice_repeats_a_replacement_to_the_same_end(tmp_path: Path) -> None:
     engine = opened(tmp_path / "node")
     put(engine, OLD)
@@ -315,6 +316,7 @@ def test_a_flipped_byte_goes_unnoticed_only_without_verification(tmp_path: Path)
     engine.close()
 
 
+@pytest.mark.medium
 def test_a_replacement_of_many_files_ends_below_everything(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(rocks_load, "_LOAD_FILE_BYTES", 1000)
     engine = opened(tmp_path)

@@ -22,6 +22,8 @@ from themis_server.worker.bulk import SMALL_BYTES, WorkerLost
 from themis_server.worker.bulk_pool import BulkPool
 from tools import tree
 
+pytestmark = pytest.mark.medium
+
 plaintext = pytest.mark.parametrize("binding", ["plaintext"], indirect=True)
 
 

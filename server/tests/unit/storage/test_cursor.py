@@ -13,7 +13,7 @@ from themis_server.storage.engine import EngineError, Overlay
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 
-pytestmark = pytest.mark.usefixtures("binding")
+pytestmark = [pytest.mark.medium, pytest.mark.usefixtures("binding")]
 
 
 def _write(engine: RocksEngine, changes: dict[bytes, bytes | None]) -> None:

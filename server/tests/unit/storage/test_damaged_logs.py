@@ -17,7 +17,7 @@ from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 from tools.matrices import sample
 
-pytestmark = pytest.mark.usefixtures("no_hang")
+pytestmark = [pytest.mark.medium, pytest.mark.usefixtures("no_hang")]
 
 BLOCK_BYTES, SECTOR_BYTES = 32 << 10, 512
 RECYCLABLE_TYPES = (5, 6, 7, 8, 11)

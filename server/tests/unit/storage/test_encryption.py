@@ -61,6 +61,7 @@ def use_every_kind_of_file(path: Path, binding: Binding) -> dict[bytes, bytes]:
         return dict(engine.scan(b"a", b"d"))
 
 
+@pytest.mark.medium
 def test_no_file_shows_a_marker_that_plaintext_files_show(tmp_path: Path, encrypted: Binding) -> None:
     use_every_kind_of_file(tmp_path / "plain", PLAINTEXT)
     use_every_kind_of_file(tmp_path / "encrypted", encrypted)
@@ -73,6 +74,7 @@ def test_no_file_shows_a_marker_that_plaintext_files_show(tmp_path: Path, encryp
     assert b"RocksDB version" in encrypted.read(info_log)
 
 
+@pytest.mark.medium
 def test_rocksdict_reads_what_python_decrypts_and_the_reverse(tmp_path: Path, encrypted: Binding) -> None:
     for name, source, target in (("a", encrypted, PLAINTEXT), ("b", PLAINTEXT, encrypted)):
         pairs = use_every_kind_of_file(tmp_path / name, source)
@@ -158,6 +160,7 @@ def test_content_behind_a_damaged_header_is_not_dropped(
         RocksEngine(tmp_path / "copy", role, binding=encrypted)
 
 
+@pytest.mark.medium
 @pytest.mark.usefixtures("no_hang")
 @pytest.mark.parametrize("role", Role)
 @pytest.mark.parametrize("awkward", ["the noise is a recyclable record", "the ciphertext ends in a zero"])
@@ -181,6 +184,7 @@ def test_unwritten_zeros_are_told_from_ciphertext(
         assert engine.get(b"a") == b"value"
 
 
+@pytest.mark.medium
 def test_no_key_and_offset_is_used_twice(tmp_path: Path, encrypted: Binding) -> None:
     """A salt determines a file's key, so whatever is ever seen under one salt must be a prefix of one byte string."""
     seen: dict[bytes, bytes] = {}

@@ -17,6 +17,7 @@ def _fraction(random: Random) -> str:
     return random.choice([repr(double), f"{double:.{digits}f}", f"{double:.{digits}e}", f"{double:.16e}"])
 
 
+@pytest.mark.medium
 def test_a_fraction_has_the_nearest_double_and_keeps_its_digits() -> None:
     random, read = Random(1), attributes.reader(["one", "many"]).row
     for text in ["0.0", "-0.0", "0.00", "1e-400", "10e-1", "1E+2", *[_fraction(random) for _ in range(10_000)]]:

@@ -14,6 +14,8 @@ from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.rocks_view import RocksView
 from themis_server.storage.tuning import Role
 
+pytestmark = pytest.mark.medium
+
 UUIDS = {
     "random": lambda random, number: random.randbytes(16),
     "sequential after an outlier": lambda random, number: (number and (1 << 100) + number).to_bytes(16),

@@ -71,6 +71,7 @@ def test_writes_between_its_keys_do_not_starve_it(state, attempts, monkeypatch):
     assert (True, True) in attempts
 
 
+@pytest.mark.medium
 def test_it_can_be_repeated_after_a_kill_at_each_file(state, attempts, tmp_path, monkeypatch):
     images, ingest_file = [], state.ingest_file
 

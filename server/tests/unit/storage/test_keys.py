@@ -6,6 +6,8 @@ from hypothesis import strategies as st
 
 from themis_server.storage import keys
 
+pytestmark = pytest.mark.medium
+
 shards = st.integers(0, 2**16 - 1)
 collections = st.integers(0, 2**32 - 1)
 numbers = st.integers(0, 2**64 - 1)

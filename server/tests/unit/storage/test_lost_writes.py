@@ -86,6 +86,7 @@ def running(tmp_path: Path, binding: Binding) -> Iterator[RunningDatabases]:
         yield made
 
 
+@pytest.mark.medium
 @both_databases
 def test_a_log_may_lose_its_unsynced_end_but_no_byte_more(running: RunningDatabases, name: str) -> None:
     running.put(name, b"a", b"b").sync()
@@ -100,6 +101,7 @@ def test_a_log_may_lose_its_unsynced_end_but_no_byte_more(running: RunningDataba
     assert f"{image / name} has lost writes: its log ends at sequence number 1, but 2 was" in running.refusal(image)
 
 
+@pytest.mark.medium
 @both_databases
 def test_the_end_of_an_earlier_log_may_be_lost_only_if_it_was_not_synced(running: RunningDatabases, name: str) -> None:
     image, earlier, synced_bytes = running.crash_during_a_flush(name, sync=False)
@@ -166,6 +168,7 @@ def test_a_kill_during_an_ingestion_keeps_the_writes_beside_it(
     assert running.keys_in(images[0], "data") == [b"a", b"y"]
 
 
+@pytest.mark.medium
 def test_a_missing_table_is_refused_also_among_more_than_are_opened_at_once(running: RunningDatabases) -> None:
     load = running.databases.state.bulk_load("load")
     load.add([(bytes([kind]), b"v") for kind in range(ord("a"), ord("z"))])

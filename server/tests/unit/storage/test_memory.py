@@ -78,6 +78,7 @@ step = st.one_of(
 )
 
 
+@pytest.mark.medium
 @given(st.lists(st.lists(step, max_size=5), max_size=12), st.integers(0, 12), st.integers(0, 12))
 def test_a_crash_leaves_exactly_a_prefix_of_the_writes(
     writes: list[list[tuple[str, int, int]]], synced: int, keep: int

@@ -58,11 +58,13 @@ def play(engine: Engine, writes: list[list[tuple[str, bytes, bytes]]]) -> Model:
     return model
 
 
+@pytest.mark.medium
 @given(writes)
 def test_an_overlay_reads_as_the_engine_will_after_the_write(writes: list[list[tuple[str, bytes, bytes]]]) -> None:
     play(MemoryEngine(), writes)
 
 
+@pytest.mark.medium
 @settings(max_examples=30, suppress_health_check=[HealthCheck.function_scoped_fixture], deadline=None)
 @given(writes)
 def test_rocksdb_makes_of_an_overlay_what_the_memory_engine_makes_of_it(

@@ -53,6 +53,7 @@ def test_stopping_early_wastes_less_than_was_used(taken):
     assert used <= len(reader.read) < 2 * used
 
 
+@pytest.mark.medium
 def test_memory_is_bounded_when_entities_suddenly_grow():
     values = {key: bytes(1 if at < 2000 else 10_000) for at, key in enumerate(KEYS)}
     reader, returned = RecordingKeyReader(values), set()

@@ -60,6 +60,7 @@ def test_keys_are_read_in_both_directions_and_no_others(writer: RocksEngine, rea
         assert [key for page in reader.scan_keys(start, stop, descends=True) for key in page] == wanted[::-1]
 
 
+@pytest.mark.medium
 def test_a_state_stays_as_it_is_whatever_becomes_of_its_files(writer: RocksEngine, reader: ReadOnlyInstance) -> None:
     _put(writer, range(5000), b"x" * 500)
     writer.flush()

@@ -20,6 +20,8 @@ from themis_server.storage.rocks_errors import compaction_error
 from themis_server.storage.space import DiskSpace
 from themis_server.storage.table_files import TableFile, TableFiles
 
+pytestmark = pytest.mark.medium
+
 MIB = 1 << 20
 
 

@@ -23,6 +23,8 @@ from themis_server.worker import pinned_view
 from themis_server.worker.bulk import LocalSession
 from themis_server.worker.bulk_pool import BulkPool
 
+pytestmark = pytest.mark.medium
+
 RANGES = [(b"B", b"C"), (b"C", b"D"), (b"E", b"F")]
 KEYS = [bytes([kind]) + tail for kind in b"ABCDEF" for tail in (b"", b"\0", *[b"%d" % n for n in range(20)])]
 

@@ -60,6 +60,7 @@ def test_a_database_is_opened_once_at_a_time(tmp_path: Path) -> None:
     engine.close()
 
 
+@pytest.mark.medium
 def test_reads_of_another_thread_wait_while_it_is_opened_again(tmp_path: Path) -> None:
     engine = opened(tmp_path)
     put(engine, {b"a": b"1"})
@@ -221,6 +222,7 @@ def test_a_record_whose_first_page_kept_its_older_version_is_cut(tmp_path: Path,
     recovered.close()
 
 
+@pytest.mark.medium
 def test_a_full_disk_is_reported_and_loses_nothing_that_was_synced(small_disk: Path) -> None:
     engine = opened(small_disk / "db", Role.LOG)
     ballast = small_disk / "ballast"
@@ -283,6 +285,7 @@ def test_a_slow_disk_does_not_block_a_sliced_operation(
     engine.close()
 
 
+@pytest.mark.medium
 def test_a_load_is_synced_while_it_grows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """What is left for the end of a file is synced by RocksDB with the GIL held: the whole node stands still."""
     synced = [0]

@@ -52,6 +52,7 @@ def test_pages_travel_undecoded_to_a_node_with_other_keys(runs, rows):
     assert (runs.names(), runs.info("run"), info.rows) == (["run"], info, len(rows))
 
 
+@pytest.mark.medium
 def test_the_digest_depends_on_the_rows_and_not_on_the_pages():
     def info(rows, per_page):
         digest = RunDigest()
@@ -64,6 +65,7 @@ def test_the_digest_depends_on_the_rows_and_not_on_the_pages():
     assert len({info([row], 1).digest for row in [(b"ab", b""), (b"a", b"b"), (b"ab", None)]}) == 3
 
 
+@pytest.mark.medium
 def test_every_flipped_byte_and_every_cut_is_found(runs, binding, tmp_path):
     runs.write("run", [ROWS])
     file = tmp_path / "runs" / "run.run"
@@ -162,6 +164,7 @@ def test_duplicates_are_resolved_in_input_order_through_several_passes(count, sm
     assert runs.names() == names
 
 
+@pytest.mark.medium
 def test_the_memory_of_a_sort_is_bounded(tmp_path, monkeypatch):
     monkeypatch.setattr(sorting, "FAN_IN_MAX", 4)
     random = Random(1)

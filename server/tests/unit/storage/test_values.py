@@ -9,6 +9,7 @@ from themis_server.storage import values
 names = st.text(max_size=63)  # a character has at most four bytes
 
 
+@pytest.mark.medium
 @given(st.integers(0, 2**53 - 1), st.binary(max_size=64), names)
 def test_a_stored_entity_gives_back_version_document_and_name(version: int, document: bytes, name: str) -> None:
     stored = values.pack(version, document, name)

@@ -140,6 +140,7 @@ def test_a_view_does_not_outlive_its_store(engine: Engine, ending: str) -> None:
         next(scan)
 
 
+@pytest.mark.medium
 def test_a_store_opens_again_at_once_although_a_view_is_being_read(tmp_path: Path) -> None:
     engine = RocksEngine(tmp_path / "db", Role.STATE, block_cache_bytes=1 << 20, write_buffer_bytes=1 << 20)
     put(engine, {b"k%05d" % number: bytes(100) for number in range(20_000)})

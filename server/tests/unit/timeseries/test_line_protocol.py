@@ -153,6 +153,7 @@ def written(value: Any) -> str:
     return f"{value}i" if type(value) is int else str(value)
 
 
+@pytest.mark.medium
 @given(
     st.lists(
         st.tuples(names, st.dictionaries(names, names, max_size=3), st.dictionaries(names, anything, min_size=1)),
@@ -170,12 +171,14 @@ def test_whatever_is_written_by_the_rules_is_read(lines: list[tuple[str, dict[st
     assert read(body) == expected
 
 
+@pytest.mark.medium
 @given(st.binary() | st.text('m,= "\\\n#1i.', max_size=60).map(str.encode))
 def test_nothing_breaks_the_parser(body: bytes) -> None:
     parsed = parse(body, NOW)
     assert parsed.accepted + parsed.rejected <= body.count(b"\n") + 1
 
 
+@pytest.mark.medium
 def test_sparse_series_share_a_limit_and_the_others_are_accepted() -> None:
     sparse = [f"m,host={host} f{n}=1 {n}" for host in "ab" for n in range(1100)]
     alternating = [f"m,host=c f{n % 20}=1 {n}" for n in range(1100)]

@@ -261,6 +261,7 @@ def test_bodies_are_checked_before_they_are_decompressed() -> None:
             decompress(wrong, 1000)
 
 
+@pytest.mark.medium
 @given(st.binary())
 def test_other_bytes_are_rejected_or_say_little(data: bytes) -> None:
     for read in (decode_write, decode_read):

@@ -93,6 +93,7 @@ def _value(name: str, random: Random) -> Any:
     return values.get(name, random.choice(["", "a", "ä\0b"]))
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("seed", range(60))
 def test_compaction_preserves_the_points(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("themis_server.timeseries.compaction._STEP_BYTES", 1)  # a step for each block

@@ -56,6 +56,7 @@ values = st.integers(-(2**62), 2**62) | st.none()
 floats = st.floats(-1e9, 1e9).map(lambda value: round(value, 3)) | st.none()
 
 
+@pytest.mark.medium
 @given(
     st.dictionaries(st.integers(-500, 500), floats, min_size=1),
     st.integers(1, 200),
@@ -83,6 +84,7 @@ def test_windows_have_what_pandas_finds_in_them(
         assert row[1:] == pytest.approx(tuple(wanted), rel=1e-9, abs=1e-5)
 
 
+@pytest.mark.medium
 @given(st.dictionaries(st.integers(0, 100), values, min_size=1), st.integers(1, 50))
 def test_integers_stay_exact(points: dict[int, int | None], every: int) -> None:
     times = sorted(points)
@@ -119,6 +121,7 @@ def test_long_series_have_what_pandas_finds_whether_their_times_are_alike_or_not
     assert found == [list(column.groupby(column.index // 25 * 25).sum().items()) for column in columns]
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("every", [1, 2, 5, 8, 9, 7 * 11])
 def test_many_long_series_have_to_the_last_bit_what_each_has_alone(every: int) -> None:
     random = np.random.default_rng(every)
@@ -194,6 +197,7 @@ def test_a_counter_that_falls_was_reset() -> None:
     ]
 
 
+@pytest.mark.medium
 @given(st.lists(st.integers(0, 1000), min_size=2, max_size=50), st.integers(1, 60), st.integers(1, 40))
 def test_increases_of_windows_sum_up_to_what_was_counted(steps: list[int], every: int, start: int) -> None:
     counted = np.cumsum(steps).tolist()
@@ -223,6 +227,7 @@ def test_series_that_share_tags_are_grouped() -> None:
     ]
 
 
+@pytest.mark.medium
 @given(
     st.lists(
         st.tuples(st.sampled_from("abc"), st.dictionaries(st.integers(0, 60), st.integers(-100, 100), min_size=1)),

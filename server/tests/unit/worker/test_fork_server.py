@@ -5,6 +5,10 @@ from __future__ import annotations
 import subprocess
 import sys
 
+import pytest
+
+pytestmark = pytest.mark.medium
+
 _LATE_SIGCHLD = """
 import signal, socket
 from themis_server.worker.fork_server import ForkServer

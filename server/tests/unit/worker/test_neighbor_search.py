@@ -22,6 +22,8 @@ from themis_server.worker import neighbor_search
 from themis_server.worker.columns import MergedColumns
 from themis_server.worker.neighbor_search import BudgetExceeded, NeighborSearch
 
+pytestmark = pytest.mark.medium
+
 COLLECTION, DIMENSION, COUNT = 7, 8, 6000
 SHARDS = (1, 2)
 FORMAT = VectorFormat([vector_name("v", DIMENSION)])

@@ -15,6 +15,8 @@ from themis_server.errors import ErrorCode
 from themis_server.worker import offload as offloading
 from themis_server.worker.offload import MEMORY_BYTES_MAX, PROCESSES_MAX, OffloadLimitError, offload
 
+pytestmark = pytest.mark.medium
+
 
 async def test_limits_and_kills_end_only_their_call(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(OffloadLimitError, match="1,024 MiB"):

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import msgspec
+import pytest
 
 from server.tests.encryption import encrypting_binding
 from themis_server.storage.rocks import RocksEngine
@@ -19,6 +20,8 @@ from themis_server.storage.tuning import Role
 from themis_server.worker.decrypted_copies import DecryptedCopies
 from themis_server.worker.messages import IndexReport, LanguageDescription, Reply, Request, SnapshotInfo, VerifyIndex
 from themis_server.worker.pool import WorkerPool
+
+pytestmark = pytest.mark.medium
 
 
 @asynccontextmanager

@@ -10,6 +10,8 @@ import pytest
 from themis_server.worker.launcher import ChildProcess
 from themis_server.worker.pool import WorkerPool
 
+pytestmark = pytest.mark.medium
+
 
 async def test_a_cancelled_start_leaves_no_second_fork_server(tmp_path, monkeypatch):
     pool = WorkerPool(tmp_path, idle_max=1, keep_bytes_max=1 << 20)

@@ -54,7 +54,10 @@ from themis_server.worker.messages import (
 from themis_server.worker.process import run_worker
 
 # Python warns of a fork while there are threads, which tests before these may have left.
-pytestmark = pytest.mark.filterwarnings("ignore:This process .* is multi-threaded:DeprecationWarning")
+pytestmark = [
+    pytest.mark.medium,
+    pytest.mark.filterwarnings("ignore:This process .* is multi-threaded:DeprecationWarning"),
+]
 
 Make = Callable[[Statement, Store], Iterator[Any]]
 ITEMS = Collection(7, "items", "default", "document")

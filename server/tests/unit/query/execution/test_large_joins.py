@@ -19,6 +19,8 @@ from themis_server.query.execution.spilled_table import SpilledTable
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection
 
+pytestmark = pytest.mark.medium
+
 THINGS = run_query("FOR d IN things RETURN d", filled()).rows
 
 

@@ -24,6 +24,7 @@ def test_only_equal_values_share_a_fingerprint() -> None:
         assert (fingerprint(one) == fingerprint(other)) == equal(one, other), (one, other)
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("is_encrypted", [False, True])
 def test_a_spilled_index_finds_the_oldest_match(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, is_encrypted: bool

@@ -16,6 +16,7 @@ from themis_server.query.values.order import equal
 _VALUES = st.sampled_from([None, True, False, 0, 1, 1.0, 2, "a", "b", "", [1], [True], {"a": 1}]) | st.integers(0, 40)
 
 
+@pytest.mark.medium
 @given(st.lists(_VALUES, min_size=1, max_size=40), st.lists(_VALUES, min_size=1, max_size=12))
 def test_membership_in_a_long_array_is_the_same_once_it_is_cached(array: list[Any], values: list[Any]) -> None:
     for value in values:

@@ -13,6 +13,8 @@ from server.tests.unit.query.helpers import ample_space, tight_space
 from themis_native import KeySet, Merge, RunBuilder
 from themis_server.query.execution.sorted_runs import SortedRuns
 
+pytestmark = pytest.mark.medium
+
 _EDGES = [sign * (2**bits + step) for sign in (1, -1) for bits in (53, 54, 63, 64, 200) for step in range(-3, 4)]
 _SCALARS = [*_EDGES, *map(float, _EDGES), 5e-324, -5e-324, "\0", "\ud800", "\ue000", "\U0010ffff", "y" * 20_000]
 

@@ -11,6 +11,8 @@ from server.tests.unit.query.helpers import run_query
 from themis_server.query.errors import QueryError
 from themis_server.query.values.order import sort_key
 
+pytestmark = pytest.mark.medium
+
 _ROWS = 12_000
 _KINDS: dict[str, list[Any]] = {
     "integers": [*range(-500, 500)],

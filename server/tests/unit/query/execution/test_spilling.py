@@ -132,6 +132,7 @@ def test_distinct_keeps_the_first_of_equal_values_in_order(tmp_path: Path) -> No
     assert exact(found.rows) == exact([values[keys.index(key)] for key in dict.fromkeys(keys)])
 
 
+@pytest.mark.medium
 def test_a_hash_join_gives_the_pairs_of_the_model_in_order(tmp_path: Path) -> None:
     store = filled()
     scanned = literal(run_query("FOR d IN things RETURN d", store).rows)
@@ -163,6 +164,7 @@ _QUERIES = [
 ]
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("checks", [1, 15])
 @pytest.mark.parametrize("text", _QUERIES, ids=range(len(_QUERIES)))
 def test_rows_and_warnings_are_those_of_a_query_in_memory(text: str, checks: int, tmp_path: Path) -> None:
@@ -190,6 +192,7 @@ def methods(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     return found
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("checks", [None, 1, 15])
 @pytest.mark.parametrize("dense_rows", [3, 1000], ids=["may return to the table", "stays sorted"])
 @pytest.mark.parametrize("nodes", [1, 3])
@@ -217,6 +220,7 @@ def test_sort_aggregation_gives_the_groups_of_a_hash_table(
     assert bool(space.written_bytes) == (checks is not None)
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("checks", [None, 1, 15])
 def test_every_aggregate_is_exact_after_a_return_to_the_hash_table(checks, methods, tmp_path):
     text = f"FOR i IN 1..3 FOR d IN things COLLECT k = d.n % 20 AGGREGATE {_ALL_AGGREGATES} RETURN [k, {_RESULTS}]"
@@ -252,6 +256,7 @@ def test_fragments_and_their_final_stage_spill(text: str, tmp_path: Path) -> Non
     assert exact(found.rows) == exact(run_query(text, filled()).rows)
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize(
     "text",
     [
@@ -304,6 +309,7 @@ def test_a_sort_by_an_index_gives_the_rows_of_a_plain_sort(order: str, few: int)
     assert found.execution.stats.documents_scanned == (0 if few else _ROWS)
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize(("result", "scanned"), [("d", 0), ("d.n", 3000)])
 def test_only_whole_documents_are_all_looked_up(result: str, scanned: int) -> None:
     store, text = MemoryStore(), f"FOR d IN things SORT d.c DESC RETURN {result}"
@@ -327,6 +333,7 @@ def test_a_sort_by_an_index_streams() -> None:
     assert found.execution.stats.documents_looked_up < 5
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("key", ["== d.to", "IN [d.to, d._key, d.to]"])
 def test_a_join_by_key_is_batched_and_gives_the_rows_of_a_nested_loop(key: str, tmp_path: Path) -> None:
     store = filled()
@@ -384,6 +391,7 @@ def test_a_full_disk_is_a_clear_error(tmp_path: Path, monkeypatch: pytest.Monkey
     assert space.held_bytes == 0
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("places", [1, 3])
 @pytest.mark.parametrize("profile", [False, True])
 @pytest.mark.parametrize(("offset", "count"), [(0, 0), (0, 5), (7, 3), (440, 20), (600, 1)])

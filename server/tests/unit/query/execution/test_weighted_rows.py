@@ -12,6 +12,8 @@ from server.tests.unit.query.helpers import run_query, tight_space
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.execution.documents import FieldReader
 
+pytestmark = pytest.mark.medium
+
 KEYS: list[Any] = [None, True, 1, 1.0, "1", -0.0, 0, [1], [1.0], {"b": []}]
 
 

@@ -138,6 +138,7 @@ def test_all_changes_are_made_whatever_a_limit_lets_pass() -> None:
     assert len(all_of(store)) == 8
 
 
+@pytest.mark.medium
 def test_the_first_insert_makes_a_collection() -> None:
     store = people()
     assert rows(

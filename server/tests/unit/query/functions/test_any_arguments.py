@@ -6,12 +6,15 @@ from copy import deepcopy
 from typing import Any, Final
 
 import msgspec
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from server.tests.unit.query.functions.helpers import FAMILIES, functions_of, new_run
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
+
+pytestmark = pytest.mark.medium
 
 SCALARS = (
     st.none()

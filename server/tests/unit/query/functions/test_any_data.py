@@ -17,6 +17,8 @@ from themis_server.query.functions import arithmetic, arrays, bits, geo, objects
 from themis_server.query.functions.registry import Function
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
 
+pytestmark = pytest.mark.medium
+
 NUMBERS = st.sampled_from([INTEGER_MIN, INTEGER_MAX, 1e308, -1e308, 5e-324, 1e17, 0.5]) | st.integers(-40, 40)
 PLACES = st.tuples(st.integers(-180, 180), st.integers(-90, 90)).map(list)
 RINGS = st.tuples(st.integers(-170, 160), st.integers(-80, 70), st.integers(1, 9)).map(

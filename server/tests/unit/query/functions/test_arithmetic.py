@@ -109,6 +109,7 @@ def test_random_numbers_are_the_executions_own() -> None:
     assert all(0 <= number < 1 for number in numbers)
 
 
+@pytest.mark.medium
 @given(NUMBERS, st.sampled_from(["ABS", "CEIL", "FLOOR", "ROUND", "SIN", "COS", "TAN", "ATAN", "RADIANS"]))
 def test_a_finite_number_stays_one(number: float, name: str) -> None:
     assert math.isfinite(call(name, number))

@@ -129,6 +129,7 @@ def test_interleaving_wants_arrays_alone_and_keeps_their_nulls() -> None:
     assert warned("INTERLEAVE", [1], None) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
 
 
+@pytest.mark.medium
 @given(st.lists(st.integers(0, 9)), st.integers(-12, 12), st.integers(-12, 12))
 def test_a_slice_and_what_is_around_it_are_the_whole(array: list[int], start: int, length: int) -> None:
     found = call("SLICE", array, start, length)

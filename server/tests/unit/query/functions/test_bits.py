@@ -9,6 +9,8 @@ from hypothesis import strategies as st
 from server.tests.unit.query.functions.helpers import call, warned
 from themis_server.query.errors import Number
 
+pytestmark = pytest.mark.medium
+
 BITS = st.integers(0, 2**32 - 1)
 
 

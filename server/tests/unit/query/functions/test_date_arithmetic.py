@@ -14,6 +14,7 @@ MOMENTS = st.integers(0, 4_000_000_000_000)
 FIXED_UNITS = st.sampled_from(["weeks", "days", "hours", "minutes", "seconds", "milliseconds"])
 
 
+@pytest.mark.medium
 @given(MOMENTS, st.integers(-1000, 1000), FIXED_UNITS)
 def test_what_is_added_is_the_difference_and_can_be_subtracted(moment: int, amount: int, unit: str) -> None:
     later = call("DATE_ADD", moment, amount, unit)

@@ -15,6 +15,7 @@ MOMENTS = st.integers(-62_135_596_800_000, 253_402_300_799_999)
 """Of the years 1 to 9999, which Python has, too."""
 
 
+@pytest.mark.medium
 @given(MOMENTS)
 def test_the_parts_of_a_date_are_those_of_pythons_calendar(moment: int) -> None:
     shown = datetime.fromtimestamp(moment // 1000, UTC)
@@ -27,6 +28,7 @@ def test_the_parts_of_a_date_are_those_of_pythons_calendar(moment: int) -> None:
     assert call("DATE_MILLISECOND", moment) == moment % 1000
 
 
+@pytest.mark.medium
 @given(st.integers(-62_167_219_200_000, 253_402_300_799_999))
 def test_a_date_written_and_read_again_is_the_same(moment: int) -> None:
     written = call("DATE_ISO8601", moment)
@@ -80,6 +82,7 @@ def test_a_date_that_a_time_zone_pushes_out_of_the_calendar_is_rejected() -> Non
     assert warned("DATE_LOCALTOUTC", "0000-01-01", "Europe/Berlin") == Number.INVALID_DATE_VALUE
 
 
+@pytest.mark.medium
 @given(MOMENTS, st.sampled_from(["Europe/Berlin", "Asia/Kathmandu", "America/St_Johns", "Etc/UTC"]))
 def test_local_time_leads_back_to_its_timestamp_or_to_an_equal_one_before(moment: int, zone: str) -> None:
     if moment < -62_135_596_800_000 + 86_400_000 or moment > 253_402_300_799_999 - 86_400_000:
@@ -140,6 +143,7 @@ def test_now_is_when_the_query_began() -> None:
     assert call("DATE_NOW") == NOW_MS
 
 
+@pytest.mark.medium
 def test_all_time_zones_have_a_name_in_the_list() -> None:
     names = call("DATE_TIMEZONES")
 

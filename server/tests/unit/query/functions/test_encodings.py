@@ -13,6 +13,7 @@ from server.tests.unit.query.functions.helpers import call, warned
 from themis_server.query.errors import Number
 
 
+@pytest.mark.medium
 @given(st.text())
 def test_encoded_strings_can_be_decoded(text: str) -> None:
     assert base64.b64decode(call("TO_BASE64", text)).decode() == text
@@ -37,6 +38,7 @@ def test_a_string_may_hold_many_arrays_that_are_not_deep() -> None:
     assert call("JSON_PARSE", "[" + "[]," * 999 + "[]]") == [[]] * 1000
 
 
+@pytest.mark.medium
 @given(st.integers(0, 2**32 - 1))
 def test_addresses_and_numbers_stand_for_each_other(number: int) -> None:
     address = call("IPV4_FROM_NUMBER", number)

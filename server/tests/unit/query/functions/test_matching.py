@@ -13,6 +13,7 @@ from themis_server.query.functions.registry import FUNCTIONS
 TEXTS = st.text(alphabet="ab", max_size=8)
 
 
+@pytest.mark.medium
 @given(TEXTS, TEXTS)
 def test_a_string_is_found_where_it_begins(text: str, search: str) -> None:
     first, last = call("FIND_FIRST", text, search), call("FIND_LAST", text, search)

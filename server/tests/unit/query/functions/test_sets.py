@@ -54,6 +54,7 @@ def test_jaccard_of_two_empty_sets_is_1() -> None:
     assert call("JACCARD", [1, 1, 2], [2, 3]) == pytest.approx(1 / 3)
 
 
+@pytest.mark.medium
 @given(ARRAYS, ARRAYS, ARRAYS)
 def test_set_functions_agree_with_equality(one: list[Any], two: list[Any], three: list[Any]) -> None:
     union = call("UNION_DISTINCT", one, two, three)
@@ -68,6 +69,7 @@ def test_set_functions_agree_with_equality(one: list[Any], two: list[Any], three
         assert len(found) == call("COUNT_DISTINCT", found)
 
 
+@pytest.mark.medium
 @given(ARRAYS)
 def test_sorted_never_descends_and_keeps_all(array: list[Any]) -> None:
     found = call("SORTED", array)

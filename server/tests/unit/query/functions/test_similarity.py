@@ -10,6 +10,7 @@ from themis_server.query.errors import Number, QueryError
 WORDS = st.text(alphabet="abc", max_size=6)
 
 
+@pytest.mark.medium
 @given(WORDS, WORDS, WORDS)
 def test_distances_are_those_of_a_metric(one: str, two: str, three: str) -> None:
     direct = call("LEVENSHTEIN_DISTANCE", one, three)
@@ -44,6 +45,7 @@ def test_soundex_follows_the_national_archives_rules(word: str, sound: str) -> N
     assert call("SOUNDEX", word) == call("SOUNDEX", word.lower()) == sound
 
 
+@pytest.mark.medium
 @given(st.text(alphabet="ab", max_size=8), st.text(alphabet="ab", max_size=8), st.integers(1, 4))
 def test_partial_agreement_is_never_worse_than_none(one: str, two: str, size: int) -> None:
     whole = call("NGRAM_SIMILARITY", one, two, size)

@@ -78,6 +78,7 @@ def test_a_percentile_that_is_none_is_rejected(arguments: tuple[Any, ...]) -> No
     assert warned("PERCENTILE", [1, 2], *arguments) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
 
 
+@pytest.mark.medium
 @given(st.lists(VALUES, max_size=8))
 def test_min_and_max_go_by_the_order_of_all_values_and_skip_null(array: list[Any]) -> None:
     least, greatest = call("MIN", array), call("MAX", array)
@@ -86,6 +87,7 @@ def test_min_and_max_go_by_the_order_of_all_values_and_skip_null(array: list[Any
         assert value is None or compare(least, value) <= 0 <= compare(greatest, value)
 
 
+@pytest.mark.medium
 @given(FIGURES)
 def test_statistics_match_textbook_values(numbers: list[float]) -> None:
     assert call("AVERAGE", numbers) == pytest.approx(statistics.fmean(numbers), abs=1e-9)

@@ -14,6 +14,7 @@ from themis_server.query.functions.registry import FUNCTIONS
 TEXTS = st.text(alphabet="ab🥑é-", max_size=12)
 
 
+@pytest.mark.medium
 @given(TEXTS, st.integers(0, 15))
 def test_a_string_is_its_left_part_and_the_rest(text: str, length: int) -> None:
     assert call("LEFT", text, length) + call("SUBSTRING", text, length) == text
@@ -69,6 +70,7 @@ def test_blanks_are_those_of_ascii() -> None:
     assert call("TRIM", " a ", "") == " a "
 
 
+@pytest.mark.medium
 @given(TEXTS, st.sampled_from(["a", "-", "ab", "🥑"]))
 def test_parts_joined_again_are_the_string(text: str, separator: str) -> None:
     assert separator.join(call("SPLIT", text, separator)) == text

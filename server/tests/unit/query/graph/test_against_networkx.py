@@ -7,12 +7,15 @@ from collections.abc import Iterator
 from typing import Any, TypeAlias
 
 import networkx as nx
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from server.tests.unit.query.graph.graphs import CITIES, graph
 from server.tests.unit.query.helpers import rows
 from server.tests.unit.query.memory_store import MemoryStore
+
+pytestmark = pytest.mark.medium
 
 Keys: TypeAlias = tuple[str, ...]
 """The edges of a path."""

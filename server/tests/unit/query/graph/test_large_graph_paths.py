@@ -31,6 +31,8 @@ from themis_server.query.graph import (
 )
 from themis_server.storage.references import EDGE_ENDPOINTS
 
+pytestmark = pytest.mark.medium
+
 # These uuids begin alike and end with zeros, which arrays of bytes would drop.
 _KEYS = ["a", "b", "c", "d", *[f"00000000-0000-4000-8000-00000000{at:02x}00" for at in (1, 2, 3)]]
 _VERTICES = st.integers(0, len(_KEYS) - 1)

@@ -15,6 +15,8 @@ from server.tests.unit.query.helpers import rows
 from server.tests.unit.query.memory_store import MemoryStore
 from tools.demo import dataset
 
+pytestmark = pytest.mark.medium
+
 
 @pytest.fixture(scope="module")
 def routes() -> tuple[MemoryStore, Any]:

@@ -61,6 +61,7 @@ def defined(*fields, kind="persistent", **options):
     return definition_of(body, kind, apparent_expressions(body))
 
 
+@pytest.mark.medium
 def test_values_equal_those_of_queries_and_never_change():
     found = [[evaluator_of(text)({"a": a, "b": b}) for text in EXPRESSIONS] for a, b in product(VALUES, VALUES)]
 
@@ -74,6 +75,7 @@ def test_a_value_beyond_the_limits_of_a_query_is_null():
     assert evaluator_of("CONCAT(a, a, a)")({"a": "x" * (6 << 20)}) is None
 
 
+@pytest.mark.medium
 def test_letter_case_does_not_depend_on_the_unicode_version(monkeypatch):
     monkeypatch.setattr(letter_case, "_IS_NATIVE", False)
     text = " ".join(

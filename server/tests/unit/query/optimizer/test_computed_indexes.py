@@ -183,6 +183,7 @@ def condition(random, depth):
     return f"({text})"
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("seed", sample(range(20)))
 def test_random_predicates_never_change_a_result(seed):
     random, uses = Random(seed), 0

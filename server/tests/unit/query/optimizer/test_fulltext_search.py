@@ -179,6 +179,7 @@ _conditions: st.SearchStrategy[str] = st.one_of(
 )
 
 
+@pytest.mark.medium
 @given(documents=_documents, condition=_conditions, limit=st.integers(1, 4))
 def test_the_inverted_index_changes_no_result(documents: list[Any], condition: str, limit: int) -> None:
     all_of_them = {str(at): document for at, document in enumerate(documents)}

@@ -8,6 +8,8 @@ from server.tests.unit.query.helpers import people, run_query, tight_space
 from themis_server.query.engine import explain
 from themis_server.query.planning import Statement
 
+pytestmark = pytest.mark.medium
+
 _HEADS = [
     "FOR p IN people LET x = [p.age, {a: 1}][p.age % 2] COLLECT c = p.city INTO g",
     "FOR p IN people FOR x IN [null, 'text', [{a: 1}], {a: {b: [1, 2]}}] COLLECT c = p.age > 30 INTO g KEEP p, x",

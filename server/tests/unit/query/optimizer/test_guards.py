@@ -20,6 +20,8 @@ from themis_server.query.planner.steps import Variable
 from themis_server.query.tree import Call
 from themis_server.query.values.order import sort_key
 
+pytestmark = pytest.mark.medium
+
 KINDS = (generator.guarded, generator.unguarded, generator.asserting, generator.exact, generator.correlated_by_current)
 
 

@@ -9,6 +9,8 @@ from server.tests.unit.query.memory_statistics import MemoryStatistics
 from server.tests.unit.query.sharded_store import ShardedStore
 from themis_server.query.engine import Statement, explain
 
+pytestmark = pytest.mark.medium
+
 KEYS = [f"u{n % 70}" for n in Random(1).sample(range(140), 140)]
 TASKS = "FOR t IN tasks FILTER t.owner == u._key && t.at == 2"
 

@@ -14,6 +14,8 @@ from themis_server.query.execution import index_scan, offset_seek, ordered_scan
 from themis_server.query.optimizer import ordered_scans
 from tools.matrices import sample
 
+pytestmark = pytest.mark.medium
+
 
 @pytest.fixture(scope="module")
 def shop():

@@ -9,6 +9,8 @@ from server.tests.unit.query.helpers import people
 from themis_server.query.planning import Statement, build_plan
 from themis_server.query.run import Run
 
+pytestmark = pytest.mark.medium
+
 
 def _calls(clause: str, count: int) -> int:
     body = " ".join(clause.format(n=n, next=n + 1) for n in range(count))

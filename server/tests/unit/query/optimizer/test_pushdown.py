@@ -20,6 +20,8 @@ from themis_server.query.optimizer import RULE_NAMES
 from themis_server.query.store import Graph
 from tools.matrices import seeds
 
+pytestmark = pytest.mark.medium
+
 INDEXES = (
     *("follows _to at", "follows _to role", "follows _from _to", "invited _from active", "invited _to"),
     *("users team", "tasks owner", "tasks at", "tasks due"),

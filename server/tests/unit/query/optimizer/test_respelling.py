@@ -19,6 +19,8 @@ from themis_server.query.optimizer import normalization, predicates
 from themis_server.query.parameterization import parameterize
 from themis_server.query.parser.shapes import split_literals
 
+pytestmark = pytest.mark.medium
+
 _INDEXES = (
     ("a",),
     ("b",),

@@ -25,6 +25,8 @@ from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
 from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES, push_into_traversals
 
+pytestmark = pytest.mark.medium
+
 PAGE = Path(__file__).parents[5] / "docs/reference/optimizer-rules.md"
 IMPLEMENTATIONS = {rule.name: rule.apply for rule in RULES} | {
     LARGEST_FIRST: order_joins,

@@ -13,6 +13,8 @@ from server.tests.unit.query.helpers import people, run_query
 from themis_server.query.errors import QueryError
 from themis_server.query.optimizer import RULES
 
+pytestmark = pytest.mark.medium
+
 _VALUES = st.sampled_from(["null", "1", "2", "'Bonn'", "'Köln'", "30", "true", "'alice'", "[1]", "['Bonn', 'Ulm']"])
 _FIELDS = st.sampled_from(["_key", "age", "city", "rank", "name", "likes", "nothing", "_id"])
 _COMPARISONS = st.sampled_from(["==", "!=", "<", ">=", "IN", "NOT IN", "LIKE"])

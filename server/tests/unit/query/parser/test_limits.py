@@ -11,6 +11,8 @@ from themis_server.query.parser.depth import DEPTH_MAX
 from themis_server.query.parser.token_stream import NESTING_MAX
 from themis_server.query.printer import to_aql
 
+pytestmark = pytest.mark.medium
+
 SIZE = 65_000
 """A little less than the longest text that a server takes."""
 

@@ -10,6 +10,8 @@ from server.tests.unit.query.values.strategies import VALUES
 from themis_server.query.values.arrays import distinct, index_of, key_of, keys_of, ordered, span
 from themis_server.query.values.order import equal, sort_key
 
+pytestmark = pytest.mark.medium
+
 ARRAYS = st.lists(VALUES, max_size=8)
 
 

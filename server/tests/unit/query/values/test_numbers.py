@@ -31,6 +31,7 @@ def test_what_no_float_holds_never_comes_out(calculated: float) -> None:
     assert run.warnings == [(Number.NUMBER_OUT_OF_RANGE, "POW: the result is not a finite number")]
 
 
+@pytest.mark.medium
 @given(st.lists(st.lists(NUMBERS, max_size=40), max_size=4))
 def test_a_sum_is_the_exact_one_rounded_once_however_it_was_put_together(parts: list[list[float]]) -> None:
     exact = sum((Fraction(number) for part in parts for number in part), Fraction())

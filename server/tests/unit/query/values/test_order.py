@@ -31,6 +31,7 @@ def test_what_differs_only_in_nulls_or_in_how_python_holds_it_is_equal(one: Any,
     assert hash(sort_key(one)) == hash(sort_key(two))
 
 
+@pytest.mark.medium
 @given(VALUES, VALUES, VALUES)
 def test_the_order_is_total_and_keys_follow_it(one: Any, two: Any, three: Any) -> None:
     least, middle, greatest = sorted([one, two, three], key=sort_key)

@@ -25,6 +25,7 @@ def _short_limit() -> Iterator[None]:
     set_match_timeout(1.0)
 
 
+@pytest.mark.medium
 @given(st.text(alphabet="ab\n", max_size=8), st.text(alphabet="ab%_", max_size=6), st.booleans())
 def test_like_is_what_its_definition_says(text: str, pattern: str, ignores_case: bool) -> None:
     defined = "".join({"%": ".*", "_": "."}.get(character, character) for character in pattern)
@@ -55,6 +56,7 @@ def test_like_takes_nothing_but_its_two_signs_for_special(text: str, pattern: st
     assert like(text.upper(), pattern, True) is matches
 
 
+@pytest.mark.medium
 def test_like_takes_no_longer_where_many_parts_nearly_match() -> None:
     begun = time.process_time()
 

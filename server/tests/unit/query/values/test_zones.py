@@ -36,6 +36,7 @@ def test_clocks_ran_alike_from_one_change_to_the_next(
     assert era(zone, date) == expected
 
 
+@pytest.mark.medium
 @given(
     st.integers(TIMESTAMP_MIN, TIMESTAMP_MAX),
     st.sampled_from(["Europe/Berlin", "America/Sao_Paulo", "Africa/Casablanca"]),

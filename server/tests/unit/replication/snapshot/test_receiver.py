@@ -328,6 +328,7 @@ def test_a_name_that_could_lead_out_of_its_directory_is_none(name: str) -> None:
         at.receiver.handle("begin", 1, encode(Begin(manifest)))
 
 
+@pytest.mark.medium
 @given(st.sampled_from(["begin", "chunk", "end", "other"]), st.binary(max_size=60))
 def test_invalid_bytes_are_malformed_and_change_nothing(verb: str, payload: bytes) -> None:
     at = Fixture()

@@ -15,6 +15,8 @@ from themis_server.replication.membership import Members
 from themis_server.storage import keys
 from themis_server.storage.engine import DiskFull
 
+pytestmark = pytest.mark.medium
+
 SMALL = DriverLimits(compact_bytes=64 << 10, retain_bytes=64 << 10)
 
 

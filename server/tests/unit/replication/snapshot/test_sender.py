@@ -114,6 +114,7 @@ def test_after_a_break_nothing_that_arrived_is_sent_again(fate: str, at: int | s
     assert len(wires.delivered) == 1
 
 
+@pytest.mark.medium
 @settings(max_examples=200)
 @given(st.randoms(use_true_random=False))
 def test_whatever_happens_on_the_way_what_arrives_is_what_was_sent(chance: random.Random) -> None:

@@ -157,6 +157,7 @@ async def test_it_implements_the_snapshot_manager_interface(wires: Wires) -> Non
     assert transfers.request(99, 2, 1, MEMBERS) is None
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("failure", [PeerUnreachable("gone"), PeerLost("lost"), PeerRefused("internal", "?", {})])
 async def test_it_goes_on_after_breaks(wires: Wires, failure: PeerFailed | PeerRefused) -> None:
     here, there = wires.nodes[1], wires.nodes[2]
@@ -169,6 +170,7 @@ async def test_it_goes_on_after_breaks(wires: Wires, failure: PeerFailed | PeerR
     assert len(there.arrived) == 1
 
 
+@pytest.mark.medium
 async def test_a_node_that_stays_away_is_given_up(wires: Wires) -> None:
     here = wires.nodes[1] = Node(1, wires, TransferLimits(chunk_bytes=400, stall_s=0.3, linger_s=60))
     fill(here.state)
@@ -182,6 +184,7 @@ async def test_a_node_that_stays_away_is_given_up(wires: Wires) -> None:
     assert here.provide() == provided
 
 
+@pytest.mark.medium
 async def test_a_node_whose_place_is_not_known_is_given_up_too(wires: Wires) -> None:
     here = wires.nodes[1] = Node(1, wires, TransferLimits(stall_s=0.2))
     fill(here.state)
@@ -192,6 +195,7 @@ async def test_a_node_whose_place_is_not_known_is_given_up_too(wires: Wires) -> 
     assert here.sent == [(GROUP, 77, False)]
 
 
+@pytest.mark.medium
 async def test_an_idle_pin_is_released_and_reported(wires: Wires) -> None:
     here = wires.nodes[1]
 
@@ -203,6 +207,7 @@ async def test_an_idle_pin_is_released_and_reported(wires: Wires) -> None:
     assert here.state.views_held == 0
 
 
+@pytest.mark.medium
 async def test_a_requested_but_unsent_pin_is_released_too(wires: Wires) -> None:
     here = wires.nodes[1]
 
@@ -241,6 +246,7 @@ async def test_a_store_that_is_opened_again_ends_a_transfer_and_the_next_has_a_s
     assert here.sent[1:] == [(GROUP, 2, True)]
 
 
+@pytest.mark.medium
 async def test_a_second_message_for_a_replica_takes_the_place_of_the_first(wires: Wires) -> None:
     here, there = wires.nodes[1], wires.nodes[2]
     wires.held.clear()

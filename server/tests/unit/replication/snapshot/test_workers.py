@@ -37,6 +37,8 @@ from themis_server.storage.rocks_view import RocksView
 from themis_server.storage.tuning import Role
 from themis_server.worker.bulk_pool import BulkPool
 
+pytestmark = pytest.mark.medium
+
 STEPS = ["begin", "chunk", "chunk", "chunk", "end"]
 """The receiver's worker takes over at the second chunk."""
 
