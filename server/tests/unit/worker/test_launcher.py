@@ -5,6 +5,8 @@ import os
 import signal
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from themis_server.worker.launcher import ChildProcess
 
 _ECHO = """
@@ -18,6 +20,7 @@ while node.recv(1):
 """
 
 
+@pytest.mark.medium
 async def test_a_child_has_no_settings_and_ends_only_when_the_node_says_so(tmp_path, monkeypatch):
     (tmp_path / "echo.py").write_text(_ECHO)
     monkeypatch.setenv("THEMIS_TOKEN", "secret")
