@@ -82,7 +82,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
             "memory of all queries of a node, with a memory budget of 2 GiB", "query.memory_total_bytes_max", "bytes"
         ),
         Limit("temporary files of all queries of a node", "query.spill_bytes_max", "bytes"),
-        Limit("CPU time of a query in the node itself; then a worker starts over", "query.inline_max_s", "s"),
+        Limit("time slice of a query in the node itself", "query.inline_max_s", "s"),
         Limit("running queries of a node; others wait", "query.running_max"),
         Limit("waiting queries of a node", "query.waiting_max"),
         Limit("open cursors of a node", "query.cursors_max"),

@@ -9,4 +9,5 @@ Must not know: what the jobs do, the topology, HTTP.
     controller  a node's share, what it knows of those of other nodes, and the pauses of its jobs
     fair_share  for client work: shares a node's bounded pools among tenants
     concurrency for client work: limits the requests that an overloaded node executes at once
+    token_bucket a rate limit
 """

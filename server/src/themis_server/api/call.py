@@ -260,6 +260,8 @@ class Call(msgspec.Struct, eq=False):
             task.cancel()
 
         self.request.on_disconnect = leave
+        if (transport := self.request.transport) is not None and transport.is_closing():
+            leave()
         try:
             return await task
         except asyncio.CancelledError:

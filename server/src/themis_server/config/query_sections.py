@@ -53,9 +53,9 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             ge=0,
             le=60,
             description=(
-                "CPU time for which a repeated query may run in the node itself, delaying other requests, before it "
-                "starts again in a worker; 0 sends every query to a worker. A statement in a transaction gets three "
-                "times as much."
+                "The time slice: CPU time for which a query may run in the node itself, delaying other requests, "
+                "before it starts again in a worker; 0 sends every query to a worker. A statement in a transaction "
+                "gets three slices. One that is usually short may overrun by three more."
             ),
         ),
     ] = 0.005

@@ -9,8 +9,10 @@ was lost; bind parameter values are never shown or logged. Must not know: HTTP, 
     admission              limits concurrent queries and queues the rest
     spill_quota            limits the temporary files of queries
     statements             the statement cache
-    inline                 runs short queries on the event loop, within a `time_slice`; `inline_store` is their store,
-                           with `inline_reader`, `inline_scatter` and `inline_vectors`; `inline_commit` commits them
+    inline                 runs short queries on the event loop; `inline_commit` commits them
+    inline_attempt         one evaluation, in a `time_slice` that the `inline_scheduler` gives it
+    inline_store           its store, with `inline_reader`, `inline_scatter` and `inline_vectors`
+    shared_setup           sends only one of the first executions to a worker, if they lack a collection or index files
     result_cache           results that are valid while their collections are unchanged
     data_service           serves a worker's data requests; `committer` its writes, `locks` its exclusive locks
     column_session         serves its requests about column files

@@ -1,7 +1,6 @@
 """Inline execution: short queries run on the event loop, which is cheaper than a round trip to a worker.
 
-    first execution    a worker runs the query, so a statement that is always long or invalid never runs here
-    later ones         its plan runs here within a budget; if it has to wait for data, it starts again afterwards
+A plan runs here within a budget; if it has to wait for data, it starts again afterwards.
 
 An attempt has no effect: its writes are committed only once it has all its rows. So whatever abandons it, such as the
 budget, an error or a refused commit, a worker can start the query afresh. A commit that may have succeeded ends it.
@@ -14,22 +13,25 @@ import traceback
 from collections.abc import Awaitable, Callable
 from contextlib import closing
 from functools import partial
-from math import inf
-from random import Random, SystemRandom
+from random import SystemRandom
 from typing import Final
 
 import msgspec
 
+from themis_server.admission.token_bucket import TokenBucket
 from themis_server.clock import Clock
+from themis_server.coordinator.inline_attempt import InlineAttempt, InlineExecution
 from themis_server.coordinator.inline_commit import InlineCommitter, Uncommitted
-from themis_server.coordinator.inline_reader import CachedCursor, ReadBudget
+from themis_server.coordinator.inline_reader import CachedCursor
 from themis_server.coordinator.inline_scatter import ProbeError, evaluate_in_rounds, select_inline
+from themis_server.coordinator.inline_scheduler import InlineScheduler
 from themis_server.coordinator.inline_store import (
     ROUTED_LOOKUPS_MAX,
     InlineSources,
     InlineStore,
     LookupRequiredError,
     NeedsFetch,
+    NeedsSetup,
     Prefetched,
     ViewOutdated,
 )
@@ -40,7 +42,7 @@ from themis_server.coordinator.statements import InlineHistory, StatementCache
 from themis_server.coordinator.time_slice import SliceExpired, TimeSlice
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.read_session import BarrierRequired, ReadSession
-from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
+from themis_server.indexes.secondary.routes import RoutedLookup
 from themis_server.metadata.schema_calls import InlineCostError
 from themis_server.observability.log import get_logger
 from themis_server.query.cost.choices import LastChoices
@@ -48,12 +50,10 @@ from themis_server.query.engine import QueryExecution
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.direct_write import DirectWrite, NotDirectError
 from themis_server.query.execution.size_checks import NeedsWorker
-from themis_server.query.inline_engine import Evaluation, evaluate
-from themis_server.query.planning import Plan
+from themis_server.query.planning import PLAN_CACHE_SIZE
 from themis_server.query.run import Run
 from themis_server.query.scatter.store import LongReadError, ScatterStore, SpeculationLimitError
 from themis_server.query.store import Collection
-from themis_server.query.transactions.statement import record_reads
 from themis_server.query.writes.retries import Conflict, NotAtomic, RestartError
 from themis_server.shard.read_guard import Level
 from themis_server.shard.scatter import LocalReader
@@ -64,8 +64,8 @@ from themis_server.worker.messages import Rows
 PARAMS_BYTES_MAX: Final = 64 << 10
 RESULT_BYTES_MAX: Final = 256 << 10
 _ATTEMPTS_MAX: Final = 4
-_TRANSACTION_SLICES: Final = 3
-"""For an atomic statement, or one of a transaction: conflicts would build up while a worker starts it again."""
+_NEW_STATEMENTS_PER_S: Final = 20
+_NEW_STATEMENTS_BURST: Final = PLAN_CACHE_SIZE
 _PLAIN_EXTRA: Final = (
     b'{"warnings":[],"stats":{"writes_executed":%d,"writes_ignored":%d,"documents_scanned":%d,'
     b'"documents_looked_up":%d,"execution_time_s":%.6f,"memory_bytes_max":0}}'
@@ -94,43 +94,8 @@ Barrier = Callable[[ReadSession, QueryRequest], Awaitable[bool]]
 """Runs a read barrier on the local replicas of a query's shards; returns whether all have passed it."""
 
 
-class _Execution(msgspec.Struct):
-    """What the attempts of one request share."""
-
-    request: QueryRequest
-    reads: ReadSession
-    history: InlineHistory
-    committer: InlineCommitter
-    prefetched: Prefetched = {}
-    looked_up: dict[tuple[int, RoutedLookup], RoutedMatches | None] = {}
-
-    def store(self, sources: InlineSources, budget: ReadBudget) -> InlineStore:
-        request, prefers_barrier = self.request, self.history.needs_barrier
-        return InlineStore(
-            request.namespace,
-            sources,
-            request,
-            self.reads,
-            self.prefetched,
-            budget,
-            self.committer,
-            prefers_barrier,
-            self.looked_up,
-        )
-
-
-class _Attempt(msgspec.Struct):
-    store: InlineStore
-    plan: Plan
-    run: Run
-    evaluation: Evaluation
-    execution_s: float
-    cost_s: float
-    """Without waits for a core, if it took long: on a busy node they would make every result seem worth caching."""
-
-
 class InlineExecutor:
-    """Runs the queries that a worker has run before. Event loop only."""
+    """Runs short queries. Event loop only."""
 
     def __init__(
         self, statements: StatementCache, sources: InlineSources, barrier: Barrier, time_slice: TimeSlice, clock: Clock
@@ -140,7 +105,9 @@ class InlineExecutor:
         self._sources = sources
         self._barrier = barrier
         self._time_slice = time_slice
+        self._scheduler = InlineScheduler(time_slice)
         self._clock = clock
+        self._new_statements = TokenBucket(_NEW_STATEMENTS_PER_S, _NEW_STATEMENTS_BURST, clock.monotonic_s())
         limits = sources.limits
         self._is_enabled = limits.inline_s > 0
         self._statistics = sources.gateway.statistics
@@ -159,25 +126,44 @@ class InlineExecutor:
         """Return how earlier attempts have ended; None if the query must not be attempted."""
         return self._statements.history(request) if self._is_enabled and _may_run(request) else None
 
+    def admit(self, request: QueryRequest) -> InlineHistory | None:
+        """Like `history`, also for a statement that no worker has run. Planning those is limited to a rate."""
+        is_new = self._is_enabled and _may_run(request) and self.history(request) is None
+        if is_new and self._new_statements.try_take(self._clock.monotonic_s()):
+            self._statements.allow_inline(request)
+        return self.history(request)
+
     async def execute(
         self,
         request: QueryRequest,
         reads: ReadSession,
         history: InlineHistory,
         committer: InlineCommitter | None = None,
+        is_queued: bool = True,
     ) -> Rows | None:
         """Return the complete result; None if nothing was written and the query needs a worker.
 
-        After a conflict it starts again with the same `committer`.
+        After a conflict it starts again with the same `committer`. Unless `is_queued`, it bypasses the scheduler.
 
         Raises:
             ThemisServerError: documents cannot be read, or the commit failed.
         """
-        if history.skip() and not request.prefer_inline:
+        if not (history.score or committer or request.prefer_inline) and history.skip():
             return None
         deadline_s = self._clock.monotonic_s() + request.runtime_s
         committer = committer or InlineCommitter(self._sources.gateway, self._sources.check_document, request, reads)
-        execution = _Execution(request, reads, history, committer)
+        execution = InlineExecution(
+            request,
+            reads,
+            history,
+            committer,
+            self._scheduler,
+            is_queued,
+            self._sources,
+            self._prepared,
+            self._time_slice,
+            self._bytes_max,
+        )
         if history.needs_barrier:
             await reads.sync_local_replicas(request.fragment_shards)
         for _ in range(_ATTEMPTS_MAX):
@@ -202,6 +188,10 @@ class InlineExecutor:
             except NotDirectError:
                 committer.allows_direct = False
                 continue
+            except NeedsSetup:
+                if history.request_setup():
+                    return None
+                break
             except _OVER_BUDGET:
                 break
             except _FOR_A_WORKER_TO_REPORT:
@@ -213,9 +203,12 @@ class InlineExecutor:
                 break
             if attempt.store.speculative and not await reads.confirm(attempt.store.speculative):
                 continue
-            history.record_success(attempt.cost_s)
-            if attempt.cost_s >= RUNTIME_MIN_S:
-                self._statements.own_history(request, history).record_success(attempt.cost_s)
+            history.record_success(attempt.cost_s, attempt.is_long)
+            if (
+                attempt.cost_s >= RUNTIME_MIN_S
+                and (own := self._statements.own_history(request, history)) is not history
+            ):
+                own.record_success(attempt.cost_s, attempt.is_long)
             if attempt.evaluation.commit is None and request.idempotency_key is None:
                 return _rows(attempt, attempt.evaluation.json)
             committed = await committer.commit(attempt.evaluation, attempt.plan, attempt.run)
@@ -225,7 +218,9 @@ class InlineExecutor:
             if committed is Uncommitted.CONFLICTED:
                 with closing(committer.transaction):
                     again = msgspec.structs.replace(request, runtime_s=deadline_s - self._clock.monotonic_s())
-                    return await self.execute(again, reads, history, committer) if again.runtime_s > 0 else None
+                    return (
+                        await self.execute(again, reads, history, committer, is_queued) if again.runtime_s > 0 else None
+                    )
             execution.prefetched.clear()
             execution.looked_up.clear()
             if committed is Uncommitted.NEEDS_WORKER or self._clock.monotonic_s() >= deadline_s:
@@ -233,28 +228,28 @@ class InlineExecutor:
         self._statements.record_failure(request, history)
         return None
 
-    async def _local_attempt(self, execution: _Execution) -> _Attempt:
+    async def _local_attempt(self, execution: InlineExecution) -> InlineAttempt:
         """Estimates cost as much as a short query. So repeat the last plan, unless it then reads far more."""
         history = execution.history
         last = history.last_choices
         while True:
-            is_repeated = last.space is not None
-            budget = ReadBudget(self._time_slice, history.reads_max if is_repeated else inf)
-            now_ms = execution.request.now_ms or self._clock.unix_ms()
+            attempt = self._attempt(
+                execution, execution.store(), execution.request.now_ms or self._clock.unix_ms(), last
+            )
             try:
-                attempt = self._evaluate(execution, execution.store(self._sources, budget), now_ms, last)
+                await attempt.evaluate()
             except LookupRequiredError as required:
                 await self._look_up(execution, required.collection, required.lookup)
             except NeedsWorker:
                 last.space = None
-                if not is_repeated:
+                if not attempt.repeats_choices:
                     raise
             else:
                 if last.space is not None:
-                    history.record_reads(attempt.plan, budget.reads, is_repeated=is_repeated)
+                    history.record_reads(attempt.plan, attempt.store.budget.reads, is_repeated=attempt.repeats_choices)
                 return attempt
 
-    async def _look_up(self, execution: _Execution, collection: Collection, lookup: RoutedLookup) -> None:
+    async def _look_up(self, execution: InlineExecution, collection: Collection, lookup: RoutedLookup) -> None:
         """Make a routed lookup for the next evaluation."""
         # With local replicas, one barrier for the node costs less than a request each for claim and holder.
         execution.history.needs_barrier |= lookup.route.is_unique and execution.reads.has_local_replicas
@@ -265,27 +260,31 @@ class InlineExecutor:
         if found is not None and lookup.route.is_unique:  # a write reads its document again
             execution.prefetched.update({(collection.id, uuid): stored for uuid, stored in found.pairs})
 
-    async def _scattered_attempt(self, execution: _Execution, deadline_s: float) -> _Attempt:
+    async def _scattered_attempt(self, execution: InlineExecution, deadline_s: float) -> InlineAttempt:
         """Every evaluation gets the same time and random numbers, so that it asks for what the last one lacked."""
-        base, reads = execution.store(self._sources, ReadBudget(self._time_slice)), execution.reads
+        base, reads = execution.store(), execution.reads
         now_ms, seed = self._clock.unix_ms(), _RANDOM.getrandbits(_SEED_BITS)
-        evaluate_on = partial(self._evaluate, execution, base, now_ms, LastChoices(), seed=seed)
+        last = LastChoices()
+
+        def evaluate_on(scatter: ScatterStore) -> Awaitable[InlineAttempt]:
+            return self._attempt(execution, base, now_ms, last, scatter, seed).evaluate()
+
         try:
             async with asyncio.timeout(deadline_s - self._clock.monotonic_s()):
                 return await evaluate_in_rounds(evaluate_on, base, reads, self._sources.gateway.routed)
         except TimeoutError:
             raise NeedsWorker from None  # which reports that the time is up
 
-    def _evaluate(
+    def _attempt(
         self,
-        execution: _Execution,
+        execution: InlineExecution,
         store: InlineStore,
         now_ms: int,
         last: LastChoices,
         scatter: ScatterStore | None = None,
         seed: int = 0,
-    ) -> _Attempt:
-        request, clock, time_slice = execution.request, self._clock, self._time_slice
+    ) -> InlineAttempt:
+        request = execution.request
         run = Run(
             scatter or store,
             now_ms=now_ms,
@@ -294,36 +293,7 @@ class InlineExecutor:
             warnings_max=request.max_warning_count,
             statistics=self._statistics.for_query(execution.reads.shard_map),
         )
-        try:
-            with time_slice.times(_TRANSACTION_SLICES) if request.validates_reads else time_slice:
-                if request.validates_reads:
-                    record_reads(run, request.transaction)
-                plan, params = self._prepared.bind(request, execution.reads, store, run, last)
-                if not plan.can_inline or (request.validates_reads and plan.writes.allows_phantoms):
-                    raise NeedsWorker
-                if plan.reads_several:
-                    if scatter is not None and store.reads_one_state:
-                        raise NeedsWorker  # each round of probes would see another state
-                    store.reads_several = True
-                if seed and plan.depends_on is None:
-                    run.random = run.key_random = Random(seed)
-                time_slice.start_counting()
-                started_s = clock.monotonic_s()
-                evaluation = evaluate(
-                    plan,
-                    run,
-                    params,
-                    rows_max=request.rows_max,
-                    bytes_max=self._bytes_max,
-                    admits_direct=execution.committer.admits,
-                    expects_taken_keys=execution.committer.has_met_taken_key,
-                    transaction=request.transaction,
-                )
-        finally:
-            store.close()
-        execution_s = clock.monotonic_s() - started_s
-        cost_s = execution_s if execution_s < RUNTIME_MIN_S else time_slice.counted_s()
-        return _Attempt(store, plan, run, evaluation, execution_s, cost_s)
+        return InlineAttempt(execution, store, run, last, seed)
 
 
 def _may_run(request: QueryRequest) -> bool:
@@ -342,7 +312,7 @@ async def _prefetch(missing: NeedsFetch, reads: ReadSession, prefetched: Prefetc
     return len(found) == len(uuids)
 
 
-def _rows(attempt: _Attempt, json: bytes) -> Rows:
+def _rows(attempt: InlineAttempt, json: bytes) -> Rows:
     run, stats, count = attempt.run, attempt.run.stats, attempt.evaluation.rows
     if run.warnings or stats.full_count is not None:
         execution = QueryExecution(iter(()), run, stats, changes_data=False)

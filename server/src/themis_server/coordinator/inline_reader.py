@@ -25,7 +25,7 @@ class ReadBudget(msgspec.Struct):
     """What one attempt may read. Its methods return their argument, or raise `NeedsWorker`."""
 
     _time_slice: TimeSlice | None = None
-    _reads_max: float = inf
+    reads_max: float = inf
     reads: int = 0
     """Values and entries together."""
     _entries: int = 0
@@ -35,7 +35,7 @@ class ReadBudget(msgspec.Struct):
         """Deduct stored values."""
         self._bytes = size = sum(map(len, filter(None, values)), self._bytes)
         self.reads = reads = self.reads + len(values)
-        if reads > self._reads_max or reads - self._entries > DOCUMENTS_MAX or size > BYTES_MAX:
+        if reads > self.reads_max or reads - self._entries > DOCUMENTS_MAX or size > BYTES_MAX:
             raise NeedsWorker
         if size > DOCUMENT_BYTES_MAX and max(map(len, filter(None, values)), default=0) > DOCUMENT_BYTES_MAX:
             raise NeedsWorker
@@ -52,7 +52,7 @@ class ReadBudget(msgspec.Struct):
         """Deduct index entries."""
         self._entries += len(keys)
         self.reads += len(keys)
-        if self._entries > ENTRIES_MAX or self.reads > self._reads_max:
+        if self._entries > ENTRIES_MAX or self.reads > self.reads_max:
             raise NeedsWorker
         if self._time_slice and self._time_slice.is_expired:
             raise NeedsWorker

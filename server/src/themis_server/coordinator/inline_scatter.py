@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 from typing import Final, TypeVar
 
@@ -41,7 +41,7 @@ class ProbeError(Exception):
 
 
 async def evaluate_in_rounds(
-    evaluate: Callable[[ScatterStore], T], base: WritingStore, reads: ReadSession, router: RoutedReader
+    evaluate: Callable[[ScatterStore], Awaitable[T]], base: WritingStore, reads: ReadSession, router: RoutedReader
 ) -> T:
     """Evaluate a query again and again, with one more round of probes each time, until it lacks nothing.
 
@@ -52,7 +52,7 @@ async def evaluate_in_rounds(
     store = ScatterStore(base, None, _CACHE_BYTES, partial(_fetch_local, reads, budget))
     for _ in range(_ROUNDS_MAX):
         try:
-            result = evaluate(store)
+            result = await evaluate(store)
         except _AFTER_A_GUESS:
             if not (probes := store.take_misses()):
                 raise
@@ -80,6 +80,7 @@ def select_inline(time_slice: TimeSlice, selection: Selection, pairs: Sequence[P
     try:
         ReadBudget().values([stored for _, stored in pairs])
         with time_slice:
+            time_slice.begin()
             return select(selection, pairs, time_slice.start_counting)
     except (QueryError, NeedsWorker, SliceExpired, RecursionError):
         return None

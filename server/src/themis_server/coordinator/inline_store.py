@@ -82,7 +82,11 @@ class LookupRequiredError(Exception):
 
 
 class ViewOutdated(Exception):
-    """A search index, which shows only the present, may be ahead of the query's view."""
+    """A search index or the catalog, which show only the present, may be ahead of the query's view."""
+
+
+class NeedsSetup(NeedsWorker):
+    """The query lacks what an execution on a worker may leave behind: a collection, or the files of a search index."""
 
 
 class InlineSources(NamedTuple):
@@ -139,7 +143,7 @@ class InlineStore(msgspec.Struct, eq=False):
     _request: QueryRequest
     _reads: ReadSession
     _prefetched: Prefetched
-    _budget: ReadBudget
+    budget: ReadBudget
     committer: InlineCommitter
     prefers_barrier: bool = False
     looked_up: Mapping[tuple[int, RoutedLookup], RoutedMatches | None] = {}
@@ -159,6 +163,11 @@ class InlineStore(msgspec.Struct, eq=False):
         """Release the view."""
         if self._reader is not None:
             self._reader.release()
+
+    def suspend(self) -> None:
+        """Drop what other queries may change before this one resumes. The view stays pinned."""
+        if self._view is not None:
+            self._view.text_indexes.clear()
 
     @property
     def reads_one_state(self) -> bool:
@@ -181,7 +190,7 @@ class InlineStore(msgspec.Struct, eq=False):
         read = self._reads.begin_local_read(self._request.fragment_shards)
         if read is None:
             raise NeedsWorker
-        self._reader = InlineReader(self._sources.cache, self._budget)
+        self._reader = InlineReader(self._sources.cache, self.budget)
         if not self._reads.end_local_read(read.guard):
             raise NeedsWorker
         self._view = _View(self._reader, read)
@@ -196,7 +205,9 @@ class InlineStore(msgspec.Struct, eq=False):
             return self.resolved[name]
         is_fragment = bool(self._request.fragment_shards)
         found = self._reads.find_cached(namespace or self.namespace, name, finds_rows=not is_fragment)
-        if found is None or (is_fragment and slot_of(found.id) is not None):
+        if found is None:
+            raise NeedsSetup
+        if is_fragment and slot_of(found.id) is not None:
             raise NeedsWorker
         if found.key_fields:  # no worker may ever run a query of this tenant
             gateway = self._sources.gateway
@@ -223,7 +234,7 @@ class InlineStore(msgspec.Struct, eq=False):
             return self._fetch_in_view(collection, uuids)
         prefetched = self._prefetched
         if prefetched and all([(collection.id, uuid) in prefetched for uuid in uuids]):
-            return self._budget.values([prefetched[collection.id, uuid] for uuid in uuids])
+            return self.budget.values([prefetched[collection.id, uuid] for uuid in uuids])
         if not self._reads.covers(collection.id):
             raise NeedsFetch(collection, uuids)
         if self._view is None:
@@ -234,7 +245,7 @@ class InlineStore(msgspec.Struct, eq=False):
                 else None
             )
             if found is not None:
-                return self._budget.values(found)
+                return self.budget.values(found)
             if self._routed_lookups and self._single_reads <= _SINGLE_READS_MAX:
                 raise NeedsFetch(collection, uuids)  # a view would read every shard
             self._open_view_to_fetch(collection, uuids)
@@ -349,7 +360,7 @@ class InlineStore(msgspec.Struct, eq=False):
         self._routed_lookups += 1
         if self.looked_up and (collection.id, lookup) in self.looked_up:
             if (found := self.looked_up[collection.id, lookup]) is not None:
-                self._budget.pairs(found.pairs)
+                self.budget.pairs(found.pairs)
             return None if found is not None and found.has_fetched and self.reads_one_state else found
         if not (hidden := self._sources.gateway.routed.hidden_id(self._reads, collection.id, lookup.route)):
             return None
@@ -375,7 +386,7 @@ class InlineStore(msgspec.Struct, eq=False):
         if self._view is not None:
             return self._fetch_in_view(collection, uuids)
         found = self._reads.fetch_local(collection, uuids, self.speculative)
-        return None if found is None else self._budget.values(found)
+        return None if found is None else self.budget.values(found)
 
     # Search indexes
 
@@ -391,14 +402,14 @@ class InlineStore(msgspec.Struct, eq=False):
         try:
             pages = self._sources.vectors.nearest(collection.id, query, self._live(view))
             if pages is None:
-                raise NeedsWorker
+                raise NeedsSetup
             for page in pages:
                 pairs = list(islice(page, _SEARCH_PAGE_MAX + 1))
                 if len(pairs) > _SEARCH_PAGE_MAX:
                     raise NeedsWorker
                 if not view.reader.is_current:
                     raise ViewOutdated
-                yield self._budget.pairs(pairs)
+                yield self.budget.pairs(pairs)
         except BudgetExceeded:
             raise NeedsWorker from None
 
@@ -426,7 +437,7 @@ class InlineStore(msgspec.Struct, eq=False):
         if not view.reader.is_current:
             raise ViewOutdated
         if parts is None:
-            raise NeedsWorker
+            raise NeedsSetup
         index = view.text_indexes[collection.id, names] = MergedTextIndex(parts, view.rows, _POSTINGS_MAX)
         return index
 
@@ -440,7 +451,7 @@ class InlineStore(msgspec.Struct, eq=False):
     @property
     def inspector(self) -> _InlineInspector:
         """What schemas and constraints make of writes."""
-        return _InlineInspector(self._sources, self._reads, self._budget, self.committer)
+        return _InlineInspector(self._sources, self._reads, self.budget, self.committer)
 
     @property
     def commits(self) -> NoReturn:

@@ -8,6 +8,7 @@ import secrets
 from collections import Counter
 from collections.abc import Coroutine, Set
 from contextlib import nullcontext
+from functools import partial
 from typing import Any, Final, NamedTuple, Protocol, TypeVar
 
 import msgspec
@@ -33,7 +34,7 @@ from themis_server.coordinator.result_cache import RUNTIME_MIN_S, CacheLookup, R
 from themis_server.coordinator.running_query import QueryServices, RunningQuery
 from themis_server.coordinator.slow_log import SlowQueryLog
 from themis_server.coordinator.slow_statements import SlowStatements
-from themis_server.coordinator.statements import InlineHistory, StatementCache
+from themis_server.coordinator.statements import InlineHistory, StatementCache, statement_key
 from themis_server.coordinator.time_slice import TimeSlice
 from themis_server.errors import (
     ErrorCode,
@@ -67,6 +68,7 @@ _MEMORY_EVERY_S: Final = 0.25
 _INDEX_BUILD_S: Final = 3600.0
 _FAILED_BUILDS_MAX: Final = 100
 _RESTARTS_MAX: Final = 4
+_QUIET_QUERIES_MAX: Final = 2
 _log = get_logger(__name__)
 
 
@@ -133,6 +135,8 @@ class QueryManager:
         admission = AdmissionQueue(running_max=limits.running_max, waiting_max=limits.waiting_max, wait_s=limits.wait_s)
         self._metrics = QueryMetrics(instruments, admission, lambda: self._active.values(), lambda: len(workers.all))
         self._active: dict[str, RunningQuery] = {}
+        self._in_flight = dict[object, QueryRequest](), dict[object, QueryRequest]()
+        """The fragments, and the whole queries, that await their first batch."""
         self._finished = FinishedQueries()
         self._results = ResultCache(data.gateway, limits.result_cache_bytes_max)
         self.statements = StatementCache()
@@ -174,26 +178,37 @@ class QueryManager:
         its time limit, if one of its collections is replaced.
         """
         started_s, restarts = self._clock.monotonic_s(), 0
+        in_flight, key = self._in_flight[not request.fragment_shards], object()
         while True:
+            in_flight[key] = request
             try:
                 return await self._attempt(request, await_worker, rounds, started_s)
             except ThemisServerError as error:
                 is_late = restarts == _RESTARTS_MAX or self._clock.monotonic_s() - started_s >= request.runtime_s
                 if is_late or not _may_restart(request, error):
                     raise
+            finally:
+                del in_flight[key]
             restarts += 1
             await self._data.gateway.resolver.await_current()
 
     async def _attempt(
-        self, request: QueryRequest, await_worker: WorkerWaiter | None, rounds: int, started_s: float
+        self,
+        request: QueryRequest,
+        await_worker: WorkerWaiter | None,
+        rounds: int,
+        started_s: float,
+        may_wait: bool = True,
     ) -> FirstResponse:
         if self.is_closing:
             raise shutting_down()
+        original = request
         if request.atomic and not (request.explain or request.fragment_shards):
             request = serializable(request, self._data.gateway)
         if request.namespace in self._snapshot_namespaces:
             request = with_snapshot_default(request, self._data.gateway)
-        reads, history, cached = self._reads(request), self._inline.history(request), None
+        history = self._inline.history(request) or await self._first_history(request)
+        reads, cached = self._reads(request), None
         if rounds:
             reads.trace.complete(rounds)
         if history is not None:
@@ -212,8 +227,23 @@ class QueryManager:
                         self._record_slow_inline(request, token, rows, elapsed_s)
                     return self._complete_response(request, token, rows, reads)
         reads.bindings.ids = dict(request.bindings)  # the worker starts afresh
-        work = self._run_on_worker(request, reads, cached, self._clock.monotonic_s() - started_s)
+        on_worker = partial(self._run_on_worker, request, reads, cached, started_s)
+        if may_wait and history is not None and history.setup is not None and history.setup.is_pending:
+            retry = partial(self._attempt, original, None, rounds, started_s, may_wait=False)
+            work = history.setup.share(request.runtime_s, on_worker, retry)
+        else:
+            work = on_worker()
         return await (work if await_worker is None else await_worker(work))
+
+    async def _first_history(self, request: QueryRequest) -> InlineHistory | None:
+        """Decide where a new statement runs. It may never recur, so on a quiet node a worker plans it.
+
+        Otherwise it is prepared here, once: each worker would plan it again, and wait for a busy core.
+        """
+        await asyncio.sleep(0)  # for the requests that have arrived with it
+        in_flight = self._in_flight[not request.fragment_shards].values()
+        is_quiet = len(in_flight) <= _QUIET_QUERIES_MAX and len(set(map(statement_key, in_flight))) == len(in_flight)
+        return None if is_quiet else self._inline.admit(request)
 
     async def register(self, request: QueryRequest) -> RunningQuery:
         """Return a detached query, which the caller must start or stop; raises `ThemisServerError`."""
@@ -236,8 +266,9 @@ class QueryManager:
 
     async def _run_in_quota(self, request: QueryRequest, reads: ReadSession, history: InlineHistory) -> Rows | None:
         quotas = self._data.gateway.request_quotas
-        with quotas.query(request.principal, request.namespace):
-            return await self._inline.execute(request, reads, history)
+        with quotas.query(request.principal, request.namespace) as is_limited:
+            # Queries that merely wait for their batch would exhaust a quota of concurrent ones.
+            return await self._inline.execute(request, reads, history, is_queued=not is_limited)
 
     def _reads(self, request: QueryRequest) -> ReadSession:
         gateway = self._data.gateway
@@ -248,11 +279,11 @@ class QueryManager:
         return reads
 
     async def _run_on_worker(
-        self, request: QueryRequest, reads: ReadSession, cached: CacheLookup | None, spent_s: float
+        self, request: QueryRequest, reads: ReadSession, cached: CacheLookup | None, started_s: float
     ) -> FirstResponse:
         if self.is_closing:
             raise shutting_down()
-        token = secrets.token_hex(_TOKEN_BYTES)
+        token, spent_s = secrets.token_hex(_TOKEN_BYTES), self._clock.monotonic_s() - started_s
         if request.is_read_only_script or (request.is_snapshot and request.consistency.snapshot is None):
             return await self._run_in_snapshot(request, token, reads.trace.completed)
         if request.idempotency_key is not None:  # a cached result would skip the check of its earlier use

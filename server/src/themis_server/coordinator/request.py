@@ -117,4 +117,4 @@ class QueryLimits:
     result_cache_bytes_max: int
     slow_s: float
     inline_s: float
-    """The CPU time after which an inline query starts again in a worker; 0 disables inline execution."""
+    """The CPU time of an inline time slice; 0 disables inline execution."""

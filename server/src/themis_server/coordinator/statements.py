@@ -13,6 +13,7 @@ from typing import Final
 
 from themis_server.coordinator.prepared import text_max
 from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.shared_setup import SharedSetup
 from themis_server.lru import LruCache
 from themis_server.query.cost.choices import LastChoices
 from themis_server.query.parser.shapes import split_literals
@@ -20,7 +21,12 @@ from themis_server.query.planning import Plan
 
 _TEMPLATES_MAX: Final = 512
 _HISTORIES_MAX: Final = 1 << 15
-_SKIPS_MAX: Final = 1023
+_SCORE_MAX: Final = 16
+_FIRST_SCORE: Final = 4
+_PENALTY: Final = 2
+"""So a statement stays inline while two of three attempts are short."""
+PROBE_EVERY: Final = 32
+"""One in this many executions of any other is still attempted."""
 _READS_GROWTH_MAX: Final = 2
 _READS_DECAY: Final = 0.9
 _READS_SLACK: Final = 32
@@ -43,8 +49,11 @@ class InlineHistory:
     last_choices: LastChoices = field(default_factory=LastChoices)
     last_reads: float = 0
     """The most values and index entries that recent attempts with those choices have read."""
+    score: int = _FIRST_SCORE
+    """A saturating counter that short attempts raise, and others lower. At 0, executions go straight to a worker."""
+    setup: SharedSetup | None = None
+    """Set if an attempt has needed one since the last success."""
     _skips: int = 0
-    _next_skips: int = 0
 
     @property
     def reads_max(self) -> float:
@@ -59,22 +68,31 @@ class InlineHistory:
 
     def skip(self) -> bool:
         """Whether this execution goes straight to a worker."""
-        if not self._skips:
+        if self.score:
             return False
-        self._skips -= 1
-        return True
+        self._skips = (self._skips + 1) % PROBE_EVERY
+        return self._skips > 0
 
-    def record_success(self, execution_s: float) -> None:
-        """Record an attempt within the budget."""
-        self.execution_s, self._next_skips = execution_s, 0
+    def record_success(self, execution_s: float, is_long: bool = False) -> None:
+        """Record an attempt that has computed all rows."""
+        self.execution_s, self.setup = execution_s, None
+        if is_long:
+            self.record_failure()
+        elif self.score < _SCORE_MAX:
+            self.score += 1
 
     def record_failure(self) -> None:
-        """Record an attempt that exceeded the budget. Each in a row doubles the pause before the next."""
-        self._skips, self._next_skips = self._next_skips, min(2 * self._next_skips + 1, _SKIPS_MAX)
+        """Record an attempt that exceeded the budget."""
+        self.score = max(self.score - _PENALTY, 0)
+
+    def request_setup(self) -> bool:
+        """Record that an attempt lacks a collection or index files; return False if a worker has had its chance."""
+        self.setup = self.setup or SharedSetup()
+        return self.setup.is_pending
 
     def resume(self) -> None:
-        """End the pause."""
-        self._skips = 0
+        """Attempt the next execution."""
+        self.score = self.score or 1
 
 
 class StatementCache:
@@ -90,12 +108,12 @@ class StatementCache:
         """By values, so that repeating costly ones sends no others to a worker."""
 
     def allow_inline(self, request: QueryRequest) -> None:
-        """Record a worker's report that a statement can be interrupted."""
-        self._inlinable.put(_statement_key(request), True)
+        """Let a statement be attempted inline."""
+        self._inlinable.put(statement_key(request), True)
 
     def history(self, request: QueryRequest) -> InlineHistory | None:
         """Return the history that applies to a request; None if it must not be attempted inline."""
-        statement = _statement_key(request)
+        statement = statement_key(request)
         history = self._histories.get((statement, request.namespace))
         if history is None:
             if not (request.prefer_inline or self._inlinable.get(statement)):
@@ -112,8 +130,8 @@ class StatementCache:
             own.record_failure()
 
     def record_worker(self, request: QueryRequest, documents: int) -> None:
-        """Record how many documents a worker has read; cheap values end the pause that costly ones began."""
-        history = self._histories.peek((_statement_key(request), request.namespace))
+        """Record how many documents a worker has read; after cheap values, the statement is attempted again."""
+        history = self._histories.peek((statement_key(request), request.namespace))
         if history is not None and _values_key(request) in self._costly:
             history.costly_documents = documents
         elif history is not None and documents * _CHEAPER < history.costly_documents:
@@ -127,7 +145,8 @@ class StatementCache:
         return own
 
 
-def _statement_key(request: QueryRequest) -> int:
+def statement_key(request: QueryRequest) -> int:
+    """Return what the executions of a statement share, whatever their values."""
     return hash((split_literals(request.text)[0], not request.fragment_shards))
 
 

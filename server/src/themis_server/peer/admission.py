@@ -11,6 +11,7 @@ import threading
 from collections import Counter
 from typing import Final, Literal
 
+from themis_server.admission.token_bucket import TokenBucket
 from themis_server.peer.limits import PeerLimits
 
 __all__ = ["ConnectionLimiter", "DenialReason", "Permit"]
@@ -20,26 +21,6 @@ DenialReason = Literal["crowded_out", "too_fast"]
 
 _KNOWN_MAX: Final = 1024
 _RATES_MAX: Final = 4096
-
-
-class _TokenBucket:
-    """A token bucket."""
-
-    __slots__ = ("_at_s", "_left")
-
-    def __init__(self, burst: float, now_s: float) -> None:
-        self._left = burst
-        self._at_s = now_s
-
-    def left(self, per_s: float, burst: float, now_s: float) -> float:
-        """Refill the bucket and return the available tokens."""
-        self._left = min(burst, self._left + max(0.0, now_s - self._at_s) * per_s)
-        self._at_s = now_s
-        return self._left
-
-    def take(self) -> None:
-        """Take one token."""
-        self._left -= 1
 
 
 class ConnectionLimiter:
@@ -53,8 +34,8 @@ class ConnectionLimiter:
         self._total = 0
         self._by_address: Counter[str] = Counter()
         self._known: dict[str, None] = {}
-        self._rates: dict[str, _TokenBucket] = {}
-        self._unknown_rate: _TokenBucket | None = None
+        self._rates: dict[str, TokenBucket] = {}
+        self._unknown_rate: TokenBucket | None = None
 
     @property
     def waiting(self) -> int:
@@ -71,27 +52,27 @@ class ConnectionLimiter:
             if not known and self._total >= limits.unauthenticated_max:
                 return "crowded_out"
             rate = self._rate(address, now_s)
-            if rate.left(limits.connects_per_address_per_s, limits.connects_per_address_burst, now_s) < 1:
+            if rate.left(now_s) < 1:
                 return "too_fast"
             if not known:
                 if self._unknown_rate is None:
-                    self._unknown_rate = _TokenBucket(limits.unknown_connects_burst, now_s)
-                if self._unknown_rate.left(limits.unknown_connects_per_s, limits.unknown_connects_burst, now_s) < 1:
+                    self._unknown_rate = TokenBucket(
+                        limits.unknown_connects_per_s, limits.unknown_connects_burst, now_s
+                    )
+                if not self._unknown_rate.try_take(now_s):
                     return "too_fast"
-                self._unknown_rate.take()
             rate.take()
             self._total += 1
             self._by_address[address] += 1
             return Permit(self, address)
 
-    def _rate(self, address: str, now_s: float) -> _TokenBucket:
+    def _rate(self, address: str, now_s: float) -> TokenBucket:
         rate = self._rates.get(address)
         if rate is None:
             burst = self._limits.connects_per_address_burst
             if len(self._rates) >= _RATES_MAX:  # drop full buckets, which equal new ones
-                per_s = self._limits.connects_per_address_per_s
-                self._rates = {host: old for host, old in self._rates.items() if old.left(per_s, burst, now_s) < burst}
-            rate = self._rates[address] = _TokenBucket(burst, now_s)
+                self._rates = {host: old for host, old in self._rates.items() if old.left(now_s) < burst}
+            rate = self._rates[address] = TokenBucket(self._limits.connects_per_address_per_s, burst, now_s)
         return rate
 
     def _mark_known(self, address: str) -> None:

@@ -7,7 +7,7 @@ the unoptimized one.
     text -> tokens -> syntax tree -> plan -> optimized plan -> generated Python -> rows
 
     engine              the entry points: execute and explain
-    inline_engine       evaluation in one go and without effect, for the node's event loop
+    inline_engine       evaluation without waiting and without effect, for the node's event loop
     planning            the pipeline from text to compiled plan, and the plan cache
     parameterization    replaces varying literals with bind parameters
     parser/             text -> syntax tree

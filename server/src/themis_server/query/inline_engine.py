@@ -1,14 +1,16 @@
-"""Evaluates a query in one go, without waiting and without effect: writes are returned, not made."""
+"""Evaluates a query without waiting and without effect: writes are returned, not made."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
+from itertools import chain
 from typing import Any
 
 import msgspec
 
 from themis_server.query.execution.direct_write import DirectWrite, NotDirectError, staged_writes
+from themis_server.query.execution.scripts import SUSPENDED
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.planner.steps import Modify
 from themis_server.query.planning import Plan
@@ -29,6 +31,13 @@ class Evaluation(msgspec.Struct):
     commit: StagedCommit | DirectWrite | None = None
 
 
+class Suspension(Exception):
+    """A script has yielded between two statements."""
+
+    resume: Callable[[], Evaluation]
+    """Continues it, and may raise this again."""
+
+
 def evaluate(
     plan: Plan,
     run: Run,
@@ -43,15 +52,37 @@ def evaluate(
     """Compute all rows; raises `NeedsWorker` if there are too many, or whatever the query raises.
 
     A write that is planned as direct takes that path if `admits_direct` agrees; it may raise `NotDirectError`.
+    With `Run.should_yield`, it may raise `Suspension`.
     """
     if transaction is not None or plan.writes.collections:
         return _stage(plan, run, params, rows_max, bytes_max, admits_direct, expects_taken_keys, transaction)
     if plan.vector_searches:
+        run.should_yield = None  # the check consumes the rows
         rows = checked_rows(partial(plan.program, run, params), run, plan.vector_searches, params)
+    elif run.should_yield:
+        return _read_script(plan.program(run, params), rows_max, bytes_max)
     else:
         rows = plan.program(run, params)
     encoded = _encode(rows, rows_max, bytes_max)
     return Evaluation(b",".join(encoded), len(encoded))
+
+
+def _read_script(program: Iterator[Any], rows_max: int, bytes_max: int) -> Evaluation:
+    try:
+        encoded = _encode(_continued(program), rows_max, bytes_max)
+    except Suspension as suspension:
+        suspension.resume = partial(_read_script, program, rows_max, bytes_max)
+        raise
+    return Evaluation(b",".join(encoded), len(encoded))
+
+
+def _continued(program: Iterator[Any]) -> Iterator[Any]:
+    """Run the statements of a script, and return its rows; raises `Suspension`."""
+    for first in program:
+        if first is SUSPENDED:
+            raise Suspension
+        return chain([first], program)
+    return program
 
 
 def _stage(
@@ -65,9 +96,15 @@ def _stage(
     transaction: OpenTransaction | None,
 ) -> Evaluation:
     encoded: list[bytes] = []
+    program: Iterator[Any] | None = None
 
     def evaluate_rows() -> list[Any]:
-        encoded.extend(_encode(plan.program(run, params), rows_max, bytes_max))
+        nonlocal program
+        if run.should_yield:
+            rows = _continued(program := program or plan.program(run, params))
+        else:
+            rows = plan.program(run, params)
+        encoded.extend(_encode(rows, rows_max, bytes_max))
         return list(map(msgspec.Raw, encoded))
 
     if transaction is not None:
@@ -87,7 +124,15 @@ def _stage(
     context.findings.has_conflicted = expects_taken_keys
     policy = AtomicPolicy(context, evaluate_rows)
     check_searches(run, plan.vector_searches, params)
-    staged = policy.stage()
+    return _staged(policy.stage, policy, encoded)
+
+
+def _staged(step: Callable[[], StagedCommit], policy: AtomicPolicy, encoded: list[bytes]) -> Evaluation:
+    try:
+        staged = step()
+    except Suspension as suspension:
+        suspension.resume = partial(_staged, policy.resume, policy, encoded)
+        raise
     return Evaluation(staged.rows[1:-1], len(encoded), staged if staged.commit.writes or staged.commit.reads else None)
 
 

@@ -76,6 +76,8 @@ class Run(msgspec.Struct, eq=False):
     """Is told now and then how many input rows a write operation has collected."""
     report_change: Callable[[str], None] = _ignore
     """Tells a profile what an operator does in place of its plan."""
+    should_yield: Callable[[], bool] | None = None
+    """Is asked before each statement of an inline script. If it agrees, the program yields `SUSPENDED` first."""
     is_replay: bool = False
     """Whether the result is replayed from an earlier request with the same idempotency key."""
     mismatch: tuple[str, object] | None = None

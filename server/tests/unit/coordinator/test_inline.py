@@ -17,7 +17,7 @@ from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.coordinator.inline import InlineExecutor
 from themis_server.coordinator.inline_store import InlineSources, InlineStore
 from themis_server.coordinator.request import QueryLimits, QueryRequest
-from themis_server.coordinator.statements import StatementCache
+from themis_server.coordinator.statements import PROBE_EVERY, StatementCache
 from themis_server.coordinator.time_slice import TimeSlice
 from themis_server.errors import ErrorCode, outcome_unknown
 from themis_server.gateway import session
@@ -166,12 +166,21 @@ async def test_large_documents_and_errors_need_a_worker(node: _Node, params: dic
     assert await node.run(BY_KEY, params) is None
 
 
-async def test_a_text_that_keeps_exceeding_its_budget_is_attempted_ever_more_rarely(node: _Node) -> None:
+async def test_a_text_that_keeps_exceeding_its_budget_is_rarely_attempted(node: _Node) -> None:
     text = f"LET unused = @n {BY_KEY}"
-    for n in range(4):  # attempt, attempt, skip, attempt
+    for n in range(2):
         assert await node.run(text, {"key": "large", "n": n}) is None
+    skipped = [await node.run(text, {"key": "alice", "n": 0}) is None for _ in range(PROBE_EVERY + 1)]
+    assert skipped == [True] * (PROBE_EVERY - 1) + [False, False]
+    assert await node.run(text, {"key": "large", "n": 2}) is None
+    assert await node.run(text, {"key": "alice", "n": 0}) is None
     assert await node.run(text, {"key": "alice", "n": 0}, prefer_inline=True)
-    assert [await node.run(text, {"key": "alice", "n": 0}) is None for _ in range(4)] == [True, True, False, False]
+
+
+async def test_a_few_costly_executions_send_no_others_to_a_worker(node: _Node) -> None:
+    text = f"LET unused = @n {BY_KEY}"
+    for n, key in enumerate((["alice"] * 12 + ["large"] * 5) * 2 + ["alice"]):
+        assert (await node.run(text, {"key": key, "n": n}) is None) == (key == "large")
 
 
 async def test_cheap_and_costly_literals_have_separate_histories(node: _Node) -> None:

@@ -192,7 +192,7 @@ async def find_that_rows_conform(world):
 @change
 async def lose_the_catalog_lease(world):
     lease = world.node.gateway.resolver._lease
-    lease._until_s, lease._is_needed = -inf, lambda: True
+    lease._until_s, lease._catalog_sync = -inf, Mock(is_current=False)
 
 
 @change

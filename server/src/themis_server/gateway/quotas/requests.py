@@ -96,12 +96,13 @@ class RequestQuotas:
                 del self._query_counts[namespace]
 
     @contextmanager
-    def query(self, principal: Principal, namespace: str, *, may_refuse: bool = True) -> Iterator[None]:
-        """Count a query inside the context, or raise rate_limited."""
+    def query(self, principal: Principal, namespace: str, *, may_refuse: bool = True) -> Iterator[bool]:
+        """Count a query inside the context, or raise rate_limited. Yields whether that count has a limit."""
         key = object()
         self.begin_query(key, principal, namespace, may_refuse=may_refuse)
         try:
-            yield
+            quotas = [self.limits.get(one.name) for one in self._queries[key]]
+            yield any([quota is not None and quota.concurrent_queries is not None for quota in quotas])
         finally:
             self.end_query(key)
 

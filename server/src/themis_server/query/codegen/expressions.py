@@ -112,6 +112,7 @@ class ExpressionWriter:
         """The name of a script's `ScriptCascades`, from its first REMOVE on."""
         self._block = block
         self._checks = checks
+        self.is_inline = checks is not None
         self._names = 0
         self._depth = 0
 

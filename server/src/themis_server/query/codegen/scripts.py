@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from themis_server.query.codegen.function import FunctionBuilder
+from themis_server.query.execution.scripts import SUSPENDED
 from themis_server.query.planner.steps import ScriptStatement, Subplan
 from themis_server.query.planner.write_analysis import modifications
 
@@ -32,4 +33,6 @@ def emit_statement(write: ExpressionWriter, statement: ScriptStatement) -> str:
         write.cascades = write.cascades or write.once("ScriptCascades(run)")
         evaluate = f"partial({write.cascades}.after_removals, {evaluate}, {write.constant(removed)})"
     value = f"run_statement(run, {evaluate}, {statement.number}, {statement.at})"
+    if write.is_inline and statement.number > 1:
+        value = f"(run.should_yield and run.should_yield() and (yield {SUSPENDED}) or {value})"
     return f"({value}, {write.cascades}.check_references())[0]" if statement.is_last and write.cascades else value

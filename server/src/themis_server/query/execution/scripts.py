@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
+from typing import Any, Final
 
 from themis_server.query.errors import QueryError, UnsupportedError
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
+
+SUSPENDED: Final = ...
+"""Not a row: see `Run.should_yield`. All rows come after the last of these."""
 
 
 def run_statement(run: Run, evaluate: Callable[[], Any], number: int, at: int) -> Any:

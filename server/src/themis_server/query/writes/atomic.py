@@ -85,6 +85,11 @@ class AtomicPolicy:
         context = self._context
         self._writes = writes = AtomicWrites(context, self._prefix, self._reads)
         begin_evaluation(context.run, context.store, self._reads, writes)
+        return self.resume()
+
+    def resume(self) -> StagedCommit:
+        """Like `stage`, for a program that continues where it was suspended."""
+        writes = self._writes
         try:
             json = encode_rows(self._program())
         except QueryError:
