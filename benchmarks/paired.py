@@ -15,17 +15,24 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
+from http import HTTPStatus
 from pathlib import Path
 from random import Random
 from typing import Final, NamedTuple
 
+import msgspec
+import uvloop
+
 from benchmarks import clusters, process, report, rounds, servers
 from benchmarks.application import data
-from benchmarks.application.clients import ThemisConnection
+from benchmarks.application.clients import ThemisConnection, query_body
 from benchmarks.application.requests import REQUESTS, Request
 from benchmarks.application.shapes import ALL_REQUESTS
 from benchmarks.clusters import Cluster
 from benchmarks.figures import number, paired_ratio
+from benchmarks.load import closed_loop
+from benchmarks.load.paced import quantile
+from benchmarks.load.requests import send as http_request
 from benchmarks.rounds import Effort
 from benchmarks.scenarios import tpcc
 from benchmarks.tpcc.data import Scale, generate
@@ -34,6 +41,8 @@ from benchmarks.tpcc.transactions import Form
 from tools import previous, tree
 
 _TPCC: Final = "TPC-C"
+_MIX_REQUESTS: Final = 2000
+"""In one round."""
 _IDLE_S: Final = 1.0
 _MS: Final = 1000
 
@@ -94,10 +103,14 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("--nodes", type=int, nargs="+", default=[1, 5], metavar="N", help="default: 1 5")
     parser.add_argument("--long", action="store_true", help="more requests, data, clients and rounds")
     parser.add_argument("--rounds", type=int, metavar="N", help=f"default: {_SHORT.rounds}, or {_LONG.rounds}")
+    parser.add_argument("--mix", action="store_true", help="interleave the requests, and also compare the p99")
+    parser.add_argument("--clients", type=int, metavar="N", help=f"default: {_SHORT.clients}, or {_LONG.clients}")
     options = parser.parse_args(arguments)
     load = _LONG if options.long else _SHORT
     requests = [request for request in load.requests if re.search(options.only, request.name)]
-    load = load._replace(requests=requests, rounds=options.rounds or load.rounds)
+    load = load._replace(
+        requests=requests, rounds=options.rounds or load.rounds, clients=options.clients or load.clients
+    )
     has_tpcc = re.search(options.only, _TPCC) is not None
     if not requests and not has_tpcc:
         parser.error(f"no request matches {options.only!r}; see benchmarks/application/")
@@ -113,17 +126,43 @@ def main(arguments: Sequence[str]) -> int:
             ]
             head = (f"CPU-ms, nodes: {count}", "now", release.version, "ratio", "range")
             if requests:
-                print(report.table(head, list(_application(Path(folder), load, both))), end="\n\n", flush=True)
+                tables = data.write_files(Path(folder), data.Sizes(load.orders))
+                for cluster in both:
+                    data.load_themis(cluster.port, tables)
+                print(
+                    report.table(head, list((_mix if options.mix else _application)(load, both))),
+                    end="\n\n",
+                    flush=True,
+                )
             if has_tpcc:
                 print(report.table(head, list(_transactions(load, both))), end="\n\n", flush=True)
     return 0
 
 
-def _application(folder: Path, load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
+def _mix(load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
+    sizes = data.Sizes(load.orders)
+
+    def send(cluster: Cluster, p99_ms: list[float], seed: int) -> None:
+        chance = Random(seed)
+        drawn = chance.choices(load.requests, k=_MIX_REQUESTS)
+        bodies = [msgspec.json.encode(query_body(one, one.draw(sizes, chance))) for one in drawn]
+        sent = iter([http_request("POST", "/query/aql", body) for body in bodies])
+        samples = uvloop.run(closed_loop.send([node.client_port for node in cluster.nodes], load.clients, sent))
+        if failed := [one.status for one in samples if one.status != HTTPStatus.OK]:
+            raise servers.ServerError(f"{len(failed)} requests of the mix failed, the first with status {failed[0]}")
+        p99_ms.append(_MS * quantile(sorted([one.latency_s for one in samples]), 0.99))
+
+    tails: list[list[float]] = [[], []]
+    contenders = [
+        Meter(cluster).contender(partial(send, cluster, p99_ms), _MIX_REQUESTS)
+        for cluster, p99_ms in zip(both, tails, strict=True)
+    ]
+    yield ratio_row(f"a mix of {len(load.requests)} requests", *rounds.alternate(load.effort, contenders))
+    yield ratio_row("its p99 latency, ms", *[p99_ms[-load.rounds :] for p99_ms in tails])
+
+
+def _application(load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
     sizes, count = data.Sizes(load.orders), len(both[0].nodes)
-    tables = data.write_files(folder, sizes)
-    for cluster in both:
-        data.load_themis(cluster.port, tables)
     meters, ratios = list(map(Meter, both)), []
     with contextlib.ExitStack() as stack, ThreadPoolExecutor(load.clients) as threads:
 

@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from benchmarks import clusters
+from benchmarks import clusters, cold_start
 from benchmarks.bench import Bench
 from benchmarks.figures import Figure, Grid, Threshold
 from benchmarks.load import mixed, requests, wrk
@@ -51,7 +51,7 @@ class _Phase(NamedTuple):
 
 
 def run(bench: Bench) -> list[Figure]:
-    """Find the capacity in a closed loop, then offer multiples of it in an open loop."""
+    """Find the capacity in a closed loop, then offer multiples of it in an open loop; then measure cold starts."""
     duration_s, per_address = bench.effort.rounds * bench.effort.round_s, str(2 * _CONNECTIONS_MAX)
     bench.say("starting three nodes")
     with clusters.running(
@@ -75,6 +75,8 @@ def run(bench: Bench) -> list[Figure]:
         curve = [offer(f"{factor:g} × capacity", factor) for factor in (0.5, 1, 2, 3)]
         retrying, after = offer("3 ×, by SDKs that retry", 3, through_sdk=True), offer("0.5 × right afterwards", 0.5)
         elections = clusters.terms(cluster.state) - terms
+    bench.say("measuring cold starts")
+    cold = cold_start.measure(bench.scratch / "cold")
     best, overloaded = max(capacity, *[one.goodput for one in curve]), curve[-1]
     grid = Grid(_HEAD, tuple([one.row() for one in (*curve, retrying, after)]))
     note = f"goodput counts successes within {_DEADLINE_S:g} s; the load generators share the nodes' cores"
@@ -87,6 +89,7 @@ def run(bench: Bench) -> list[Figure]:
         Figure("requests of a quiet tenant that are served at 3 × capacity", quiet_share, "ratio", Threshold(0.99)),
         Figure("requests that are served right after the overload", recovered, "ratio", Threshold(0.99)),
         Figure("elections", elections, "terms", Threshold(1, at_least=False)),
+        *cold_start.figures(cold),
     ]
 
 
