@@ -45,4 +45,4 @@ class ViewReader:
 
     def has_tombstone_run(self, start: bytes, end: bytes) -> bool:
         """Whether a range has a run that this reader refuses to cross."""
-        return self._runs_of is not None and self._runs_of.has_tombstone_run(start, end)
+        return self._runs_of is not None and self._runs_of.short_scan_end(start, end) < end

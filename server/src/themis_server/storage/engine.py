@@ -96,8 +96,8 @@ class ReadView(RangeReader, Protocol):
         """Return the first pairs of a range: `limit` of them, or fewer once their values have `bytes_max` bytes."""
         ...
 
-    def has_tombstone_run(self, start: bytes, end: bytes) -> bool:
-        """Whether a scan of a range may cross too many tombstones for the event loop."""
+    def short_scan_end(self, start: bytes, end: bytes) -> bytes:
+        """Return the end of the first part of a range that has no long run of tombstones."""
         ...
 
     def last_keys(self, start: bytes, end: bytes, limit: int) -> list[bytes]:

@@ -240,9 +240,9 @@ class MemoryView:
             bytes_max -= len(pair[1])
         return found
 
-    def has_tombstone_run(self, start: bytes, end: bytes) -> bool:
-        """Never: a delete leaves no tombstone."""
-        return False
+    def short_scan_end(self, start: bytes, end: bytes) -> bytes:
+        """Return the end of the first part of a range that has no long run of tombstones."""
+        return end
 
     def last_keys(self, start: bytes, end: bytes, limit: int) -> list[bytes]:
         """Return the greatest keys with start <= key < end, in descending order."""

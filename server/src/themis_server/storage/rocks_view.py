@@ -62,10 +62,6 @@ class RocksView:
             except TooManyTombstones:  # a seek finds an existing key before it skips any
                 return None
 
-    def has_tombstone_run(self, start: bytes, end: bytes) -> bool:
-        """Whether a scan of a range may cross too many tombstones for the event loop."""
-        return bisect_right(self._bounds, start) < bisect_left(self._bounds, end)
-
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
         """Yield pairs with start <= key < end in key order, at most `limit`; raises `ViewLost`."""
         return chain.from_iterable(self._slices(start, end, limit))
@@ -88,6 +84,11 @@ class RocksView:
             if at == len(self._bounds) or len(found) == limit or bytes_max <= 0 or self._bounds[at] >= end:
                 return found
             start, at = self._bounds[at], at + 1
+
+    def short_scan_end(self, start: bytes, end: bytes) -> bytes:
+        """Return the end of the first part of a range that has no long run of tombstones."""
+        at = bisect_right(self._bounds, start)
+        return min(self._bounds[at], end) if at < len(self._bounds) else end
 
     def last_keys(self, start: bytes, end: bytes, limit: int) -> list[bytes]:
         """Return the greatest keys with start <= key < end, in descending order."""

@@ -435,7 +435,14 @@ async def test_a_read_follows_a_collection_that_was_dropped_and_created_again(cl
     assert is_current(read, await read(stale), 2)
 
 
-@pytest.mark.parametrize("read", [list_entities, sample, points, query_scan, query_probe, change_feed])
+async def snapshot_list(node):
+    async with node.gateway.snapshots.open() as snapshot:
+        return len(
+            (await node.scanner.page(node.handle(await node.collection(USERS), snapshot.consistency), None, 9)).entities
+        )
+
+
+@pytest.mark.parametrize("read", [list_entities, snapshot_list, points, query_scan, query_probe, change_feed])
 async def test_the_event_loop_scans_no_range_with_a_run_of_tombstones(cluster, read, monkeypatch):
     threads = set()
 
@@ -447,8 +454,9 @@ async def test_the_event_loop_scans_no_range_with_a_run_of_tombstones(cluster, r
 
         return scan_and_note
 
+    monkeypatch.setattr(MemoryEngine, "has_tombstone_run", lambda *_: True)
+    monkeypatch.setattr(MemoryView, "short_scan_end", lambda _, start, _end: start)
     for reader in (MemoryEngine, MemoryView):
-        monkeypatch.setattr(reader, "has_tombstone_run", lambda *_: True)
         monkeypatch.setattr(reader, "scan", watched(reader.scan))
 
     assert [await read(cluster.nodes[name]) for name in ("node-1", "node-2")] == [1, 1]

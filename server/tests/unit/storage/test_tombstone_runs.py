@@ -5,9 +5,13 @@ from random import Random
 
 import pytest
 
+from themis_server.maintenance.moves.range_scan import RangeScan
+from themis_server.shard.long_scans import ViewReader
+from themis_server.statemachine import move_rows
 from themis_server.storage import cursor, keys, rocks_scans, rocks_view, tombstones
 from themis_server.storage.engine import Overlay, TooManyTombstones
 from themis_server.storage.garbage import GarbageLedger
+from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 
@@ -63,7 +67,7 @@ def _delete_most(state, is_ordered=True):
     _write(state, dict.fromkeys(deleted, b"old" * 20))
     state.flush()
     _write(state, dict.fromkeys(sorted(deleted) if is_ordered else deleted))
-    kept = [BEFORE[0] + b"a", deleted[0], state.tombstones.within(*EMPTIED)[9], AFTER[0] + b"z"]
+    kept = [BEFORE[0] + b"a" * 16, deleted[0], state.tombstones.within(*EMPTIED)[9], AFTER[0] + b"z" * 16]
     _write(state, rows := {key: key[-2:] for key in sorted(kept)})
     return deleted, rows
 
@@ -90,7 +94,8 @@ def test_no_step_of_a_read_crosses_a_whole_run(state, is_ordered):
 
 def test_a_run_is_refused_to_the_event_loop_until_it_is_compacted(state):
     _, rows = _delete_most(state)
-    for reader in (state, state.snapshot()):
+    view = state.snapshot()
+    for reader in (state, ViewReader(view, view)):
         assert [reader.has_tombstone_run(*span) for span in (BEFORE, EMPTIED, AFTER)] == [False, True, False]
     assert state.keys_within([BEFORE, AFTER], 9) == [min(rows), max(rows)]
     with pytest.raises(TooManyTombstones):
@@ -101,10 +106,20 @@ def test_a_run_is_refused_to_the_event_loop_until_it_is_compacted(state):
     assert state.keys_within([EMPTIED], 9) == list(rows)[1:-1]
 
 
+def test_a_move_crosses_a_run_in_many_steps(state):
+    _, rows = _delete_most(state)
+    scan, view, position, steps = RangeScan(1, ~HashRanges()), state.snapshot(), b"", []
+    while position is not None:
+        found, position, _ = scan.read(view, move_rows.DATA, position, 100, 1 << 20)
+        steps.append(found)
+    assert [row for step in steps for row in step] == keys.rows_without_shard(rows.items())
+    assert len(steps) > 30
+
+
 def test_scattered_deletes_are_no_run(state):
     _write(state, {EMPTIED[0] + n.to_bytes(16): b"" if n % 2 else None for n in range(ROWS)})
     assert state.tombstones.within(*EMPTIED)
-    assert not state.snapshot().has_tombstone_run(*EMPTIED)
+    assert state.snapshot().short_scan_end(*EMPTIED) == EMPTIED[1]
 
 
 def test_a_run_is_known_after_a_restart(state, binding):

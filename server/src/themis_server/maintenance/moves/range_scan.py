@@ -44,8 +44,9 @@ class RangeScan:
         """Return the key that `read` would begin with, if it would then examine the whole rest of its collection."""
         if not cursor.startswith(move_rows.ENTITY):
             return None
-        end = keys.after_prefix(keys.with_shard(move_rows.ENTITY, self._shard))
-        for stored_key, _ in view.page(keys.with_shard(cursor, self._shard), end, 1, 1):
+        start = keys.with_shard(cursor, self._shard)
+        end = view.short_scan_end(start, keys.after_prefix(keys.with_shard(move_rows.ENTITY, self._shard)))
+        for stored_key, _ in view.page(start, end, 1, 1):
             key = keys.without_shard(stored_key)
             if self._filter.skip_to(key) is None and self._filter.end_of_run(key) >= end_of_collection(key):
                 return key
@@ -63,15 +64,18 @@ class RangeScan:
             if kind == move_rows.ENTITY and not cursor.startswith(kind):
                 return RangeSlice([], kind)  # the caller may prefer a sorted run
             start = keys.with_shard(cursor if cursor.startswith(kind) else kind, self._shard)
-            end = keys.after_prefix(keys.with_shard(kind, self._shard))
+            end_of_kind = keys.after_prefix(keys.with_shard(kind, self._shard))
+            end = view.short_scan_end(start, end_of_kind)
             page = view.page(start, end, 1, bytes_max)
             if not page:
+                if end < end_of_kind:  # a step crosses only part of a run of tombstones
+                    return RangeSlice([], keys.without_shard(end))
                 continue
             key = page[0][0]
             if kind in move_rows.DATA:
                 if (later := self._filter.skip_to(keys.without_shard(key))) is not None:
                     return RangeSlice([], later)
-                end = keys.with_shard(self._filter.end_of_run(keys.without_shard(key)), self._shard)
+                end = min(end, keys.with_shard(self._filter.end_of_run(keys.without_shard(key)), self._shard))
             weight = _RECORD_WEIGHT if kind == move_rows.RECORD else 1
             page += view.page(key + b"\0", end, limit - 1, bytes_max // weight - len(page[0][1]))
             rows, after = self._select(kind, page), page[-1][0] + b"\0"
