@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from random import Random
 
+from server.tests.memory_engine import MemoryEngine, MemoryLoad
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine, MemoryLoad
 
 _REPLICATED = frozenset(b"ECDFIJKQR")
 _METADATA = frozenset(b"KR")

@@ -17,6 +17,8 @@ import orjson
 from robustness.simulation.indexing import CHOICES, NAMESPACE, wrong_entries
 from robustness.simulation.invariants import in_effective_order, require
 from robustness.simulation.transfers import SimulatedExecutor
+from server.tests.inline_tasks import InlineTasks
+from server.tests.memory_engine import MemoryEngine
 from themis_server.errors import ThemisServerError
 from themis_server.peer.identity import PeerAddress
 from themis_server.replication.driver import Driver
@@ -40,10 +42,8 @@ from themis_server.statemachine.ingest_commands import FILE_PREFIX, IngestResult
 from themis_server.statemachine.ingestion import load_ticket
 from themis_server.storage import keys, values
 from themis_server.storage.engine import DiskFull
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.runs.workspace import Workspace
-from themis_server.worker.bulk import InlineTasks
 
 if TYPE_CHECKING:
     from robustness.simulation.node import SimulatedNode

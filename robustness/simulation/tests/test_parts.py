@@ -17,13 +17,13 @@ from robustness.simulation.model import ShardModel
 from robustness.simulation.plan import draw
 from robustness.simulation.trace import Trace
 from robustness.simulation.world import World
+from server.tests.memory_engine import MemoryEngine
 from themis_server.replication.envelope import NODE_HEARTBEAT
 from themis_server.replication.log import HardState
 from themis_server.statemachine.command import Entry, Mutate, MutateResult, Outcome, Status, Write, WriteOp
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 
 UUID = bytes(16)
 

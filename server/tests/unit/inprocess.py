@@ -16,6 +16,8 @@ from typing import Self
 
 import pytest
 
+from server.tests.inline_tasks import InlineTasks
+from server.tests.memory_engine import MemoryEngine
 from themis_server import __version__
 from themis_server._generated.urn import UrnPrefix, split_urn, uuid_to_bytes
 from themis_server.clock import Clock, ManualClock, SystemClock
@@ -61,9 +63,7 @@ from themis_server.statemachine.command import BackfillIndex
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.indexes import BackfillProgress
 from themis_server.statemachine.machine import Machine
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.placement import placement_text
-from themis_server.worker.bulk import InlineTasks
 
 SHARDS = 4
 VIRTUAL_NODES = 8

@@ -10,10 +10,10 @@ from unittest.mock import AsyncMock
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from themis_server.metadata.embedded import EmbeddedStore
 from themis_server.metadata.store import Compacted
 from themis_server.statemachine.meta import MetadataChange
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 

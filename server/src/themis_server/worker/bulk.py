@@ -1,4 +1,4 @@
-"""The interface through which a node runs bulk tasks, and its in-process twin. `bulk_pool` has the workers.
+"""The interface through which a node runs bulk tasks. `bulk_pool` has the workers.
 
 A task is a function of a `Workspace`. It, its result and its exceptions must survive pickling.
 """
@@ -9,8 +9,8 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from typing import Final, Generic, Protocol, TypeVar
 
-from themis_server.storage.engine import Engine, EngineError, ViewLost
-from themis_server.storage.runs.workspace import LocalWorkspace, Workspace
+from themis_server.storage.engine import EngineError, ViewLost
+from themis_server.storage.runs.workspace import Workspace
 
 T = TypeVar("T")
 T_co = TypeVar("T_co", covariant=True)
@@ -67,27 +67,3 @@ class LocalSession(Generic[T]):
     def close(self) -> None:
         """Drop the object."""
         self._held = None
-
-
-class InlineTasks:
-    """`BulkTasks` that run at once on the caller's thread, for any engine."""
-
-    def __init__(self, engine: Engine) -> None:
-        self._workspace = LocalWorkspace(engine)
-
-    async def run(self, task: Callable[[Workspace], T], *, size_bytes: int | None = None) -> T:
-        """Return the result of a task."""
-        return task(self._workspace)
-
-    def submit(self, task: Callable[[Workspace], T], *, size_bytes: int | None = None) -> Future[T]:
-        """Return the finished future of a task."""
-        future: Future[T] = Future()
-        try:
-            future.set_result(task(self._workspace))
-        except Exception as error:
-            future.set_exception(error)
-        return future
-
-    def open(self, lane: str, create: Callable[[Workspace], T]) -> Session[T]:
-        """Create an object."""
-        return LocalSession(create(self._workspace))

@@ -6,6 +6,7 @@ from random import Random
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.statemachine.harness import SHARD, MachineHarness, delete, put
 from themis_server.cache.bloom import BloomFilter, IndexFilters
 from themis_server.cache.entities import CoherentEngine, EntityCache
@@ -14,7 +15,6 @@ from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.statemachine.command import SetIndexes
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 
 
 class Shard:

@@ -6,6 +6,7 @@ from random import Random
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.statemachine.harness import SHARD, MachineHarness, delete, patch, put
 from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.indexes.secondary.entries import Index, Span
@@ -14,7 +15,6 @@ from themis_server.indexes.secondary.lookup import lookup_keys
 from themis_server.statemachine.command import BackfillIndex, DropCollection, SetIndexes
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 
 _MANY = 6
 

@@ -10,6 +10,7 @@ from typing import Any, cast
 
 import msgspec
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.gateway.references import Shop
 from server.tests.unit.gateway.test_unique import builder_of
 from server.tests.unit.inprocess import InProcess
@@ -32,7 +33,6 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
 from themis_server.observability.instruments import Instruments
 from themis_server.storage.damage import DamageAlarm
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.watch import WriteWatch
 from themis_server.worker.channel import RequestError
 from themis_server.worker.messages import (

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from server.tests.crash_images import crash_image
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.statemachine.harness import SHARD, MachineHarness, delete, put
 from themis_server.derived import feed_position, manifest, recovery
 from themis_server.derived.recovery import DerivedFileRecovery
@@ -20,7 +21,6 @@ from themis_server.statemachine.command import DropCollection, TrimEvents
 from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.watch import WriteWatch
 from themis_server.worker.column_messages import DerivedFileInfo
 

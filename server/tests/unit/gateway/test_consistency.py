@@ -6,6 +6,7 @@ import asyncio
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.inprocess import prefix, refused, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster, document, get, put
 from themis_server._generated.urn import split_urn
@@ -18,7 +19,6 @@ from themis_server.replication.views import GroupView
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.command import WriteOp
-from themis_server.storage.memory import MemoryEngine
 
 pytestmark = pytest.mark.medium
 

@@ -18,6 +18,7 @@ import msgspec
 import orjson
 import pytest
 
+from server.tests.memory_engine import MemoryEngine, MemoryView
 from server.tests.unit.gateway.test_catalog_sync import hold_back
 from server.tests.unit.gateway.test_global_indexes import build, declare, look_up
 from server.tests.unit.inprocess import SHARDS, colocate, prefix, urn, uuid
@@ -57,7 +58,6 @@ from themis_server.shard.read_guard import STRONG
 from themis_server.shard.scatter import LocalReader
 from themis_server.statemachine.command import SetOwnership, Write, WriteOp, encode_command
 from themis_server.storage import keys, values
-from themis_server.storage.memory import MemoryEngine, MemoryView
 from themis_server.storage.ownership import Ownership
 from themis_server.storage.placement import placement_key, prefix_placed
 from themis_server.timeseries.json_input import parse_points

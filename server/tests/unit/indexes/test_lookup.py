@@ -4,10 +4,10 @@ from random import Random
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.lookup import _entries_by_span
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 
 
 @pytest.mark.parametrize("entries", [0, 10, 60, 600])

@@ -7,6 +7,7 @@ from itertools import pairwise
 
 import pytest
 
+from server.tests import memory_engine
 from server.tests.unit.backup.test_moves import Node
 from server.tests.unit.inprocess import urn
 from server.tests.unit.inprocess_cluster import InProcessCluster
@@ -23,7 +24,7 @@ from themis_server.metadata.topology import Pace
 from themis_server.statemachine import idempotency, move_manifest, move_rows, rules
 from themis_server.statemachine.command import BackfillIndex, SetIndexes, WriteOp, encode_command
 from themis_server.statemachine.move_commands import Tally
-from themis_server.storage import keys, memory, placement
+from themis_server.storage import keys, placement
 from themis_server.storage.engine import Overlay
 from themis_server.storage.hash_ranges import HashRanges
 
@@ -32,15 +33,17 @@ EIGHTH, HALF = HashRanges([(0, 1 << 61)]), HashRanges([(0, 1 << 63)])
 
 def count_reads(monkeypatch):
     """Return a counter of the entities that storage returns from now on, by shard."""
-    read, selected, get = Counter(), memory._selected, memory.MemoryEngine.get
+    read, selected, get = Counter(), memory_engine._selected, memory_engine.MemoryEngine.get
 
     def counted(key, value):
         if key[:1] == b"E" and value is not None:
             read[int.from_bytes(key[1:3])] += 1
         return key, value
 
-    monkeypatch.setattr(memory, "_selected", lambda *arguments: (counted(*pair) for pair in selected(*arguments)))
-    monkeypatch.setattr(memory.MemoryEngine, "get", lambda self, key: counted(key, get(self, key))[1])
+    monkeypatch.setattr(
+        memory_engine, "_selected", lambda *arguments: (counted(*pair) for pair in selected(*arguments))
+    )
+    monkeypatch.setattr(memory_engine.MemoryEngine, "get", lambda self, key: counted(key, get(self, key))[1])
     return read
 
 
@@ -138,7 +141,7 @@ async def test_a_move_that_is_interrupted_among_writes_loses_and_leaves_nothing(
 
 @pytest.mark.parametrize("limit", [1, 7, 256, 257, 1000])
 def test_a_manifest_lists_each_key_once_and_in_order(limit):
-    chance, overlay = random.Random(limit), Overlay(memory.MemoryEngine())
+    chance, overlay = random.Random(limit), Overlay(memory_engine.MemoryEngine())
     every = [chance.choice([b"E", b"W"]) + chance.randbytes(20) for _ in range(700)]
     copied = sorted(every[:600])
     for start, end in pairwise([0, 1, 2, 3, 4, 260, 600]):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 
+from server.tests.memory_engine import MemoryEngine
 from themis_server.clock import ManualClock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.embedded import EmbeddedStore
@@ -11,7 +12,6 @@ from themis_server.metadata.leases import LeaseSweeper
 from themis_server.statemachine import meta, version
 from themis_server.statemachine.command import Result, encode_entry
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 
 _LAG_S = 0.002
 

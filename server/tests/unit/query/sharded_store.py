@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from server.tests.memory_engine import MemoryCursor, MemoryView
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.indexes.secondary import layouts
 from themis_server.query.errors import QueryError
@@ -11,7 +12,6 @@ from themis_server.query.scatter.probes import KeyProbe, Matches, merge_matches
 from themis_server.query.scatter.selection import select
 from themis_server.shard.probe_reader import ProbeReader
 from themis_server.storage import keys
-from themis_server.storage.memory import MemoryCursor, MemoryView
 from themis_server.worker.secondary_indexes import IndexReader
 
 _SHARDS = (1, 2, 3, 4)

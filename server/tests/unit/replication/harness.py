@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
+from server.tests.memory_engine import MemoryEngine
 from themis_server.clock import ManualClock
 from themis_server.replication.driver import Driver, DriverLimits, Work
 from themis_server.replication.group import Completion, Group, Proposal, RaftTiming
@@ -15,7 +16,6 @@ from themis_server.statemachine.command import Mutate, MutateResult, Write, Writ
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 
 GROUP = 1
 ELECTION_TICKS = 10

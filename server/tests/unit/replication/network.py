@@ -12,6 +12,7 @@ from dataclasses import dataclass
 import msgspec
 
 import themis_native
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.harness import RecordingObserver, by_handle, content
 from themis_server.clock import ManualClock
 from themis_server.peer.hello import VERSION_MAX
@@ -27,7 +28,6 @@ from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.machine import Machine
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 
 TIMING = RaftTiming(election_ticks=10, heartbeat_ticks=2, tick_s=0.05)
 _pairs = msgspec.msgpack.Decoder(list[tuple[bytes, bytes]])

@@ -6,12 +6,12 @@ from collections.abc import Callable
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.harness import GROUP, DriverHarness, put_command, stored, succeeded
 from themis_server.replication.driver import Work
 from themis_server.replication.group import Completion, OutcomeUnknown, Proposal, Stalled
 from themis_server.storage import keys
 from themis_server.storage.engine import DiskFull, EngineError, Overlay
-from themis_server.storage.memory import MemoryEngine
 
 Which = Callable[[DriverHarness], MemoryEngine]
 DISKS = [pytest.param(lambda node: node.log, id="log"), pytest.param(lambda node: node.state, id="state")]

@@ -11,6 +11,7 @@ import pytest
 
 from server.tests.crash_images import crash_image
 from server.tests.encryption import encrypting_binding
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.network import Network, put_command
 from themis_server.clock import ManualClock
 from themis_server.indexes.secondary.entries import Index
@@ -42,7 +43,6 @@ from themis_server.statemachine.move_commands import BeginMove
 from themis_server.storage import keys, values
 from themis_server.storage.binding import PLAINTEXT
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.ownership import FIRST_EPOCH, Ownership
 from themis_server.storage.rocks import RocksEngine, Role
 from themis_server.storage.runs.workspace import LocalWorkspace

@@ -2,10 +2,10 @@ from __future__ import annotations
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, Overlay
-from themis_server.storage.memory import MemoryEngine
 
 GROUP = 1
 START = LogStart(2, 1, b"members")

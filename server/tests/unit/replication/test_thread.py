@@ -11,6 +11,7 @@ from contextlib import suppress
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.harness import GROUP, RecordingObserver, put_command, stored, succeeded
 from themis_server.clock import SystemClock
 from themis_server.replication import thread as thread_module
@@ -23,7 +24,6 @@ from themis_server.replication.work import Work
 from themis_server.statemachine.command import Result
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage.engine import EngineError
-from themis_server.storage.memory import MemoryEngine
 
 DEADLINE_S = 10.0
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from server.tests.memory_engine import MemoryEngine
 from themis_server.statemachine import rules, version
 from themis_server.statemachine.command import (
     ActivateRules,
@@ -17,7 +18,6 @@ from themis_server.statemachine.command import (
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.machine import Machine
 from themis_server.storage.engine import Engine, Overlay
-from themis_server.storage.memory import MemoryEngine
 
 SHARD = 1
 NOW_MS = version.EPOCH_UNIX_MS + 1_000_000

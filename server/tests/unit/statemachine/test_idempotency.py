@@ -7,6 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, NOW_MS, SHARD, MachineHarness, delete, put
 from themis_server.statemachine import expiry_queue, idempotency
 from themis_server.statemachine.command import (
@@ -21,7 +22,6 @@ from themis_server.statemachine.command import (
 )
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 
 DIGEST = b"d" * 16
 HOUR_MS = 3_600_000

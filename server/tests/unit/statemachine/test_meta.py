@@ -4,6 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.statemachine.harness import MachineHarness
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import (
@@ -18,7 +19,6 @@ from themis_server.statemachine.command import (
     UnreadableEntry,
 )
 from themis_server.storage.engine import Engine
-from themis_server.storage.memory import MemoryEngine
 
 
 class Metadata(MachineHarness):

@@ -4,6 +4,7 @@ import random
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from themis_server.statemachine import move_rows
 from themis_server.statemachine.command import (
     ActivateRules,
@@ -21,7 +22,6 @@ from themis_server.statemachine.move_commands import AbortMove, BeginMove, Check
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.hash_ranges import HashRanges
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.ownership import Ownership
 from themis_server.timeseries.columns import Kind
 from themis_server.timeseries.rows import MULTI_SERIES, RawPoints, RowBuilder, decode_rows

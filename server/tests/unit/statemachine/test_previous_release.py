@@ -13,6 +13,7 @@ from random import Random
 import msgspec
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.statemachine.harness import NOW_MS, SHARD, MachineHarness, delete, put
 from server.tests.unit.statemachine.test_indexes import entries, is_exact, layout
 from server.tests.unit.statemachine.test_points import DAY, rows
@@ -40,7 +41,6 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.ownership import Ownership
 from tools import previous
 

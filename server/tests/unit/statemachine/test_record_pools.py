@@ -4,6 +4,7 @@ import random
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, put
 from themis_server.gateway.idempotency_keys import pool_id
 from themis_server.statemachine import expiry_queue, rules
@@ -11,7 +12,6 @@ from themis_server.statemachine.command import ActivateRules, Mutate
 from themis_server.statemachine.record_pools import KeyOrigin, Pool, PoolFull
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 
 LIMIT, HOUR_MS = 4, 3_600_000
 

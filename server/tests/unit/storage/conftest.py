@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from server.tests.encryption import encrypting_binding
+from server.tests.memory_engine import MemoryEngine
 from themis_server.storage.binding import PLAINTEXT, Binding
 from themis_server.storage.engine import Engine
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role

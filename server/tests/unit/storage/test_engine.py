@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from themis_server.storage import keys
 from themis_server.storage.engine import Engine, Overlay
-from themis_server.storage.memory import MemoryEngine
 
 pytestmark = pytest.mark.usefixtures("binding")
 

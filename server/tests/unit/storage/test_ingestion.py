@@ -8,11 +8,11 @@ from itertools import islice
 import pytest
 
 from server.tests.crash_images import crash_image
+from server.tests.memory_engine import MemoryEngine
 from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.garbage import GarbageLedger
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.replacement import Replacement
 from themis_server.storage.rocks import RocksEngine

@@ -4,8 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from server.tests.memory_engine import MemoryEngine
 from themis_server.storage.engine import DiskFull, Overlay
-from themis_server.storage.memory import MemoryEngine
 
 ALL = (b"", b"\xff")
 

@@ -9,9 +9,9 @@ from random import Random
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from themis_server.storage import rewinding
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.rewinding import ChangeLog, RewoundView, TooManyChanges
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.runs.export import export_page

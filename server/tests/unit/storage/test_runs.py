@@ -10,9 +10,9 @@ from unittest.mock import AsyncMock
 import pytest
 
 from server.tests.encryption import files_with
+from server.tests.memory_engine import MemoryEngine
 from themis_server.admin.encryption.rewriting import FileOwners, FileRewriter
 from themis_server.storage.engine import CorruptRun, DiskFull, EngineError
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.runs import sorting, store
 from themis_server.storage.runs.files import RunDirectory
 from themis_server.storage.runs.pages import RunDigest, encode_page

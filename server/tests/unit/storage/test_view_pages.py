@@ -5,8 +5,8 @@ from random import Random
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.overlaid_pages import OverlaidPages
 from themis_server.storage.view_pages import ViewPages
 

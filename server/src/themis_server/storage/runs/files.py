@@ -5,7 +5,6 @@ from __future__ import annotations
 import io
 import os
 import shutil
-from collections.abc import Callable
 from itertools import count
 from pathlib import Path
 from typing import BinaryIO, Final, Protocol
@@ -18,7 +17,7 @@ from themis_server.security.private_files import rename_durably, sync_directory
 RUNS: Final = "runs"
 """Their directory, beside the databases."""
 SEALED_SUFFIX: Final = ".run"
-_TEMPORARY: Final = "tmp-"
+TEMPORARY_PREFIX: Final = "tmp-"
 _SYNC_BYTES: Final = 8 << 20
 """One large sync would delay those of the Raft log."""
 _numbers = count()
@@ -30,7 +29,7 @@ def temporary_name() -> str:
 
 
 def _temporary_prefix(pid: int) -> str:
-    return f"{_TEMPORARY}pid{pid}-"
+    return f"{TEMPORARY_PREFIX}pid{pid}-"
 
 
 class UnsealedFile(Protocol):
@@ -117,7 +116,7 @@ class RunDirectory:
 
     def remove_temporary(self, pid: int | None = None) -> None:
         """Remove the unsealed and temporary files of a process that has ended; by default, all of them."""
-        for file in self.path.glob(f"{_TEMPORARY if pid is None else _temporary_prefix(pid)}*"):
+        for file in self.path.glob(f"{TEMPORARY_PREFIX if pid is None else _temporary_prefix(pid)}*"):
             file.unlink(missing_ok=True)
 
 
@@ -126,7 +125,7 @@ class _DiskFile:
         self._target = target
         self._path = target.with_name(f"{temporary_name()}.open")
         self._writer = create_file(self._path, keys)
-        self._is_durable = not target.name.startswith(_TEMPORARY)
+        self._is_durable = not target.name.startswith(TEMPORARY_PREFIX)
         self._unsynced_bytes = 0
 
     def write(self, content: bytes) -> None:
@@ -148,57 +147,3 @@ class _DiskFile:
     def discard(self) -> None:
         self._writer.close()
         self._path.unlink(missing_ok=True)
-
-
-class MemoryRunFiles:
-    """`RunFiles` of a `MemoryEngine`."""
-
-    def __init__(self, before_write: Callable[[], None]) -> None:
-        """`before_write` may raise, as a full or failing disk does."""
-        self.before_write = before_write
-        self.sealed: dict[str, bytes] = {}
-
-    def create(self, name: str) -> UnsealedFile:
-        """Start a file."""
-        return _MemoryFile(self, name)
-
-    def open(self, name: str) -> BinaryIO:
-        """Open a sealed file."""
-        if name not in self.sealed:
-            raise FileNotFoundError(name)
-        return io.BytesIO(self.sealed[name])
-
-    def names(self) -> list[str]:
-        """Return the names of the sealed files, sorted."""
-        return sorted(self.sealed)
-
-    def link(self, name: str, new_name: str) -> None:
-        """Durably give a sealed file a second name."""
-        self.before_write()
-        self.sealed[new_name] = self.open(name).read()
-
-    def remove(self, name: str) -> None:
-        """Remove a sealed file."""
-        self.sealed.pop(name, None)
-
-    def remove_temporary(self) -> None:
-        """Remove the temporary files."""
-        self.sealed = {name: content for name, content in self.sealed.items() if not name.startswith(_TEMPORARY)}
-
-
-class _MemoryFile:
-    def __init__(self, files: MemoryRunFiles, name: str) -> None:
-        self._files = files
-        self._name = name
-        self._pieces: list[bytes] = []
-
-    def write(self, content: bytes) -> None:
-        self._files.before_write()
-        self._pieces.append(content)
-
-    def seal(self) -> None:
-        self._files.before_write()
-        self._files.sealed[self._name] = b"".join(self._pieces)
-
-    def discard(self) -> None:
-        self._pieces.clear()

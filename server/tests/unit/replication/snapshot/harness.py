@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import themis_native
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.network import Member, Network
 from themis_server.clock import ManualClock
 from themis_server.replication.driver import Work
@@ -20,7 +21,6 @@ from themis_server.replication.snapshot.source import Source
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.work import ReceivedSnapshot
 from themis_server.storage.engine import ViewLost
-from themis_server.storage.memory import MemoryEngine
 
 CHUNK_BYTES = 16_000
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import themis_native
+from server.tests.memory_engine import MemoryEngine
 from themis_server.clock import ManualClock
 from themis_server.replication.envelope import Kind, address_fields
 from themis_server.replication.log import HardState, Log, LogStart
@@ -15,7 +16,6 @@ from themis_server.replication.snapshot.staging import StagedSnapshot, Staging
 from themis_server.statemachine.machine import MachineState, save_state
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Engine, Overlay
-from themis_server.storage.memory import MemoryEngine
 
 GROUP = 3
 INDEX, TERM = 40, 2

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.snapshot.states import GROUP, ReceiverNode, content, pinned, raft_snapshot, staged
 from themis_server.replication.log import HardState, Log
 from themis_server.replication.snapshot import destroy as destroy_module
@@ -12,7 +13,6 @@ from themis_server.replication.snapshot.install import install
 from themis_server.replication.snapshot.recover import Recovery, recover
 from themis_server.storage import keys
 from themis_server.storage.engine import Engine
-from themis_server.storage.memory import MemoryEngine
 
 LAST = HardState(4, 3, 14)
 SLICES = len(list(destroy(MemoryEngine(), MemoryEngine(), GROUP, LAST)))

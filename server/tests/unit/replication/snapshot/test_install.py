@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from server.tests.crash_images import crash_image
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.snapshot.states import (
     GROUP,
     INDEX,
@@ -30,7 +31,6 @@ from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.statemachine.machine import MachineState, save_state
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, DiskFull, Engine, Overlay
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 

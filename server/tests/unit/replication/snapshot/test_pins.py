@@ -2,13 +2,13 @@ from __future__ import annotations
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.snapshot.states import GROUP, INDEX, MEMBERS, TERM, fill
 from themis_server.clock import ManualClock
 from themis_server.replication.snapshot.manifest import Manifest, decode_manifest
 from themis_server.replication.snapshot.pins import Pins
 from themis_server.statemachine.machine import MachineState, save_state
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 
 
 class Fixture:

@@ -11,6 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.snapshot.states import GROUP, INDEX, announcement, fill, pinned
 from themis_server.clock import ManualClock
 from themis_server.replication.snapshot.manifest import (
@@ -27,7 +28,6 @@ from themis_server.replication.snapshot.pins import Pin
 from themis_server.replication.snapshot.receiver import Receiver
 from themis_server.replication.snapshot.source import Source
 from themis_server.replication.snapshot.staging import StagedSnapshot
-from themis_server.storage.memory import MemoryEngine
 
 
 class Fixture:

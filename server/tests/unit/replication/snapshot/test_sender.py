@@ -8,6 +8,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.snapshot.states import GROUP, announcement, content, fill, pinned
 from themis_server.clock import ManualClock
 from themis_server.replication.snapshot.manifest import Response, encode
@@ -18,7 +19,6 @@ from themis_server.replication.snapshot.source import Source
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.storage import keys
 from themis_server.storage.engine import ViewLost
-from themis_server.storage.memory import MemoryEngine
 
 
 class Wires:

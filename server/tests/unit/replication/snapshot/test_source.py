@@ -4,11 +4,11 @@ import zlib
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.snapshot.states import GROUP, content, fill, pinned
 from themis_server.replication.snapshot.manifest import Chunk, Totals, decode_pairs
 from themis_server.replication.snapshot.source import Source
 from themis_server.storage.engine import Engine, ViewLost
-from themis_server.storage.memory import MemoryEngine
 
 
 @pytest.fixture

@@ -8,6 +8,7 @@ from collections.abc import Callable
 import msgspec
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.snapshot.states import GROUP, INDEX, content, fill, pinned
 from themis_server.replication.snapshot.builder import CorruptSnapshot
 from themis_server.replication.snapshot.manifest import Chunk, Totals, decode_pairs, encode
@@ -15,7 +16,6 @@ from themis_server.replication.snapshot.pins import Pin
 from themis_server.replication.snapshot.source import Source
 from themis_server.replication.snapshot.staging import Staging
 from themis_server.storage import keys
-from themis_server.storage.memory import MemoryEngine
 
 
 class Fixture:

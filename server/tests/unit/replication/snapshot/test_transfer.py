@@ -9,6 +9,7 @@ from typing import Literal
 
 import pytest
 
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.snapshot.states import (
     GROUP,
     INDEX,
@@ -27,7 +28,6 @@ from themis_server.replication.ports import SnapshotManager, SnapshotOffer
 from themis_server.replication.snapshot.manifest import decode_manifest
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.snapshot.transfer import SnapshotTransfers, TransferLimits
-from themis_server.storage.memory import MemoryEngine
 
 FAST = TransferLimits(chunk_bytes=400, bytes_per_s=1 << 30, stall_s=5, linger_s=0.1, idle_s=5)
 

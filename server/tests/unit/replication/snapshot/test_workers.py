@@ -17,6 +17,7 @@ import uvloop
 
 from server.tests.crash_images import crash_image
 from server.tests.encryption import encrypting_binding, files_with
+from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.peer.cluster import Certificates, PeerNode
 from server.tests.unit.replication.snapshot.states import GROUP, MEMBERS, announcement, content, fill
 from themis_server.clock import SystemClock
@@ -30,7 +31,6 @@ from themis_server.replication.snapshot.transfer import SnapshotTransfers, Trans
 from themis_server.storage import keys, rewinding
 from themis_server.storage.binding import PLAINTEXT
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.rocks_load import RocksLoad
 from themis_server.storage.rocks_view import RocksView

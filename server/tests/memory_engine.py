@@ -6,8 +6,10 @@ which each sync clears.
 
 from __future__ import annotations
 
+import io
 from bisect import bisect_left, insort
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from typing import BinaryIO
 
 from themis_server.storage.engine import (
     CorruptionError,
@@ -19,7 +21,7 @@ from themis_server.storage.engine import (
     multi_get_in_order,
 )
 from themis_server.storage.pages import PagedReader
-from themis_server.storage.runs.files import MemoryRunFiles
+from themis_server.storage.runs.files import TEMPORARY_PREFIX, UnsealedFile
 from themis_server.storage.runs.pages import ascends, size_of
 from themis_server.storage.runs.store import RunStore
 
@@ -322,3 +324,57 @@ def _selected(
     if limit is not None:
         upper = min(upper, lower + limit)
     return [(key, values[key]) for key in keys[lower:upper]]
+
+
+class MemoryRunFiles:
+    """`RunFiles` of a `MemoryEngine`."""
+
+    def __init__(self, before_write: Callable[[], None]) -> None:
+        """`before_write` may raise, as a full or failing disk does."""
+        self.before_write = before_write
+        self.sealed: dict[str, bytes] = {}
+
+    def create(self, name: str) -> UnsealedFile:
+        """Start a file."""
+        return _MemoryFile(self, name)
+
+    def open(self, name: str) -> BinaryIO:
+        """Open a sealed file."""
+        if name not in self.sealed:
+            raise FileNotFoundError(name)
+        return io.BytesIO(self.sealed[name])
+
+    def names(self) -> list[str]:
+        """Return the names of the sealed files, sorted."""
+        return sorted(self.sealed)
+
+    def link(self, name: str, new_name: str) -> None:
+        """Durably give a sealed file a second name."""
+        self.before_write()
+        self.sealed[new_name] = self.open(name).read()
+
+    def remove(self, name: str) -> None:
+        """Remove a sealed file."""
+        self.sealed.pop(name, None)
+
+    def remove_temporary(self) -> None:
+        """Remove the temporary files."""
+        self.sealed = {name: content for name, content in self.sealed.items() if not name.startswith(TEMPORARY_PREFIX)}
+
+
+class _MemoryFile:
+    def __init__(self, files: MemoryRunFiles, name: str) -> None:
+        self._files = files
+        self._name = name
+        self._pieces: list[bytes] = []
+
+    def write(self, content: bytes) -> None:
+        self._files.before_write()
+        self._pieces.append(content)
+
+    def seal(self) -> None:
+        self._files.before_write()
+        self._files.sealed[self._name] = b"".join(self._pieces)
+
+    def discard(self) -> None:
+        self._pieces.clear()
