@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final, NamedTuple
@@ -42,9 +43,10 @@ class SchemaMonitor:
     def __init__(self, shards: Shards) -> None:
         self._shards = shards
         self._checks: dict[int, asyncio.Task[None]] = {}
+        self._first_checks: dict[Schema, asyncio.Future[None]] = {}
 
     async def status(self, collection: Collection) -> SchemaStatus:
-        """Return the status.
+        """Return the status, on which the queries of this node rely from then on.
 
         Raises:
             ThemisServerError: some shards are unreachable; it names them.
@@ -62,18 +64,28 @@ class SchemaMonitor:
                 violations += found.violations
                 first += found.first
         urns = [collection.prefix.text + uuid_from_bytes(uuid) for uuid in sorted(first)[:FIRST_MAX]]
+        if (schema := collection.schema) is not None and is_active:
+            schema.all_conform |= is_checked and not violations
+            schema.may_have_orphans &= not has_parents
         return SchemaStatus(is_active, is_checked, violations, urns, has_parents)
 
     async def check_conformance(self, collection: Collection, now_s: float) -> None:
         """Find out whether every row satisfies the schema and its keys, unless that is known or was just checked."""
-        schema = collection.schema
-        if schema is None or not _is_check_due(schema, now_s):
+        if (schema := collection.schema) is None:
             return
+        if not _is_check_due(schema, now_s):
+            if (first := self._first_checks.get(schema)) is not None:  # or a lookup by primary key would scan
+                await asyncio.wait([first], timeout=_KEY_CHECK_INTERVAL_S)
+            return
+        if schema.conformance_checked_s == -math.inf:
+            self._first_checks[schema] = asyncio.get_running_loop().create_future()
         schema.conformance_checked_s = now_s
-        with untraced(), suppress(ThemisServerError):  # the read that follows reports the failure
-            status = await self.status(collection)
-            schema.all_conform = status.is_active and status.is_checked and not status.violations
-            schema.may_have_orphans &= not (status.is_active and status.has_parents)
+        try:
+            with untraced(), suppress(ThemisServerError):  # the read that follows reports the failure
+                await self.status(collection)
+        finally:
+            if (first := self._first_checks.pop(schema, None)) is not None:
+                first.set_result(None)
 
     def check_conformance_soon(self, collection: Collection) -> None:
         """Start `check_conformance` in the background, for a caller that cannot wait."""

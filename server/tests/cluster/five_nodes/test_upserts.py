@@ -67,3 +67,33 @@ def test_no_value_is_inserted_twice_while_nodes_are_killed(cluster):
     counts = Counter(dict(stored))
     assert len(counts) == len(stored)
     assert Counter(acknowledged) <= counts <= Counter(acknowledged + unknown)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("key", [("a",), ("a", "b"), ()])
+def test_queries_scripts_and_transactions_insert_once_without_a_scan(cluster, key):
+    name = f"rivals{len(key)}"
+    change = f"INSERT {{a: @a, b: 1, n: 1}} UPDATE {{n: OLD.n + 1}} IN {name}"
+    rivals = [
+        lambda db, a: db.query(f"UPSERT @example {change}", a=a, example={"a": a, "b": 1}),
+        lambda db, a: db.query(f"FOR a IN [@a, @a] UPSERT {{a, b: 1}} {change}", a=a),
+        lambda db, a: db.query(f"UPSERT FILTER CURRENT.a == @a && CURRENT.b == 1 {change}", a=a),
+        lambda db, a: db.run_script(f"LET a = @a; UPSERT {{a, b: 1}} {change}", a=a),
+        lambda db, a: db.run_transaction(lambda tx: tx.query(f"UPSERT {{a: @a, b: 1}} {change}", a=a)),
+    ]
+
+    def scanned(node, upsert, a):
+        with ThemisClient([node.endpoint], timeout=120) as client:
+            until(lambda: not key or client.get_schema(name).state == "valid", "a valid schema", 120)
+            return upsert(client, a).stats.documents_scanned
+
+    with ThemisClient([cluster.nodes[0].endpoint], timeout=120) as db, ThreadPoolExecutor(5) as pool:
+        db.create_collection(name, "relational")
+        if key:
+            db.set_schema(name, {}, primary_key=key)
+        else:
+            db.create_index(name, ["a", "b", "c"], sparse=True, wait=True)
+            db.create_index(name, ["a"], wait=True)
+        for a in (1, "x/y", "é" if key else None):
+            assert list(pool.map(scanned, cluster.nodes, rivals, [a] * 5)) == [0] * 5
+        assert db.query(f"FOR d IN {name} RETURN d.n") == [6] * 3
