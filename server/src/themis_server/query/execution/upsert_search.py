@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any, NamedTuple
+from itertools import chain, islice
+from typing import Any, Final, NamedTuple
 
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.range_reads import IndexSpan
@@ -14,6 +15,9 @@ from themis_server.query.execution.scan import as_stored
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage.pages import Pair
+
+_EAGER_MAX: Final = 256
+"""A shorter range is read to its end, or a transaction would have to read it again to validate it."""
 
 Lookups = Callable[..., Sequence[Sequence[Lookup]]]
 """Takes a `Run` and the values of an example, and returns the argument of `IndexScanner.scan`."""
@@ -31,7 +35,8 @@ class IndexSearch:
 
     def candidates(self, values: Sequence[Any]) -> Iterator[Pair] | None:
         """Return the candidates for an example; None if no index is usable and selective."""
-        return self._scanner.scan(self._lookups(self._scanner.run, *values))
+        pairs = self._scanner.scan(self._lookups(self._scanner.run, *values))
+        return pairs and chain(list(islice(pairs, _EAGER_MAX)), pairs)
 
     def spans_to_validate(self, values: Sequence[Any]) -> tuple[IndexSpan, ...]:
         """Return the spans in which each match has an entry; none if no index is usable, or one refuses a second."""

@@ -22,10 +22,9 @@ from themis_server.query.optimizer.predicates import NULL, binary, call, joined
 from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.planner.analysis import used_variables
 from themis_server.query.planner.conversions import converted
-from themis_server.query.planner.steps import Block, RowKeys, Scan, Spellings
+from themis_server.query.planner.steps import RowKeys, Scan, Spellings
 from themis_server.query.tree import Array, Current, Expansion, Literal, Node, Spread, Ternary
 from themis_server.query.values.canonical import Conversion
-from themis_server.query.walk import nodes
 
 
 def select_key_lookup(steps: Steps, is_nested: bool) -> Steps:
@@ -93,7 +92,8 @@ def _row_key(scan: Scan, terms: Conjunction, row: Sequence[Field]) -> Term | Non
     known = {
         term.field: term
         for term in reversed(terms)
-        if (term.operator in operators or _spells_one_key(term.value)) and _suits_row_key(scan, term.value)
+        if (term.operator in operators or _spells_one_key(term.value))
+        and not (scan.is_bulk_join and used_variables(term.value))
     }
     if not row or not known.keys() >= set(row):
         return None
@@ -106,11 +106,6 @@ def _row_key(scan: Scan, terms: Conjunction, row: Sequence[Field]) -> Term | Non
             KEY, "IN", RowKeys(tuple([one if isinstance(one, Spellings) else Array((one,)) for one in columns]))
         )
     return Term(KEY, known[row[0]].operator, call("ROW_KEY", *columns))
-
-
-def _suits_row_key(scan: Scan, value: Node) -> bool:
-    # With a subquery this may be the first scan, whose fragment a node of release 0.6 would still ask for.
-    return not (used_variables(value) and (scan.is_bulk_join or any(isinstance(one, Block) for one in nodes(value))))
 
 
 def _spells_one_key(node: Node) -> bool:

@@ -76,6 +76,14 @@ def test_nothing_else_is_read(key: tuple[str, ...], condition: str, asked: list[
     assert store.asked == asked
 
 
+def test_a_subquery_may_give_the_primary_keys() -> None:
+    text = "FOR r IN rows FILTER r.a IN (FOR i IN [2, '3', null, [4]] RETURN i) RETURN r.a"
+
+    found = run_query(text, _store([{"a": a} for a in range(9)], "a"))
+
+    assert (found.rows, found.execution.stats.documents_scanned) == ([2], 0)
+
+
 @pytest.mark.parametrize("inner", ["{} RETURN r.a", "RETURN FIRST({} RETURN r.a)"])
 @pytest.mark.parametrize(
     ("outer", "scanned"),
