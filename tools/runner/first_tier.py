@@ -16,12 +16,12 @@ import pytest
 from tools import matrices
 from tools.runner import layout
 
-BUDGET_S: Final = 360.0
+BUDGET_S: Final = 240.0
 """CPU time of the unit tests. Smoke tests do not count: their nodes use more CPU the longer a busy host delays them."""
 _WORKERS_MAX: Final = 4
 """Each worker imports all test files."""
 _CALIBRATION_STEPS: Final = 100_000
-_REFERENCE_S: Final = 0.008
+_REFERENCE_S: Final = 0.016
 """The budget grows in proportion on a host whose calibration loop needs more CPU time than this."""
 _FILES_SHOWN: Final = 10
 

@@ -17,7 +17,8 @@ SKIP_QUICK_VARIABLE: Final = "TEST_SKIP_QUICK"
 LATER_MARKERS: Final = ("medium", "slow", "full")
 SMOKE: Final = "server/tests/smoke/"
 _QUICK_FOLDERS: Final = ("server/tests/unit/", "clients/python/tests/")
-_FOLDERS: Final = ("server/tests", "clients/python/tests", "tools", "benchmarks/tests", "robustness/tests")
+FOLDERS: Final = ("server/tests", "clients/python/tests", "tools", "benchmarks/tests", "robustness/tests")
+"""In the order in which they run."""
 _MARKER: Final = rf"mark\.({'|'.join(LATER_MARKERS)})\b"
 
 PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
@@ -43,7 +44,7 @@ PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
 
 def files_of(part: str, root: Path) -> set[str]:
     """Return the test files of a part, relative to the top of the tree."""
-    files = (path.relative_to(root).as_posix() for folder in _FOLDERS for path in (root / folder).rglob("test_*.py"))
+    files = (path.relative_to(root).as_posix() for folder in FOLDERS for path in (root / folder).rglob("test_*.py"))
     return {file for file in files if _part_of(file) == part}
 
 

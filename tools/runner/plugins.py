@@ -51,17 +51,16 @@ class PartSelector:
             whole, self._mixed = layout.quick_unit_files(root)
             files = files | whole | self._mixed if self._is_quick else files - whole
         self._paths = {root / path for file in files for path in (Path(file), *Path(file).parents)}
-        config.args = [str(root)]
+        config.args = [str(root / folder) for folder in layout.FOLDERS if root / folder in self._paths]
 
-    def pytest_ignore_collect(self, collection_path: Path) -> bool:
+    def pytest_ignore_collect(self, collection_path: Path) -> bool | None:
         """Leave out the files and folders of other parts."""
-        return collection_path not in self._paths
+        return None if collection_path in self._paths else True  # False would override --ignore
 
     def pytest_collection_modifyitems(self, config: pytest.Config, items: list[pytest.Item]) -> None:
-        """Split the files that two tiers share, and start with the smoke tests, which take longest."""
+        """Split the files that two tiers share."""
         shared = (item for item in items if _file(item.nodeid) in self._mixed)
         _deselect(config, items, {item for item in shared if _is_unmarked(item) != self._is_quick})
-        items.sort(key=lambda item: not item.nodeid.startswith(layout.SMOKE))
 
 
 def _is_unmarked(test: pytest.Item) -> bool:

@@ -176,7 +176,7 @@ def test_the_first_tier_and_the_rest_share_the_unit_tests(root):
 
     assert names() == {"smoke", "plain", "cheap"}
     assert names("--part=unit", TEST_SKIP_QUICK="1") == {"dear", "module", "tool"}
-    assert names("--part=unit") == {"plain", "cheap", "dear", "module", "tool"}
+    assert names("--part=unit", "--ignore=server/tests/unit/new") == {"cheap", "dear", "module", "tool"}
     assert names("server/tests/unit") == {"plain", "cheap", "dear", "module"}
 
 

@@ -1,12 +1,16 @@
 """A few simulated clusters keep their invariants. The seeds are fixed; those of `simulation-seeds` rotate."""
 
-import pytest
+import subprocess
+import sys
 
-from robustness.simulation.run import run
+from tools import tree
 
 
-@pytest.mark.parametrize("seed", [1, 2, 3])
-def test_a_seed_breaks_no_invariant(seed):
-    outcome = run(seed)
+def test_three_seeds_break_no_invariant():
+    # In a process of its own, because importing the simulator silences the server's log.
+    command = [sys.executable, "-m", "robustness.simulation", "--seeds=3", "--jobs=1"]
 
-    assert not outcome.broken, f"{outcome.detail}; replay it with ./themis simulate --from {seed} --seeds 1 --trace"
+    done = subprocess.run(command, cwd=tree.ROOT, capture_output=True, text=True, check=False)
+
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert done.stdout.startswith("3 seeds")

@@ -289,6 +289,7 @@ async def test_the_fragments_of_a_query_divide_its_rows(indexed: _Node) -> None:
     assert [number for part in parts for (number,) in part] == await indexed.run(text, {"team": 8})
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("now", [b'{"team": 2, "number": -1}', None])
 @pytest.mark.parametrize(
     "source", ["FILTER p.team == 7", "FILTER p.team < 8 SORT p.team LIMIT 9", "FILTER p.number < 9"]
