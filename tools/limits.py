@@ -112,7 +112,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("fields of an index", "IndexCreate/fields/maxItems"),
         Limit("array elements of a document in a unique index", "gateway.transactions.unique.claims:VALUES_MAX"),
         Limit("unique values that a transaction adds or removes", "gateway.transactions.unique.constraint:CLAIMS_MAX"),
-        Limit("duplicates that a failed build lists", "gateway.transactions.index_builds.targets:DUPLICATES_MAX"),
+        Limit("duplicates that a failed build lists", "maintenance.routed_indexes.targets:DUPLICATES_MAX"),
         Limit("stored fields of an index", "IndexCreate/stored/maxItems"),
         Limit("columns of a primary key", "CollectionSchemaChange/primary_key/maxItems"),
         Limit("foreign keys of a schema", "api.foreign_keys:FOREIGN_KEYS_MAX"),

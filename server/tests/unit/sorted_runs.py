@@ -25,12 +25,12 @@ def ingested(monkeypatch):
 
 INDEX_LOADS = {
     "gateway.run_loader.BATCH_BYTES": 2000,
-    "gateway.transactions.index_builds.builder.STEP_DOCUMENTS": 3,
-    "gateway.transactions.index_builds.builder.SCANNED_ROWS": 15,
-    "gateway.transactions.index_builds.loader.DOCUMENTS_MIN": 1,
-    "gateway.transactions.index_builds.loader.SHARD_DOCUMENTS_MIN": 0,
-    "gateway.transactions.index_builds.loader.TASK_BYTES": 200,
-    "gateway.transactions.index_builds.range_scan.PAGE_ROWS": 3,
+    "maintenance.routed_indexes.builder.STEP_DOCUMENTS": 3,
+    "maintenance.routed_indexes.builder.SCANNED_ROWS": 15,
+    "maintenance.routed_indexes.loader.DOCUMENTS_MIN": 1,
+    "maintenance.routed_indexes.loader.SHARD_DOCUMENTS_MIN": 0,
+    "maintenance.routed_indexes.loader.TASK_BYTES": 200,
+    "maintenance.routed_indexes.range_scan.PAGE_ROWS": 3,
 }
 
 

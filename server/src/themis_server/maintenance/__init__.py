@@ -4,6 +4,7 @@ Must not know: HTTP, query plans.
 
     moves/                  moves hash ranges between shards
     verify/                 checks the rows of a shard, and compares its replicas
+    routed_indexes/         builds the claims and copies of unique and global indexes
     index_builds            the job that builds an index
     validations             the job that validates existing documents
     shard_usage             the size and load of shards

@@ -11,13 +11,13 @@ from themis_server.derived.search_indexes import BuildStatus
 from themis_server.errors import ThemisServerError, not_ready
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import CollectionHandle
-from themis_server.gateway.transactions.index_builds import builder
-from themis_server.gateway.transactions.index_builds.targets import handle_of
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, job_conflict, job_id
 from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
 from themis_server.maintenance.new_indexes import NewIndexes
+from themis_server.maintenance.routed_indexes import builder
+from themis_server.maintenance.routed_indexes.targets import handle_of
 from themis_server.metadata import exclusions, indexes
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import IndexRecord

@@ -192,7 +192,7 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class Uniqueness(StrEnum):
-    """The state of a unique index (see `gateway.transactions.index_builds`)."""
+    """The state of a unique index (see `maintenance.routed_indexes`)."""
 
     RELEASING = "releasing"
     """Writers release claims, but make none."""

@@ -3,7 +3,7 @@
 import asyncio
 
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.transactions.index_builds import builder
+from themis_server.maintenance.routed_indexes import builder
 from themis_server.metadata.catalog_records import CopyState, Uniqueness
 
 

@@ -31,10 +31,10 @@ from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.read_session import ReadSession, query_collection
 from themis_server.gateway.resolve import Action
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
-from themis_server.gateway.transactions.index_builds import builder
 from themis_server.indexes.secondary.entries import equality_spans, expression_field
 from themis_server.indexes.secondary.routes import CURSOR_UUID
 from themis_server.maintenance.expiry import ExpiryWriter
+from themis_server.maintenance.routed_indexes import builder
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
@@ -372,6 +372,7 @@ async def test_a_colocated_collection_keeps_the_scope_without_copies():
         assert len(node.catalog.collection("hashed", "users").routes) == 2
 
 
+@pytest.mark.medium
 async def test_no_lookup_by_an_expression_finds_the_cursor_of_the_build():
     async with InProcess() as node:
         await batch(node, [(1, {}), (2, {"owner": 100})])

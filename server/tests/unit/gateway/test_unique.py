@@ -15,7 +15,6 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.resolve import Action
-from themis_server.gateway.transactions.index_builds import builder
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.unique import constraint
@@ -23,6 +22,7 @@ from themis_server.gateway.transactions.unique.claims import VALUES_MAX, IndexCl
 from themis_server.gateway.transactions.unique.verifier import verify_claims
 from themis_server.indexes.secondary.routes import holder_of
 from themis_server.maintenance.expiry import ExpiryWriter
+from themis_server.maintenance.routed_indexes import builder
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import Duplicate, IndexRecord, Uniqueness

@@ -100,7 +100,7 @@ class LocalIndex(Scenario):
 
 
 class UniqueIndex(LocalIndex):
-    thresholds: ClassVar = {"gateway.transactions.index_builds.builder.STEP_DOCUMENTS": 6}
+    thresholds: ClassVar = {"maintenance.routed_indexes.builder.STEP_DOCUMENTS": 6}
 
     async def declare(self, world):
         await test_unique.declare(world, "v", sparse=True)
@@ -110,7 +110,7 @@ class UniqueIndex(LocalIndex):
 
 
 class GlobalIndex(LocalIndex):
-    thresholds: ClassVar = {"gateway.transactions.index_builds.builder.STEP_DOCUMENTS": 6}
+    thresholds: ClassVar = {"maintenance.routed_indexes.builder.STEP_DOCUMENTS": 6}
 
     async def declare(self, world):
         await test_global_indexes.declare(world, "v")

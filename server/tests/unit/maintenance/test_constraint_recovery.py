@@ -20,8 +20,8 @@ from server.tests.unit.gateway.test_unique import (
 from server.tests.unit.inprocess import InProcess, refused, uuid
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode
-from themis_server.gateway.transactions.index_builds import builder, targets
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery, ConstraintReport, mark_recovered
+from themis_server.maintenance.routed_indexes import builder, targets
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.local_cache import InMemoryCache

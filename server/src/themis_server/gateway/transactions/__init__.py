@@ -20,7 +20,6 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
     recovery       the background jobs that resolve abandoned intents and delete old records
     unique/        unique indexes
     global_indexes/  global indexes
-    index_builds/  builds either
     dropped_indexes  orders writes after the drop of either
     change_images    appends each change to its change log
     foreign_keys/  references between documents: checks, cascades, validation

@@ -21,15 +21,15 @@ from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.transactions.index_builds.changes import UNKNOWN, ChangeFilter, changes_since, take_baseline
-from themis_server.gateway.transactions.index_builds.cursor import Cursor, Load, Pass
-from themis_server.gateway.transactions.index_builds.load_tasks import EVERYTHING, Gap
-from themis_server.gateway.transactions.index_builds.loader import EntryLoader
-from themis_server.gateway.transactions.index_builds.range_scan import Pace, RangeScan
-from themis_server.gateway.transactions.index_builds.targets import ClaimTarget, CopyTarget, Stage, Target, handle_of
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.unique.claims import conditional_write
 from themis_server.indexes.secondary.routes import CURSOR_UUID
+from themis_server.maintenance.routed_indexes.changes import UNKNOWN, ChangeFilter, changes_since, take_baseline
+from themis_server.maintenance.routed_indexes.cursor import Cursor, Load, Pass
+from themis_server.maintenance.routed_indexes.load_tasks import EVERYTHING, Gap
+from themis_server.maintenance.routed_indexes.loader import EntryLoader
+from themis_server.maintenance.routed_indexes.range_scan import Pace, RangeScan
+from themis_server.maintenance.routed_indexes.targets import ClaimTarget, CopyTarget, Stage, Target, handle_of
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.statemachine.command import Write, WriteOp

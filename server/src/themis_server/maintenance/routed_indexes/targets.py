@@ -16,12 +16,12 @@ from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.global_indexes.constraint import put_copy
-from themis_server.gateway.transactions.index_builds.cursor import Cursor, Load
-from themis_server.gateway.transactions.index_builds.load_tasks import Extracted, extract_claims, extract_copies
 from themis_server.gateway.transactions.transaction import DerivedWrite, Transaction
 from themis_server.gateway.transactions.unique.aliases import AliasFinder, is_within, read_claims
 from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, conditional_write, parse
 from themis_server.indexes.secondary.routes import CURSOR_UUID, Holder, holder_of
+from themis_server.maintenance.routed_indexes.cursor import Cursor, Load
+from themis_server.maintenance.routed_indexes.load_tasks import Extracted, extract_claims, extract_copies
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import BuildFailure, CopyState, Duplicate, IndexRecord, Uniqueness

@@ -2,7 +2,9 @@
 
 import asyncio
 import random
+from base64 import b64encode
 from itertools import combinations
+from uuid import UUID
 
 import pytest
 
@@ -17,8 +19,9 @@ from server.tests.unit.inprocess_cluster import InProcessCluster
 from server.tests.unit.sorted_runs import index_loads, ingested
 from themis_server.errors import ErrorCode, not_ready
 from themis_server.gateway.snapshots.snapshot import Snapshot
-from themis_server.gateway.transactions.index_builds import changes, load_tasks, loader, targets
 from themis_server.gateway.transactions.unique.claims import VALUES_MAX
+from themis_server.indexes.secondary.routes import CURSOR_UUID
+from themis_server.maintenance.routed_indexes import changes, load_tasks, loader, targets
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import Duplicate, Uniqueness
@@ -28,7 +31,7 @@ from themis_server.storage import keys
 from themis_server.worker.bulk import WorkerLost
 
 __all__ = ["index_loads", "ingested"]
-pytestmark = pytest.mark.usefixtures("index_loads")
+pytestmark = [pytest.mark.medium, pytest.mark.usefixtures("index_loads")]
 ROWS = {n: n for n in range(1, 41)}
 
 
@@ -256,3 +259,17 @@ def test_the_closest_gaps_are_joined(monkeypatch):
     monkeypatch.setattr(load_tasks, "GAPS_MAX", 3)
     gaps = [(b"x", b"x"), (b"a", b"e"), (b"b", b"c"), (b"g", b"g"), (b"m", b"n"), (b"z", b"z")]
     assert load_tasks.coalesce(gaps) == [(b"a", b"g"), (b"m", b"n"), (b"x", b"z")]
+
+
+async def test_without_a_load_the_cursors_have_the_format_of_earlier_releases(monkeypatch):
+    async with InProcess() as node:
+        index = await begin(node)
+        monkeypatch.setattr(node.gateway.router, "has", lambda _: False)
+        for _ in range(2):
+            await step(node)
+        await node.shards.await_intents()
+
+        of_claims, of_copies = [copies.decoded(stored(node, one)[CURSOR_UUID])[2] for one in index.hidden_ids]
+        after = b64encode(UUID(uuid(3)).bytes).decode()
+        assert of_claims.items() >= {"after": after, "documents": 3, "is_finished": False, "duplicates": []}.items()
+        assert of_copies == {"_key": after, "_id": 3, "_rev": False}

@@ -6,8 +6,8 @@ from typing import Final
 
 import msgspec
 
-from themis_server.gateway.transactions.index_builds.changes import Baseline
-from themis_server.gateway.transactions.index_builds.load_tasks import Gap
+from themis_server.maintenance.routed_indexes.changes import Baseline
+from themis_server.maintenance.routed_indexes.load_tasks import Gap
 from themis_server.metadata.catalog_records import Duplicate
 
 _LOAD_SHARE: Final = 0.8

@@ -13,16 +13,16 @@ import msgspec
 from themis_server.gateway import run_loader
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
-from themis_server.gateway.transactions.index_builds.cursor import Load, Pass
-from themis_server.gateway.transactions.index_builds.load_tasks import (
+from themis_server.maintenance.routed_indexes.cursor import Load, Pass
+from themis_server.maintenance.routed_indexes.load_tasks import (
     EVERYTHING,
     BatchReport,
     Extracted,
     coalesce,
     write_batch,
 )
-from themis_server.gateway.transactions.index_builds.range_scan import Pace, RangeScan
-from themis_server.gateway.transactions.index_builds.targets import Target, handle_of
+from themis_server.maintenance.routed_indexes.range_scan import Pace, RangeScan
+from themis_server.maintenance.routed_indexes.targets import Target, handle_of
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.storage.engine import EngineError
@@ -81,17 +81,14 @@ class EntryLoader:
         """Return the next batch; an empty one if a worker fails, since writers may be waiting for the index."""
         batch, batch_bytes, scanned_bytes = list[Extracted](), 0, 0
         while not scan.is_finished and batch_bytes < run_loader.BATCH_BYTES and scanned_bytes < _SCANNED_BYTES_MAX:
-            pages, size_bytes = list[bytes](), 0
-            while not scan.is_finished and size_bytes < TASK_BYTES:
-                pages.append(msgspec.msgpack.encode(await scan.read()))
-                size_bytes += len(pages[-1])
+            pages = await _read_pages(scan)
             try:
                 batch.append(extracted := await self._gateway.ingestion.tasks.run(target.extraction(pages)))
             except (EngineError, MemoryError) as error:
                 _log.warning("bulk.in_process", why=describe_error(error))
                 return []
             batch_bytes += len(extracted.encoded) + extracted.entries * run_loader.ENTITY_BYTES
-            scanned_bytes += size_bytes
+            scanned_bytes += sum(map(len, pages))
         return batch
 
     async def _ingest(self, target: Target, batch: list[Extracted]) -> BatchReport | None:
@@ -101,3 +98,12 @@ class EntryLoader:
         produce = partial(write_batch, encoded, target.hidden.id)
         reports = await self._runs.try_runs(handle_of(target.hidden), produce, sum(map(len, encoded)))
         return reports[0] if reports and len(reports) == reports[0].runs else None
+
+
+async def _read_pages(scan: RangeScan) -> list[bytes]:
+    """Return the encoded documents for one task."""
+    pages, size_bytes = list[bytes](), 0
+    while not scan.is_finished and size_bytes < TASK_BYTES:
+        pages.append(msgspec.msgpack.encode(await scan.read()))
+        size_bytes += len(pages[-1])
+    return pages
