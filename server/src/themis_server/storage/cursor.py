@@ -144,10 +144,11 @@ class RocksCursor:
         """Read a page from a range on; return it, and the range and key at which to resume."""
         iterator, page = self._iterator, list[bytes]()
         seek, current, advance, add = iterator.seek, iterator.key, iterator.next, page.append
-        passed, key = b"", None
+        key: bytes | None = None
         for position, (start, end) in enumerate(ranges[first : first + _SEEKS_MAX], first):
-            if key is None or not passed <= start <= key:  # otherwise it would cross the same tombstones again
-                seek(passed := resume or start)
+            # If the last step has passed `start`, a seek would only cross the same tombstones again.
+            if key is None or key < start or start < max(ranges[position - 1]):
+                seek(resume or start)
             resume = b""
             for _ in range(PAGE_KEYS - len(page)):
                 if (key := current()) is None:
@@ -159,6 +160,4 @@ class RocksCursor:
                 advance()
             else:
                 return page, position, page[-1] + b"\0"
-            if page and page[-1] >= passed:
-                passed = page[-1] + b"\0"
         return page, first + _SEEKS_MAX, b""
