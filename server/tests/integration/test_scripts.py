@@ -232,6 +232,50 @@ def test_a_new_revision_can_be_stored_in_another_collection(db):
         assert db.query("RETURN DOCUMENT(audit, @key).after", key=str(n)) == db.query("RETURN DOCUMENT(items, 'k1')")
 
 
+@pytest.mark.parametrize(
+    "read",
+    [
+        "LET d = DOCUMENT(items, @key) RETURN ASSERT(d, CONCAT('at ', d._rev))",
+        "FOR d IN items FILTER d._key IN [@key, 'k3'] SORT d._rev, d.n RETURN d.n",
+        "FOR v, e, p IN 0 OUTBOUND CONCAT('items/', @key) links RETURN MD5(p.vertices[0]._rev)",
+    ],
+)
+def test_only_the_revisions_that_were_written_are_unknown(db, read):
+    db.create_collection("links", "graph")
+    write, expected = "UPDATE 'k1' WITH {n: 7} IN items", db.query(read, key="k2")
+    script = f"{write}; ASSERT(DOCUMENT(items, 'k1').n == 7, 'lost'); {read}"
+
+    def in_transaction(key):
+        return db.run_transaction(lambda tx: [tx.query(write), tx.query(read, key=key)][1])
+
+    for run in [in_transaction, lambda key: db.run_script(script, key=key)] * 2:
+        assert run("k2") == expected
+        with pytest.raises(ApiError, match="_rev"):
+            run("k1")
+
+
+@pytest.mark.parametrize(
+    "then",
+    [
+        "FOR a IN audit RETURN MD5(a.after._rev)",
+        "RETURN DOCUMENT(audit, ['a'])[0].after._rev + 1",
+        "UPDATE 'k1' WITH {previous: DOCUMENT(items, 'k1')._rev} IN items",
+        "UPDATE 'k1' WITH {audited: DOCUMENT(audit, 'a')._rev} IN items",
+    ],
+)
+def test_a_stored_new_revision_is_in_no_computation_or_cycle(db, then):
+    with pytest.raises(QueryError, match="needs a new _rev"):
+        db.run_script("UPDATE 'k1' WITH {n: 7} IN items INSERT {_key: 'a', after: NEW} INTO audit;" + then)
+    assert db.query("RETURN DOCUMENT(items, 'k1').n") == [1]
+
+
+def test_the_stored_revision_of_a_document_that_is_removed_again_is_null(db):
+    db.run_script(
+        "INSERT {_key: 'x'} INTO items INSERT {of: NEW} INTO audit; REMOVE 'x' IN items INSERT {of: OLD} INTO audit"
+    )
+    assert db.query("FOR a IN audit RETURN [a.of._key, a.of._rev]") == [["x", None]] * 2
+
+
 def test_a_write_may_not_depend_on_a_misordered_string_of_an_earlier_statement(db):
     db.query("UPDATE 'k1' WITH {n: '1.00'} IN items")
     with pytest.raises(QueryError) as failed:

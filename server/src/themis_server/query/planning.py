@@ -46,7 +46,7 @@ from themis_server.query.planner.data_access import AccessPattern, access_patter
 from themis_server.query.planner.effects import with_failing_warnings
 from themis_server.query.planner.inline_checks import can_inline
 from themis_server.query.planner.parameters import Parameters
-from themis_server.query.planner.revisions import with_null_revisions
+from themis_server.query.planner.revisions import with_null_revisions, with_revision_checks
 from themis_server.query.planner.steps import Block
 from themis_server.query.planner.vector_searches import VectorSearch, vector_searches
 from themis_server.query.planner.write_analysis import WriteSummary, summarize_writes, with_volatile_scans
@@ -280,6 +280,8 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
         block = with_full_count(block)
     unoptimized = block = with_volatile_scans(block)
     writes = summarize_writes(block)
+    if writes.collections or statement.transaction is not None:
+        block = with_revision_checks(block, is_in_transaction=statement.transaction is not None)
     if statement.transaction is not None:
         if writes.allows_phantoms:
             detail = "a transaction validates all its reads; remove allowPhantoms, or run the query by itself"

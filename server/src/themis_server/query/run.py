@@ -66,6 +66,8 @@ class Run(msgspec.Struct, eq=False):
     """Set if a commit validates all reads."""
     uncommitted_revision: str = ""
     """In an open transaction, a regular expression for the placeholders of revisions."""
+    placeholder_prefix: bytes = b""
+    """Set while the evaluation must not compute with the placeholders of revisions."""
     effects: bytes = b""
     """In an open transaction, the JSON of the `TransactionEffects` once the statement is evaluated."""
     key_random: Random = SystemRandom()

@@ -52,3 +52,19 @@ def test_concurrent_transfers_have_a_serial_order(cluster: Cluster, placement: s
             balances[entry["payee"]] += entry["amount"]
             assert balances[entry["payer"]] == entry["rest"] >= 0
         assert dict(db.query("FOR a IN accounts RETURN [a._key, a.n]")) == balances
+
+
+@pytest.mark.parametrize("placement", [pytest.param("hashed", marks=pytest.mark.core), "colocated"])
+def test_copies_of_new_documents_have_their_revisions_in_any_order_of_collections(cluster, placement) -> None:
+    script = """
+        INSERT {} INTO history;
+        FOR n IN 1..5 INSERT {n} INTO carts INSERT {copy: NEW} INTO history;
+        LET entry = FIRST(INSERT {} INTO bills INSERT {copy: NEW} INTO history RETURN NEW);
+        INSERT {copy: entry} INTO history INSERT {copy: NEW} INTO carts"""
+    check = """FOR d IN UNION((FOR h IN history RETURN h), (FOR c IN carts RETURN c))
+        FILTER d.copy RETURN d.copy == DOCUMENT(d.copy._id)"""
+    with ThemisClient([cluster.nodes[0].endpoint], namespace="audited", timeout=120) as db:
+        db.create_namespace("audited", placement=placement)
+        for _ in range(3):
+            db.run_script(script)
+        assert db.query(check) == [True] * 24

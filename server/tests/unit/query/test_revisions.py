@@ -78,3 +78,26 @@ def test_a_revision_is_tracked_through_more_parts_than_are_told_apart() -> None:
     text = f"{WRITTEN} LET v0 = page[0] {doubled} RETURN v10{'.b' * 10}.etag + 1"
     with pytest.raises(UnsupportedError, match="_rev"):
         run_query(text, counters("a", atomic=True), atomic=True)
+
+
+BUMP = "UPDATE 'a' WITH {n: 9} IN c"
+
+
+@pytest.mark.parametrize(
+    "use",
+    [
+        "MD5(d)",
+        "SHA1(JSON_STRINGIFY(d))",
+        "d._rev + 1",
+        "{[d._rev]: 1}",
+        "(FOR x IN [d] COLLECT AGGREGATE m = MAX(x._rev) RETURN m)",
+    ],
+)
+def test_a_query_stays_atomic_unless_it_computes_with_a_revision_that_it_wrote(use: str) -> None:
+    store, read = counters("a", "b", atomic=True), f"LET d = DOCUMENT(@id) RETURN {use}"
+    other, written = {"id": "c/b"}, {"id": "c/a"}
+
+    assert run_query(f"{BUMP} {read}", store, other, atomic=True).rows == run_query(read, store, other).rows
+    with pytest.raises(UnsupportedError, match="_rev"):
+        run_query(f"{BUMP} {read}", store, written, atomic=True)
+    assert run_query(f"{BUMP} {read}", store, written).rows == run_query(read, store, written).rows

@@ -34,7 +34,7 @@ class Placeholders:
         waiting = set[bytes]().union(*needs.values())
         while waiting:
             ready = sorted([key for key in waiting if needs[key].isdisjoint(waiting)])
-            assert ready, "documents hold only the versions of collections that were written before theirs"
+            assert ready, "a write set has no cycle of revisions"
             yield ready
             waiting.difference_update(ready)
 

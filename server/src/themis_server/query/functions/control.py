@@ -14,6 +14,8 @@ from themis_server.query.functions.registry import FUNCTIONS, function
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_bool, to_string
 from themis_server.query.values.timestamps import check_timestamps
+from themis_server.query.writes.retries import needs_revisions
+from themis_server.storage import exact_json
 
 _SLEEP_SECONDS_MAX: Final = 60
 
@@ -114,6 +116,14 @@ def _call_by_name(run: Run, function: str, name: Any, arguments: Any) -> Any:
             Number.FUNCTION_ARGUMENT_NUMBER_MISMATCH,
         )
     return found.call(run, *arguments)
+
+
+@function("REQUIRE_COMMITTED", pure=False, examples={'REQUIRE_COMMITTED("17")': '"17"'})
+def require_committed(run: Run, value: Any) -> Any:
+    """Return a value that must hold no `_rev` of an uncommitted write. Computations with a `_rev` imply it."""
+    if (prefix := run.placeholder_prefix) and prefix in exact_json.encode(value):
+        raise needs_revisions()
+    return value
 
 
 @function("NULL_IF_UNCOMMITTED", examples={'NULL_IF_UNCOMMITTED("17")': '"17"'})

@@ -28,6 +28,7 @@ from themis_server.query.writes.missed_searches import MissedSearch, Validation
 from themis_server.query.writes.overlay import Overlay
 from themis_server.query.writes.pending_write import PendingWrite
 from themis_server.query.writes.records import Records
+from themis_server.query.writes.retries import needs_revisions
 from themis_server.query.writes.write_set import BufferedWrites, WrittenCollection
 from themis_server.query.writing_store import WriteInspector
 from themis_server.storage import values
@@ -151,6 +152,9 @@ class StagingArea(BufferedWrites):
         self.first_placeholder += self.first_revision
         self._rewound = rewound
         self._is_dry_run = is_dry_run
+        self.checked_prefix = b"" if is_dry_run else self.prefix
+        self._ranks: dict[int, int] = {}
+        """The order in which the collections were first written, by their position."""
         for name, before in rewound.items():
             if before.images:
                 overlay = self._overlays[name] = Overlay(self.store.namespace, before.images)
@@ -216,6 +220,7 @@ class StagingArea(BufferedWrites):
             self.input_order.append(position := self._first_input + row.number)
             self._last_input = max(self._last_input, position)
             self.collection.append(target.position)
+            self._ranks.setdefault(target.position, len(self._ranks))
             self.previous.append(previous)
             self.size.append(len(write.document))
             self.replaced_size.append(len(pending.stored or b"") if previous == ABSENT else 0)
@@ -228,6 +233,8 @@ class StagingArea(BufferedWrites):
         for other in held:
             self.stores_revisions = True
             if other >= 0:
+                if self._ranks[self.collection[other]] >= self._ranks[self.collection[write]]:
+                    raise needs_revisions()  # this order rules out a cycle in any part
                 self.revision_holders.append(write)
                 self.held_revisions.append(other)
             elif not self.context.revisions.versions[self.first_revision + other]:

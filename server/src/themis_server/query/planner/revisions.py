@@ -1,13 +1,15 @@
-"""Finds out whether a plan computes with the `_rev` of a document that it may have written.
+"""Finds where a plan computes with the `_rev` of a document that it may have written.
 
 Such a revision exists only after the commit. Until then a placeholder stands in for it (`writes.placeholders`),
 which can be copied, concatenated and tested for equality, but not hashed, cut or ordered. This is a taint analysis
 that tells the parts of a value apart, so a row that merely carries a revision can be counted, sorted and passed on.
+
+The revision of `NEW` is certain to be a placeholder. Whether any other is one is checked at run time.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Container, Iterable, Sequence
 from typing import Final
 
 from themis_server.query.planner.revision_taint import (
@@ -39,6 +41,7 @@ from themis_server.query.planner.steps import (
     IntoField,
     Modify,
     OrderKey,
+    PathSearch,
     Result,
     Scan,
     ScriptStatement,
@@ -65,7 +68,7 @@ from themis_server.query.tree import (
     Ternary,
     Unary,
 )
-from themis_server.query.walk import children, map_children, nodes
+from themis_server.query.walk import NodeT, children, map_children, nodes
 
 _EQUALITY: Final = frozenset({"==", "!=", "IN", "NOT IN", "!"})
 _DIGESTS: Final = frozenset({"HASH", "MD5", "SHA1", "SHA256", "SHA512", "CRC32", "FNV64", "TO_BASE64", "TO_HEX"})
@@ -79,15 +82,26 @@ _TESTS: Final = frozenset(
 _DOCUMENTS: Final = opaque(Level.DOCUMENTS)
 
 
-def computes_with_revisions(block: Block, *, reads_uncommitted: bool = False, stores_uncommitted: bool = False) -> bool:
-    """Whether an unoptimized plan may derive a value from a new revision, other than by copying it.
-
-    With `reads_uncommitted`, any document that it reads may have one, from an earlier write of its transaction.
-    With `stores_uncommitted`, so may the attributes of `NEW` into which it copies a revision.
-    """
-    analysis = _Analysis(block, reads_uncommitted=reads_uncommitted, stores_uncommitted=stores_uncommitted)
+def computes_with_revisions(block: Block) -> bool:
+    """Whether an unoptimized plan derives a value from the revision of `NEW`, other than by copying it."""
+    analysis = _Analysis(block, only_new=True)
     analysis.taint(block)
-    return analysis.computes
+    return bool(analysis.sinks)
+
+
+def with_revision_checks(block: Block, *, is_in_transaction: bool) -> Block:
+    """Check each operand of a computation that may be a placeholder.
+
+    MD5(d._rev)    =>    MD5(REQUIRE_COMMITTED(d._rev))
+    """
+    analysis = _Analysis(block, reads_uncommitted=is_in_transaction)
+    analysis.taint(block)
+    if analysis.stored:  # in a loop, a read can find what a later step has stored
+        analysis.reads_uncommitted = is_in_transaction
+        analysis.taint(block)
+    if not analysis.sinks:
+        return block
+    return _wrapped(block, "REQUIRE_COMMITTED", lambda node: analysis.sinks.get(id(node), ()))
 
 
 def with_null_revisions(block: Block) -> Block:
@@ -97,19 +111,20 @@ def with_null_revisions(block: Block) -> Block:
     """
     analysis = _Analysis(block, reads_uncommitted=True)
     analysis.taint(block)
+    if not (revisions := analysis.revisions):
+        return block
+    return _wrapped(block, "NULL_IF_UNCOMMITTED", lambda node: revisions.intersection(map(id, _tested_operands(node))))
 
-    def rewritten(node: Node) -> Node:
-        tested = analysis.revisions.intersection(map(id, _tested_operands(node)))
-        return map_children(
-            node,
-            lambda child: (
-                Call("NULL_IF_UNCOMMITTED", (rewritten(child),), at=child.at)
-                if id(child) in tested
-                else rewritten(child)
-            ),
-        )
 
-    return map_children(block, rewritten) if analysis.revisions else block
+def _wrapped(node: NodeT, function: str, operands_of: Callable[[Node], Container[int]]) -> NodeT:
+    """Put a call around some children of each node, which are given by their `id`."""
+    operands = operands_of(node)
+
+    def rewritten(child: Node) -> Node:
+        inner = _wrapped(child, function, operands_of)
+        return Call(function, (inner,), at=child.at) if id(child) in operands else inner
+
+    return map_children(node, rewritten)
 
 
 def _tested_operands(node: Node) -> Iterable[Node | None]:
@@ -129,12 +144,16 @@ def _tested_operands(node: Node) -> Iterable[Node | None]:
 
 
 class _Analysis:
-    def __init__(self, block: Block, *, reads_uncommitted: bool, stores_uncommitted: bool = False) -> None:
-        self.computes = False
+    def __init__(self, block: Block, *, reads_uncommitted: bool = False, only_new: bool = False) -> None:
+        """`reads_uncommitted`: whether earlier statements have written. `only_new`: taint nothing that is read."""
+        self.sinks: dict[int, set[int]] = {}
+        """The tainted operands of each node that depends on their exact value, all by `id`."""
+        self.stored: dict[str, Taint] = {}
+        """For each collection, the attributes into which revisions are copied."""
         self.revisions: set[int] = set()
         """The `id` of each node whose value may hold a placeholder outside a `_rev`."""
-        self._reads_uncommitted = reads_uncommitted
-        self._stores_uncommitted = stores_uncommitted
+        self.reads_uncommitted = reads_uncommitted
+        self._only_new = only_new
         self._outermost = set(map(id, block.steps))
         self._variables: dict[int, Taint] = {}
         self._current = self._element = CLEAN
@@ -166,8 +185,8 @@ class _Analysis:
             case Expansion() | Match():
                 return self._expansion(node)
             case Call("CALL_CANONICAL", (Literal(str() as name), _, *arguments)) | Call(name, (*arguments,)):
-                taint = self._call(name, arguments, list(map(self.taint, arguments)))
-                return _DOCUMENTS if name == "DOCUMENT" else taint
+                taint = self._call(node, name, arguments, list(map(self.taint, arguments)))
+                return self._read() | nested(self._read()) if name == "DOCUMENT" else taint
             case Ternary(condition, Node() as then, otherwise):
                 self.taint(condition)
                 return union([self.taint(then), self.taint(otherwise)])
@@ -177,10 +196,10 @@ class _Analysis:
                 self._operands(node)
                 return CLEAN
             case Binary() | Quantified() | Unary() | OrderKey():
-                return self._consume(self._operands(node))
+                return self._consume(node, *children(node))
             case ScriptStatement(value):
                 taint = self.taint(value)
-                self._reads_uncommitted |= any(isinstance(one, Modify) for one in nodes(value))
+                self.reads_uncommitted |= any(isinstance(one, Modify) for one in nodes(value))
                 return taint
             case Block(steps):
                 taints = [self.taint(step) for step in steps]
@@ -189,7 +208,6 @@ class _Analysis:
 
     def _declare(self, node: Node) -> Taint:
         """Visit any other node, and record the taint of the variables that it declares."""
-        documents: tuple[Variable, ...] = ()
         match node:
             case Compute(variable, value) | Group(variable, value):
                 self._variables[variable.id] = self.taint(value)
@@ -197,8 +215,8 @@ class _Analysis:
             case Unnest(variable, source):
                 self._variables[variable.id] = any_part(self.taint(source))
                 return CLEAN
-            case AggregateCall(variable, name, value):
-                self._variables[variable.id] = self._call(name, (), [nested(self.taint(value))])
+            case AggregateCall(variable, name, Node() as value):
+                self._variables[variable.id] = self._call(node, name, (value,), [nested(self.taint(value))])
                 return CLEAN
             case IntoField(name, value):
                 return nested(self.taint(value), name)
@@ -208,23 +226,35 @@ class _Analysis:
             case Modify():
                 self._modify(node)
                 return CLEAN
-            case Scan() if node.is_volatile or self._reads_uncommitted:
-                documents = (node.variable,)
+            case Scan() if node.is_volatile or self.reads_uncommitted:
+                self._variables[node.variable.id] = self._read(node.collection.name)
             case GraphSearch():
-                documents = node.variables
-        self._variables.update({variable.id: _DOCUMENTS for variable in documents})
+                documents = self._read()
+                path = nested(nested(documents), "vertices") | nested(nested(documents), "edges")
+                is_path_only = isinstance(node, PathSearch) and node.kind != "SHORTEST_PATH"
+                taints = [path] if is_path_only else [documents, documents, path]
+                self._variables.update(zip([one.id for one in node.variables], taints, strict=False))
         return opaque(level_of(self._operands(node)))
+
+    def _read(self, collection: str | None = None) -> Taint:
+        """Return the taint of a document of one collection, or of any, that may have been written."""
+        if self._only_new:
+            return CLEAN
+        return union([_DOCUMENTS, *[one for name, one in self.stored.items() if collection in (name, None)]])
 
     def _modify(self, node: Modify) -> None:
         # A collection has one operation, so only a repeated one finds its own revisions.
         is_first = node.kind == "remove" or (node.kind in ("update", "replace") and id(node) in self._outermost)
-        if self._reads_uncommitted or not is_first:
-            self._variables[node.old.id] = _DOCUMENTS
+        if self.reads_uncommitted or not is_first:
+            self._variables[node.old.id] = self._read(node.collection.name)
         taints = {id(child): self.taint(child) for child in children(node)}
-        written = union(
-            [taints.get(id(one), CLEAN) for one in (node.document, node.update) if self._stores_uncommitted]
+        name, written = (
+            node.collection.name,
+            union([taints.get(id(one), CLEAN) for one in (node.document, node.update)]),
         )
-        self._variables[node.new.id] = _DOCUMENTS | {(path, level) for path, level in written if path}
+        if copies := written - _DOCUMENTS - nested(_DOCUMENTS):
+            self.stored[name] = union([self.stored.get(name, CLEAN), copies])
+        self._variables[node.new.id] = _DOCUMENTS | self._read(name)
 
     def _index(self, node: Index) -> Taint:
         of, key = self.taint(node.of), self.taint(node.key)
@@ -240,7 +270,7 @@ class _Analysis:
                 case Member(Literal(str() as name), value):
                     parts.append(nested(self.taint(value), name))
                 case Member(key, value):
-                    self._consume(self.taint(key))
+                    self._consume(part, key)
                     parts.append(nested(self.taint(value), ANY_ATTRIBUTE))
                 case Spread(value) if isinstance(node, Object):
                     parts.append(self.taint(value))
@@ -257,7 +287,7 @@ class _Analysis:
         for _ in range(1, node.levels if isinstance(node, Expansion) else 1):
             result = as_elements(result)
         for bound in (node.low, node.high) if isinstance(node, Match) else (node.offset, node.count):
-            self._consume(self.taint(bound))
+            self._consume(node, bound)
         self._current = result
         self.taint(node.where)
         if isinstance(node, Expansion) and node.returns is not None:
@@ -268,7 +298,7 @@ class _Analysis:
         self._current, self._element = outer
         return CLEAN if isinstance(node, Match) else nested(result)
 
-    def _call(self, name: str, arguments: Sequence[Node], inputs: Sequence[Taint]) -> Taint:
+    def _call(self, node: Node, name: str, arguments: Sequence[Node], inputs: Sequence[Taint]) -> Taint:
         if name in _TESTS or not any(inputs):
             return CLEAN
         if (result := _combined(name, inputs)) is not None:
@@ -278,16 +308,19 @@ class _Analysis:
             return result
         level = level_of(union(inputs))
         if name in _DIGESTS or (level is Level.REVISION and name not in _COPYING):
-            self.computes = True
+            tainted = [id(one) for one, taint in zip(arguments, inputs, strict=True) if taint]
+            self.sinks.setdefault(id(node), set()).update(tainted)
             return CLEAN
         return opaque(Level.REVISION if name in _EXPOSING else max(level, Level.NESTED) if name == "ZIP" else level)
 
     def _operands(self, node: Node) -> Taint:
         return union([self.taint(child) for child in children(node)])
 
-    def _consume(self, taint: Taint) -> Taint:
-        """Record a computation that depends on the exact value of its operand."""
-        self.computes |= level_of(taint) is Level.REVISION
+    def _consume(self, node: Node, *operands: Node | None) -> Taint:
+        """Visit the operands of a computation that depends on their exact values."""
+        for operand in operands:
+            if level_of(self.taint(operand)) is Level.REVISION:
+                self.sinks.setdefault(id(node), set()).add(id(operand))
         return CLEAN
 
 

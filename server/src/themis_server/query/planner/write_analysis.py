@@ -60,10 +60,7 @@ class WriteSummary(NamedTuple):
     ignores_errors: bool
     """Whether it skips the rows that violate a constraint. A script refuses to."""
     computes_with_revisions: bool
-    computes_with_read_revisions: bool
-    """The same if the documents that it reads are uncommitted too."""
-    computes_with_stored_revisions: bool
-    """The same if one operation stores a new revision of another. Only the evaluation shows whether it does."""
+    """Whether it needs the value of the `_rev` of NEW."""
     allows_phantoms: bool
 
 
@@ -77,9 +74,7 @@ def summarize_writes(block: Block) -> WriteSummary:
         any([change is not block.steps[-1] or change.kind == "upsert" for change in changes]),
         any([change.kind == "upsert" for change in changes]),
         any([change.options.ignore_errors for change in changes]) and not is_script(block),
-        any([change.kind != "remove" or is_script(block) for change in changes]) and computes_with_revisions(block),
-        computes_with_revisions(block, reads_uncommitted=True),
-        len(changes) > 1 and computes_with_revisions(block, stores_uncommitted=True),
+        bool(changes) and computes_with_revisions(block),
         any([change.options.allow_phantoms for change in changes]),
     )
 

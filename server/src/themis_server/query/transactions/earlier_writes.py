@@ -24,11 +24,6 @@ class EarlierWrites:
         self._reported: set[tuple[str, str]] = set()
 
     @property
-    def has_shown_uncommitted(self) -> bool:
-        """Whether a read has returned an uncommitted document."""
-        return any([overlay.has_shown for overlay in self._overlays.values()])
-
-    @property
     def has_reported_bases(self) -> list[bool]:
         """For each written collection, whether the reads include all of its `bases`."""
         return [name in self._reported for name in self._pending]

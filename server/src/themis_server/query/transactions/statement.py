@@ -47,7 +47,9 @@ def record_reads(run: Run, transaction: OpenTransaction | None) -> None:
     if run.scatter is not None:
         run.scatter.reads_versions = True
     run.recorder = ReadSet(store, transaction)
-    run.uncommitted_revision = "" if transaction is None else placeholder_pattern(transaction.prefix)
+    if transaction is not None:
+        run.uncommitted_revision = placeholder_pattern(transaction.prefix)
+        run.placeholder_prefix = b"%d" % transaction.prefix
     begin_planning(run)
 
 
@@ -83,11 +85,12 @@ def evaluate_statement(plan: Plan, run: Run, transaction: OpenTransaction, evalu
         json, writes = staged.rows, _staged_writes(staged.commit)
     else:
         begin_evaluation(run, recorder.store, recorder, None)
-        json = encode_rows(evaluate())
+        try:
+            json = encode_rows(evaluate())
+        except NotAtomic:
+            raise UnsupportedError(_NO_REVISION) from None
     cached = b""
     if (earlier := cast("TrackingStore", run.store).earlier) is not None:
-        if earlier.has_shown_uncommitted and plan.writes.computes_with_read_revisions:
-            raise UnsupportedError(_NO_REVISION)
         writes = [*_defaulted_writes(earlier, transaction), *writes]
         if transaction.cache_key:
             cached = b'"write_set":%b,' % _encode(write_set_name(transaction.cache_key, earlier.has_reported_bases))

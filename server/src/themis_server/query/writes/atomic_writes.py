@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence, Set
+from typing import Final
 
 from msgspec.structs import replace
 
 from themis_server.query.commit import Commit
+from themis_server.query.errors import Number
 from themis_server.query.parts.compact import ABSENT
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.store import Collection
@@ -16,6 +18,7 @@ from themis_server.query.transactions.reads import CollectionReads, StatementRea
 from themis_server.query.writes.context import WriteContext, WriteId
 from themis_server.query.writes.missed_searches import MissedSearch, report_escalated
 from themis_server.query.writes.pending_write import PendingWrite
+from themis_server.query.writes.placeholders import numbers_in, with_revisions
 from themis_server.query.writes.retries import (
     Conflict,
     NotAtomic,
@@ -26,6 +29,9 @@ from themis_server.query.writes.retries import (
 )
 from themis_server.query.writes.write_set import BufferedWrites, WrittenCollection, entity_keys
 from themis_server.storage.writes import Write, WriteOp
+
+_ROUNDS_MAX: Final = 100
+"""A commit prepares a document one round after those whose revisions it holds."""
 
 
 class AtomicWrites(BufferedWrites):
@@ -50,7 +56,7 @@ class AtomicWrites(BufferedWrites):
         self._updates: set[int] = set()
         self._submitted: dict[int, bytes] = {}
         """The JSON of each record without its defaults."""
-        self._stored_revisions: dict[int, int] = {}
+        self._stores_revisions = False
 
     def needs_read(self, target: WrittenCollection, insert: PendingWrite, options: ModifyOptions) -> bool:
         """Whether a taken key is likely, or must be noticed before the commit."""
@@ -79,7 +85,7 @@ class AtomicWrites(BufferedWrites):
         if self.prefix in record.document or self.prefix in record.name.encode():
             if self._is_open:
                 raise needs_revisions()
-            self._stored_revisions |= {self.first_placeholder + at: at for at in self._held_revisions(target, record)}
+            self._stores_revisions |= bool(self._held_revisions(target, record))
         if (number := target.latest.setdefault(record.uuid, count := len(self.writes))) == count:
             if number == self.rows_max:
                 raise too_many_writes(self.rows_max)
@@ -133,18 +139,33 @@ class AtomicWrites(BufferedWrites):
         if self._searches:
             self._validate_searches()
         reads, writes = self.other_reads(), self.writes
+        stored_revisions = self._settle_revisions() if self._stores_revisions else {}
         if not self._reads.is_serializable:
             if not writes:
                 return Commit({}, ())
             writes = writes + self._checks(reads.collections)
         reads.collections[:] = filter(None, reads.collections)
-        # A document that was removed again has no version to store.
-        if self._stored_revisions and not all([writes[at].document for at in self._stored_revisions.values()]):
-            raise needs_revisions()
         updates = sorted(self._updates)
-        return Commit(
-            self.by_number(), writes, updates, self._stored_revisions, reads or None, is_observed=self.is_observed
-        )
+        return Commit(self.by_number(), writes, updates, stored_revisions, reads or None, is_observed=self.is_observed)
+
+    def _settle_revisions(self) -> dict[int, int]:
+        """Return the record of each placeholder that the documents hold; raises `NotAtomic`.
+
+        A document that was removed again gets no version, so its revision becomes null, as in the rows.
+        """
+        first, held = self.first_placeholder, {}
+        remaining = [first + at if record.document else 0 for at, record in enumerate(self.writes)]
+        for at, record in enumerate(self.writes):
+            if self.prefix in record.document:
+                document = with_revisions(record.document, self.prefix, remaining)
+                self.writes[at] = replace(record, document=document)
+                held[at] = {number - first for number in numbers_in(document, self.prefix)}
+        waiting = needed = set[int]().union(*held.values())
+        for _ in range(_ROUNDS_MAX):
+            if not (waiting := {other for at in waiting for other in held.get(at, ())}):
+                return {first + at: at for at in needed}
+        reason = f"needs a new _rev in its own document, in a cycle, or in a chain of more than {_ROUNDS_MAX} documents"
+        raise NotAtomic(Number.NOT_IMPLEMENTED, reason, 'drop it with UNSET(NEW, "_rev")')
 
     def _validate_searches(self) -> None:
         """Add the ranges that UPSERTs have searched to the read set; raises `Conflict` if one has a match by now."""

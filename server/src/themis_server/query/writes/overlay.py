@@ -30,8 +30,6 @@ class Overlay:
     """By how many documents it makes the collection grow."""
     leading: Iterable[bytes] | None = None
     """Set if it has before-images: those that a scan yields first, so that a LIMIT selects them again."""
-    has_shown = False
-    """Whether a read has returned one of its documents."""
 
     def __init__(
         self, namespace: str, images: Mapping[bytes, bytes | None], entries: OverlayEntries | None = None
@@ -62,9 +60,7 @@ class Overlay:
 
     def fetch(self, uuids: Iterable[bytes]) -> dict[bytes, bytes | None]:
         """Return those of some documents that it replaces."""
-        found = {uuid: self.images[uuid] for uuid in uuids if uuid in self.images}
-        self.has_shown |= any(found.values())
-        return found
+        return {uuid: self.images[uuid] for uuid in uuids if uuid in self.images}
 
     # A scan sees the overlay as it was when the scan began. A document stays in its place, and a new one comes last.
 
@@ -94,7 +90,6 @@ class Overlay:
         is_replaced: Callable[[bytes], bool],
         leading: Iterable[bytes],
     ) -> Iterator[Sequence[Pair]]:
-        self.has_shown |= bool(own)
         yield from paged([(uuid, own.pop(uuid)) for uuid in leading if uuid in own])
         for page in pages:
             if kept := [(uuid, own.pop(uuid, stored)) for uuid, stored in page if uuid in own or not is_replaced(uuid)]:
@@ -158,9 +153,7 @@ class Overlay:
             while queue and (not order.wanted or is_due(ties[queue[-1]], last[0])):
                 if (uuid := queue.pop()) in pending:
                     merged.append((uuid, pending.pop(uuid)))
-            self.has_shown |= len(pending) < len(ties)
             yield merged
-        self.has_shown |= bool(pending)
         yield list(pending.items())
 
     def _tie(

@@ -42,6 +42,8 @@ from themis_server.storage import values
 from themis_server.storage.pages import Pair, paged
 
 _FETCHED_MAX: Final = 250
+_SMALL_COLLECTION: Final = 64
+"""Scanning so many documents is cheaper than starting again in a worker to search them."""
 
 _Pages = Iterator[Sequence[Pair]]
 _Batches = Iterator[Iterable[Pair]]
@@ -53,6 +55,8 @@ def begin_evaluation(run: Run, store: WritingStore, reads: ReadSet | None, write
         reads.begin_evaluation()
     if run.scatter is not None and writes is not None:
         run.scatter.written = writes.names
+    if writes is not None:
+        run.placeholder_prefix = writes.checked_prefix
     run.clear_shared()
     run.store = tracking = TrackingStore(store, reads, writes)
     run.on_key_reads = None if reads is None or writes is None else tracking.record_key_reads
@@ -389,32 +393,46 @@ class TrackingStore:
     # Search indexes have only committed documents, and no ranges that could be validated.
 
     def _is_searchable(self, collection: Collection) -> bool:
-        return not (self._recorder(collection) or self._overlays(collection, ()))
+        """Escalate a collection whose reads are recorded. That conflicts with the same writes as a scan would."""
+        if collection.id < 0:
+            return False
+        if (reads := self._recorder(collection)) is not None and self.base.count(collection) > _SMALL_COLLECTION:
+            reads.escalate(collection)
+        return reads is None
 
-    def _search(self, collection: Collection, read: Callable[[], _Batches | None]) -> _Batches | None:
-        if not self._is_searchable(collection) or self._only(collection) is not None or (batches := read()) is None:
+    def _search(
+        self, collection: Collection, read: Callable[[], _Batches | None], *, is_ranked: bool
+    ) -> _Batches | None:
+        if (is_ranked and self._overlays(collection, ())) or self._only(collection) is not None:
             return None
+        if not self._is_searchable(collection) or (batches := read()) is None:
+            return None
+        for overlay in self._overlays(collection):  # the plan's filter drops the documents that do not match
+            batches = overlay.merge_scan(paged(chain.from_iterable(batches)))
         return (self._noted_batch(collection, batch) for batch in batches)
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> _Batches | None:
         """Read entities in order of vector similarity."""
-        return self._search(collection, partial(self.base.vector_search, collection, query))
+        return self._search(collection, partial(self.base.vector_search, collection, query), is_ranked=True)
 
     def fulltext_search(
         self, collection: Collection, query: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
     ) -> _Batches | None:
         """Read the entities that match a full-text query."""
-        return self._search(collection, partial(self.base.fulltext_search, collection, query, formula, weights))
+        read = partial(self.base.fulltext_search, collection, query, formula, weights)
+        return self._search(collection, read, is_ranked=formula is not None)
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return the term statistics of an attribute."""
-        return self.base.term_statistics(collection, attribute, analyzer) if self._is_searchable(collection) else None
+        if self._overlays(collection, ()) or not self._is_searchable(collection):
+            return None
+        return self.base.term_statistics(collection, attribute, analyzer)
 
     # Columns and index entries do not even have versions.
 
     def _is_untouched(self, collection: Collection) -> bool:
         """Whether reads of a collection take none of the three steps."""
-        return not self._is_written(collection) and self._is_searchable(collection)
+        return not (self._is_written(collection) or self._recorder(collection) or self._overlays(collection, ()))
 
     def columns(self, collection: Collection, names: Sequence[str], *, reads_all: bool = False) -> Columns | None:
         """Return a columnar snapshot."""

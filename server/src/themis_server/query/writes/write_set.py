@@ -96,6 +96,8 @@ class WriteSet(ABC):
     """For how many bytes of the replaced documents it has a use."""
     keeps_steps = False
     """Whether it needs the effect of each row on a document, and not only their net effect."""
+    checked_prefix = b""
+    """Its `Run.placeholder_prefix`. Empty if it has real revisions, or will not be committed."""
     remainder: Remainder | None = None
     sources: SourceRows | None = None
     """Set if the plan tracks its source rows."""
@@ -198,13 +200,11 @@ class BufferedWrites(WriteSet):
         super().__init__(context)
         assert context.limits is not None
         self.limits = context.limits
-        self.prefix = b"%d" % prefix
+        self.prefix = self.checked_prefix = b"%d" % prefix
         self.first_placeholder = first_placeholder(prefix)
         self.key_seed = context.findings.key_seed
         self.stale: dict[tuple[int, bytes], list[int]] = {}
         """The source rows of each (number of the collection, uuid) that has changed since it was read."""
-        self._ranks: dict[int, int] = {}
-        """The order in which the collections were first written, by their number."""
 
     def key_bits(self, target: WrittenCollection) -> int:
         """Return the same bits in each evaluation, so that the findings apply to the same documents."""
@@ -227,7 +227,6 @@ class BufferedWrites(WriteSet):
         if (overlay := self._overlays.get(collection.name)) is None:
             images = _Images(self.writes, target.latest, self.first_placeholder)
             overlay = self._overlays[collection.name] = Overlay(collection.namespace, images)
-            self._ranks[target.number] = len(self._ranks)
         failures, defaults = self._failures(collection, batch), {}
         if self.is_observed and collection.id > 0 and (collection.has_schema or self.findings.has_new_schema):
             puts = [one.record for one in batch if one.record and one.record.document and one.uuid not in failures]
@@ -271,17 +270,13 @@ class BufferedWrites(WriteSet):
         """Return the records whose placeholders one holds; those of earlier evaluations have negative numbers.
 
         Raises:
-            NotAtomic: a commit cannot replace them, or the query computes with them.
+            NotAtomic: a commit cannot replace them.
         """
         if numbers_in(record.name.encode(), self.prefix):
             raise needs_revisions()
         held = [number - self.first_placeholder for number in numbers_in(record.document, self.prefix)]
         if not held:
             return held
-        if self._query.summary.computes_with_stored_revisions:
-            raise needs_revisions()
-        if any([self._ranks[self.writes[one].collection] >= self._ranks[target.number] for one in held if one >= 0]):
-            raise needs_revisions()
         if target.constraints is None:
             (target.constraints,) = self.store.inspector.constraints([target.collection])
         if numbers_in(constrained_values(record.document, target.constraints.fields), self.prefix):
