@@ -18,13 +18,15 @@ _WRITES: Final = frozenset({"INSERT", "UPDATE", "REPLACE", "REMOVE", "UPSERT"})
 _known: Final = LruCache[str, bool](512)
 
 
-def serializable(request: QueryRequest, gateway: Gateway) -> QueryRequest:
+def serializable(request: QueryRequest, gateway: Gateway, *, may_restart: bool = True) -> QueryRequest:
     """Return the request to run for an atomic one. A read that asks for weaker consistency keeps it."""
     if _writes(request.text):
         return replace(request, validates_reads=True)
-    if request.is_script and _sees_one_state(request, gateway):
-        return replace(request, idempotency_key=None)  # it gets a snapshot only if it needs a worker
-    return replace(request, consistency=Consistency(Level.SNAPSHOT)) if is_strong(request.consistency) else request
+    if not is_strong(request.consistency):
+        return request
+    if may_restart and not request.is_snapshot and _sees_one_state(request, gateway):
+        return replace(request, needs_one_state=True, idempotency_key=None, use_cache=False)
+    return replace(request, consistency=Consistency(Level.SNAPSHOT))
 
 
 def with_snapshot_default(request: QueryRequest, gateway: Gateway) -> QueryRequest:

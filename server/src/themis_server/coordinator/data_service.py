@@ -45,6 +45,7 @@ from themis_server.query.scatter.probes import Matches
 from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
 from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.storage.engine import CorruptionError, EngineError
+from themis_server.storage.placement import slot_of
 from themis_server.storage.writes import WriteOp
 from themis_server.timeseries.json_output import as_json
 from themis_server.worker.column_messages import FindColumns, ReportColumnsBuilt, ReportScan, WatchCollections
@@ -167,6 +168,9 @@ class QueryDataService:
         """Whether this node has a replica of every shard, which the query may read."""
         self.scatters = reads.scatters and not self._is_fragment
         self.reads_one_state = reads.reads_one_state and request.is_read_committed
+        self._needs_one_state = request.needs_one_state and not request.is_snapshot
+        self.needs_snapshot = False
+        """Whether it has failed because it `needs_one_state`, and one view of its namespace was not enough."""
         self._fallback = FallbackSnapshot(services.gateway, reads)
         self._has_storage_fault = False
         self.lease: Lease | None = None
@@ -293,6 +297,13 @@ class QueryDataService:
             removes = request.only_removes and access.allows(principal, "writer", self._namespace)
             self._services.spill.reserve(self, request.held_bytes, request.written_bytes, only_removes=removes)
 
+    def leave_view(self, reason: str) -> None:
+        """Precede a read that may not agree with the others; raises `ThemisServerError` if it must."""
+        if self._needs_one_state:
+            self.needs_snapshot = True
+            detail = f"the atomic query needs a snapshot, since {reason}; run it with consistency=snapshot"
+            raise ThemisServerError(ErrorCode.SNAPSHOT_LOST, detail)
+
     # Catalog
 
     async def _find(self, request: FindCollection) -> Collection | None:
@@ -301,6 +312,8 @@ class QueryDataService:
             found = (await self._services.gateway.resolver.resolve(self.reads.context, name, Action.READ)).collection
             self._note_read(found.namespace)
             self.reads.note_resolved(found.id)
+            if not self.reads_one_state or slot_of(found.id) != self.slot:
+                self.leave_view(f"{found.name} is in other shards")
             found = found._replace(name=request.name)  # it may have been renamed since the query bound it
             if self._is_fragment:  # it must get the coordinator's plan, which had no primary key lookups
                 return query_collection(found, finds_rows=False)
@@ -401,7 +414,7 @@ class QueryDataService:
         try:
             await self._fallback.open(self._namespace)
         except ThemisServerError as error:
-            if not self._has_storage_fault:
+            if not self._has_storage_fault or self._needs_one_state:
                 raise
             return f"the node's disk is full or its files are damaged, and a snapshot failed with {error.code}"
         if self._is_closed:
@@ -455,6 +468,7 @@ class QueryDataService:
         return predict(request.pattern, request.targets, self.reads, self._services.gateway)
 
     async def _points(self, request: ReadPoints) -> bytes:
+        self.leave_view("it reads points")
         collection, wanted = request.collection, request.wanted
         context = msgspec.structs.replace(self.reads.context, consistency=self.reads.consistency_of(collection.id))
         found, provenance = await self._services.series.run(

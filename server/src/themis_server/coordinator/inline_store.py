@@ -214,7 +214,7 @@ class InlineStore(msgspec.Struct, eq=False):
             gateway.schemas.check_conformance_soon(gateway.catalog_sync.catalog.by_id[found.id])
         if is_own:
             self.resolved[name] = found
-        elif self._request.is_read_only_script:  # the view may lack the shards of another namespace
+        elif self._request.needs_one_state:  # the view may lack the shards of another namespace
             raise NeedsWorker
         return found
 

@@ -249,7 +249,7 @@ class QueryManager:
         """Return a detached query, which the caller must start or stop; raises `ThemisServerError`."""
         if self.is_closing:
             raise shutting_down()
-        request = serializable(request, self._data.gateway) if request.atomic else request
+        request = serializable(request, self._data.gateway, may_restart=False) if request.atomic else request
         if request.namespace in self._snapshot_namespaces:
             request = with_snapshot_default(request, self._data.gateway)
         token = secrets.token_hex(_TOKEN_BYTES)
@@ -284,7 +284,9 @@ class QueryManager:
         if self.is_closing:
             raise shutting_down()
         token, spent_s = secrets.token_hex(_TOKEN_BYTES), self._clock.monotonic_s() - started_s
-        if request.is_read_only_script or (request.is_snapshot and request.consistency.snapshot is None):
+        if request.needs_one_state:
+            return await self._run_in_one_state(request, token, reads, spent_s)
+        if request.is_snapshot and request.consistency.snapshot is None:
             return await self._run_in_snapshot(request, token, reads.trace.completed)
         if request.idempotency_key is not None:  # a cached result would skip the check of its earlier use
             query, batch = await self._first_batch(request, token, reads, spent_s)
@@ -319,6 +321,20 @@ class QueryManager:
         batch = await query.first(spent_s)
         self._data.gateway.request_quotas.end_query(query.token)  # an idle cursor is not a running query
         return batch
+
+    async def _run_in_one_state(
+        self, request: QueryRequest, token: str, reads: ReadSession, spent_s: float
+    ) -> FirstResponse:
+        """Run an atomic read as a plain query, which needs only its namespace's shards; or else in a snapshot."""
+        query = self._start(request, token, reads)
+        try:
+            batch = await self._await_first(query, spent_s)
+        except ThemisServerError as error:
+            if not query.data.needs_snapshot and error.code != ErrorCode.DATA_DAMAGED:
+                raise
+            return await self._run_in_snapshot(request, secrets.token_hex(_TOKEN_BYTES), reads.trace.completed)
+        self._inline.register(request, query.complete_result)
+        return FirstResponse(batch.body, await self._session_of(query), namespaces=query.data.namespaces)
 
     async def _run_in_snapshot(self, request: QueryRequest, token: str, rounds: int) -> FirstResponse:
         query = await self._start_in_snapshot(request, token)

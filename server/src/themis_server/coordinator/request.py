@@ -72,6 +72,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     transaction: OpenTransaction | None = None
     is_script: bool = False
     """Whether the text may have several statements. It is then also `atomic`."""
+    needs_one_state: bool = False
+    """Set for an atomic read without a snapshot. If one view of its namespace is not enough, it starts again in one."""
 
     @property
     def is_in_read_only_transaction(self) -> bool:
@@ -83,11 +85,6 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     def is_read_committed(self) -> bool:
         """Whether it is a whole query whose reads neither a snapshot nor the validation of a commit makes agree."""
         return not (self.validates_reads or self.fragment_shards or self.consistency.snapshot)
-
-    @property
-    def is_read_only_script(self) -> bool:
-        """Whether it is a script that no commit validates. It needs one inline view, or else a snapshot."""
-        return self.is_script and not self.validates_reads
 
     @property
     def is_snapshot(self) -> bool:

@@ -342,6 +342,8 @@ class RunningQuery:
     def _publish(self, batch: asyncio.Future[ResultBatch], rows: Rows) -> None:
         """Hand a batch to the waiters, with a cursor unless it is known to be the last."""
         has_cursor = rows.more is not False
+        if has_cursor and rows.reads is None and not self.request.is_script:  # a script has computed all its rows
+            self.data.leave_view("its later batches may read any collection")
         opens_cursor = (
             has_cursor
             and not self.has_cursor

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from unittest.mock import Mock
 
 import pytest
 import pytest_asyncio
@@ -96,3 +97,21 @@ async def test_the_default_level_is_not_stored():
     async with InProcess() as node:
         await run_operation(node, "createNamespace", body={"name": "app", "options": {"query_consistency": "strong"}})
         assert node.catalog.namespace("app").record.options == NamespaceOptions()
+
+
+@pytest.mark.parametrize("is_script", [True, False])
+async def test_an_atomic_read_of_a_tenant_needs_other_shards_only_for_another_namespace(tenant, is_script, monkeypatch):
+    all_shards = tenant.leader.node.gateway.snapshots
+    monkeypatch.setattr(all_shards, "acquire", acquire := Mock(wraps=all_shards.acquire))
+    text = "RETURN LENGTH(users) + DOCUMENT(@id).n"
+    (foreign,) = await tenant.rows("RETURN URN('users/u7')", namespace="twin")
+    for target in ["users/u7", foreign] * 2:
+        acquire.reset_mock()
+        found = await tenant.leader.run(text, {"id": target}, atomic=True, is_script=is_script)
+        assert (found["results"], acquire.called) == ([107], target == foreign)
+
+
+async def test_the_cursor_of_an_atomic_read_may_reach_another_namespace_late(tenant):
+    (foreign,) = await tenant.rows("RETURN URN('users/u7')", namespace="twin")
+    request = parsed(f"FOR n IN 1..9 RETURN DOCUMENT(n < 9 ? 'users/u7' : '{foreign}').n", "app", atomic=True)
+    assert await states_seen(tenant, request, await tenant.outsider.forwarder.run(request)) == 1
