@@ -337,7 +337,10 @@ class _Explainer:
     def _pushdown_notes(self, step: Traversal) -> Iterator[str]:
         for one in step.hop_filters:
             depth = "every depth" if one.depth is None else f"depth {one.depth}"
-            yield f"at {depth} follows only {self._text(joined('&&', (*one.on_edge, *one.on_vertex)))}"
+            if conditions := (*one.on_edge, *one.on_vertex):
+                yield f"at {depth} follows only {self._text(joined('&&', conditions))}"
+            if one.targets is not None:
+                yield f"at {depth} follows only edges to the given vertices"
         yield from [_lookup_note(lookup.within) for lookup in edge_lookups(step)]
 
     def _describe(self, step: Step) -> tuple[str, str]:

@@ -133,7 +133,9 @@ def _edge_definitions(step: Traversal, following: Sequence[Step]) -> Iterator[tu
     for side in edge_scans(step):
         scan, source = side.scan, step.edge_sources[side.source]
         order = [] if is_deep else _order(scan, following)
-        filters = [one.on_edge[:_CONDITIONS_MAX] for one in step.hop_filters] or [()]
+        filters = [
+            (side.target_link,) if one.targets else one.on_edge[:_CONDITIONS_MAX] for one in step.hop_filters
+        ] or [()]
         compound = [fields for one in filters if len(fields := _definition(scan, [side.link, *one], order)) > 1]
         lookups = [
             one for one in edge_lookups(step) if (one.source, one.is_outbound) == (side.source, side.is_outbound)

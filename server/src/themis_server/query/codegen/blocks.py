@@ -422,6 +422,7 @@ class BlockWriter:
         """Generate a vector search, which evaluates to None if a full scan is needed."""
         write, knn = self.write, step.knn
         assert knn is not None
+        self.read(knn, in_loop=False)
         self.sort_buffer = write.once("[]")
         recall = "1.0" if knn.options is None else f"recall_of({write.value(knn.options)})"
         near = f"{write.value(knn.target)}, {knn.attribute!r}, {knn.metric!r}, {knn.limit}, {recall}"

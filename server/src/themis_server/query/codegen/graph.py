@@ -58,7 +58,8 @@ def _hop_tests(block: BlockWriter, step: Traversal, vertex: str, edge: str) -> s
         return write.outline(lambda: write.truth(joined("&&", conditions)), name) if conditions else "None"
 
     found = [
-        f"HopTests({test(one.on_edge, edge)}, {test(one.on_vertex, vertex)}, {_bounds(block, one.lookups)}), "
+        f"HopTests({test(one.on_edge, edge)}, {test(one.on_vertex, vertex)}, {_bounds(block, one.lookups)}, "
+        f"{'None' if one.targets is None else write.value(one.targets)}), "
         for one in step.hop_filters
     ]
     return f"({''.join(found)})"

@@ -34,6 +34,7 @@ def emit_fulltext_scan(blocks: BlockWriter, step: Scan, collection: str, read: s
     """Generate a full-text search, which evaluates to None if a full scan is needed."""
     write, fulltext = blocks.write, step.fulltext
     assert fulltext is not None
+    blocks.read(fulltext, in_loop=False)
     query = write.value(fulltext.query)
     if fulltext.formula is None or fulltext.weights is None:
         return f"fulltext_scan(run, {collection}, {read}, {query})"

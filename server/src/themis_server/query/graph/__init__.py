@@ -13,6 +13,7 @@
     cached_edges     an edge source over column files, reused across queries
     indexed_edges    an edge source over secondary indexes, for searches that visit few edges
     edge_lookups     reads the index ranges that filters and sorts on edges select
+    targets          the lookups for filters on the `_id` or `_key` of a vertex
     adjacency        adjacency lists in compressed sparse row (CSR) form
     vertices         dense integer ids for vertices
     endpoints        assigns these ids to the `_from` and `_to` values of a scan

@@ -3,18 +3,28 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import Any, NamedTuple, TypeAlias
+from itertools import chain
+from typing import Any, Final, NamedTuple, TypeAlias
 
+from msgspec.structs import replace
+
+from themis_server.indexes.secondary.entries import Index, ScanOrder, Ties
+from themis_server.indexes.secondary.key_encoding import encode_sortable
+from themis_server.query.execution.documents import FieldReader
 from themis_server.query.execution.index_scan import IndexScanner
-from themis_server.query.execution.intervals import Lookup
+from themis_server.query.execution.intervals import Bound, Lookup, empty_lookup, spans_of
 from themis_server.query.execution.ordered_scan import Demand, scan_ordered
+from themis_server.query.graph.targets import AFTER_STRINGS, Targets, after_prefix, position_in
 from themis_server.query.planner.steps import EdgeLookup, Traversal
 from themis_server.query.run import Run
 from themis_server.storage.pages import Pair
+from themis_server.storage.references import UUID_CHARACTERS, canonical_reference
 
 Bounds: TypeAlias = Callable[[str], Sequence[Sequence[Lookup]]]
 """Evaluates an `EdgeLookup` for a vertex: its range, or each member of an ordered one, and then the alternatives."""
 Pages: TypeAlias = Iterator[Sequence[Pair]]
+
+_PREFIXES_MAX: Final = 16
 
 
 class HopTests(NamedTuple):
@@ -23,6 +33,7 @@ class HopTests(NamedTuple):
     on_edge: Callable[[Any], bool] | None = None
     on_vertex: Callable[[Any], bool] | None = None
     bounds: Sequence[Bounds] = ()
+    targets: tuple[Sequence[Any], Sequence[Any]] | None = None
 
 
 class EdgeScanner:
@@ -34,6 +45,51 @@ class EdgeScanner:
         self.collection = step.edge_sources[lookup.source].collection
         self._within = within = lookup.within
         self._scanner = IndexScanner(run, self.collection, _whole_page, within.index, within.route, is_joined=True)
+        self._far = "_to" if lookup.is_outbound else "_from"
+        self._prefixes: list[str] = []
+        """Of the far endpoints of an earlier vertex. They affect only how many edges are read."""
+
+    def leading_to(self, targets: Targets, bounds: Bounds, vertex: str) -> Sequence[Sequence[Lookup]]:
+        """Evaluate the bounds of a hop filter that has targets."""
+        candidates, scatter = bounds(vertex), self._scanner.run.scatter
+        if targets.ids is None and not self._prefixes:
+            guesses = scatter and scatter.guesses
+            prefixes = self._find_prefixes(candidates)
+            if guesses != (scatter and scatter.guesses):  # it is evaluated again once they are loaded
+                return [[empty_lookup(self._within.index)]]
+            self._prefixes = prefixes
+        return [
+            [one for lookup in union for one in targets.lookups(lookup, self._far, self._prefixes)]
+            for union in candidates
+        ]
+
+    def _find_prefixes(self, candidates: Sequence[Sequence[Lookup]]) -> list[str]:
+        """Skip scan: read one edge for each collection that the far endpoints name."""
+        found: list[str] = []
+        for lookup in chain.from_iterable(candidates):
+            if (at := position_in(lookup, self._far)) is None:
+                continue
+            leading, start = [values[0] for values in lookup[1][:at]], ""
+            while len(found) < _PREFIXES_MAX and (end := self._first_endpoint(lookup[0], leading, start)):
+                found.append(end[:-UUID_CHARACTERS])
+                start = after_prefix(found[-1])
+            break
+        return found
+
+    def _first_endpoint(self, index: Index, leading: Sequence[Any], start: str) -> str | None:
+        run, lookup = self._scanner.run, (index, [[one] for one in leading], Bound(start), AFTER_STRINGS)
+        if len(spans := spans_of(*lookup) or ()) != 1:
+            return None
+        order = ScanOrder((sum([len(encode_sortable(one)) for one in leading]),), (False,), 1, Ties.SPLIT)
+        routed = self._scanner.routed([lookup], {index.number: spans}) if index == self._within.index else None
+        if routed and (found := run.store.routed_lookup(self.collection, replace(routed, order=order))):
+            pairs = found.pairs
+        else:
+            batches = run.store.ordered_index_scan(self.collection, [(index.number, spans)], order)
+            pairs = list(next(batches or iter(()), None) or ())
+        run.stats.documents_looked_up += len(pairs)
+        ends = [end for (end,) in FieldReader([self._far])(pairs) if end.__class__ is str]
+        return min(filter(None, [canonical_reference(end, run.store.namespace) for end in ends]), default=None)
 
     def scan(self, bounds: Bounds, vertex: str) -> Pages | None:
         """Return a superset of the matching edges, in the order of a traversal; None if the index cannot serve that."""

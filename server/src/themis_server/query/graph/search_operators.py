@@ -20,6 +20,7 @@ from themis_server.query.graph.indexed_edges import IndexedEdges, MatchingEdges,
 from themis_server.query.graph.k_paths import k_shortest_paths, paths_of_length
 from themis_server.query.graph.paths import Path
 from themis_server.query.graph.shortest import all_shortest_paths, shortest_path
+from themis_server.query.graph.targets import Targets
 from themis_server.query.graph.traversal import Trail, Traverser, growing_batches
 from themis_server.query.graph.view import DirectedSource, GraphView
 from themis_server.query.planner.steps import EdgeSource, EdgeWeight, GraphSearch, PathSearch, Traversal
@@ -173,6 +174,7 @@ class _HopView(NamedTuple):
 
     graph: GraphView
     tests: HopTests
+    targets: Targets | None
 
 
 class TraversalOperator(_GraphOperator):
@@ -209,11 +211,15 @@ class TraversalOperator(_GraphOperator):
         views = {}
         for (depth, scanners), test in zip(self._scanners.items(), tests, strict=True):
             sources, lookups = list(self._sources), list(zip(scanners, test.bounds, strict=True))
+            if targets := test.targets and Targets.of(*test.targets, self._run.store.namespace):
+                lookups = [(scanner, partial(scanner.leading_to, targets, bounds)) for scanner, bounds in lookups]
+            elif test.targets:  # the lookups have no value for the far endpoint
+                lookups = []
             for at, (edges, direction) in enumerate(self._sources):
                 own = {scanner.is_outbound: (scanner, bounds) for scanner, bounds in lookups if scanner.source == at}
                 if own and isinstance(edges, IndexedEdges):
                     sources[at] = DirectedSource(MatchingEdges(edges, own), direction)
-            views[depth] = _HopView(GraphView(sources), test)
+            views[depth] = _HopView(GraphView(sources), test, targets)
         return views
 
     def _follow(
@@ -221,10 +227,12 @@ class TraversalOperator(_GraphOperator):
     ) -> Iterator[Iterable[Hop]]:
         if (view := views.get(depth) or views.get(None)) is None:
             return self._graph.neighbors(vertices)
-        return (hops and self._passing(hops, view.tests) for hops in view.graph.neighbors(vertices))
+        return (hops and self._passing(hops, view.tests, view.targets) for hops in view.graph.neighbors(vertices))
 
-    def _passing(self, hops: Iterable[Hop], tests: HopTests) -> Iterator[Hop]:
+    def _passing(self, hops: Iterable[Hop], tests: HopTests, targets: Targets | None) -> Iterator[Hop]:
         """Apply a hop filter. The result is the same with and without its lookups, so that a search can restart."""
+        if targets is not None:
+            hops = (hop for hop in hops if targets.admits(hop[0]))
         for batch in self._batches(hops):
             if tests.on_edge is not None:
                 edges = self._edges.load([edge for _, edge, _ in batch])

@@ -78,12 +78,13 @@ from themis_server.query.optimizer.modify_by_key import modify_by_key
 from themis_server.query.optimizer.normalization import NORMALIZE
 from themis_server.query.optimizer.ordered_scans import select_ordered_index, select_skip_scan
 from themis_server.query.optimizer.predicate_pushdown import push_down_predicates
+from themis_server.query.optimizer.scans import multiplies_rows
 from themis_server.query.optimizer.sort_reduction import remove_constant_sort_keys, use_top_k_sort
 from themis_server.query.optimizer.subquery_caching import cache_subqueries
 from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES
 from themis_server.query.optimizer.vector_search import select_vector_search
-from themis_server.query.planner.steps import Block, Step
-from themis_server.query.tree import Node
+from themis_server.query.planner.steps import Block, GraphSearch, Modify, Step
+from themis_server.query.tree import Expansion, Match, Node
 from themis_server.query.walk import map_children
 
 Steps = tuple[Step, ...]
@@ -96,6 +97,8 @@ class Rule(NamedTuple):
 
     name: str
     apply: Callable[[Steps, bool], Steps]
+    by_repetition: bool = False
+    """Whether a subquery that is evaluated only once, such as a statement of a script, counts as none."""
 
 
 RULES: Final = (
@@ -106,16 +109,16 @@ RULES: Final = (
     Rule("look-up-by-index", select_index),
     Rule("look-up-by-place", select_geo_index),
     Rule("follow-by-index", select_edge_indexes),
-    Rule("join-by-value", select_hash_join),
+    Rule("join-by-value", select_hash_join, by_repetition=True),
     Rule("filter-before-joining", filter_build_side),
     Rule("match-before-joining", add_semi_joins),
     Rule("sort-without-constants", remove_constant_sort_keys),
     Rule("evaluate-late", evaluate_after_limit),
     Rule("sort-for-limit", use_top_k_sort),
     Rule("sort-by-index", select_index_order),
-    Rule("nearest-places-first", select_geo_nearest),
-    Rule("nearest-first", select_vector_search),
-    Rule("search-by-words", select_fulltext_search),
+    Rule("nearest-places-first", select_geo_nearest, by_repetition=True),
+    Rule("nearest-first", select_vector_search, by_repetition=True),
+    Rule("search-by-words", select_fulltext_search, by_repetition=True),
     Rule("first-by-index", select_ordered_index),
     Rule("distinct-by-index", select_skip_scan),
     Rule("count-by-index", select_index_count),
@@ -168,6 +171,11 @@ def enabled_rules(switches: Iterable[str]) -> frozenset[str]:
     return frozenset(enabled)
 
 
+def _repeats_subqueries(step: Step) -> bool:
+    """Whether a step may evaluate a subquery several times for one input row."""
+    return isinstance(step, GraphSearch) or (isinstance(step, Modify) and step.kind == "upsert")
+
+
 class Optimizer:
     """Applies the enabled rules to a plan, and records which of them changed it."""
 
@@ -175,25 +183,37 @@ class Optimizer:
         self._rules = [rule for rule in RULES if rule.name in enabled]
         self.applied: list[str] = []
 
-    def optimize(self, block: Block, chooser: Chooser | None = None, *, is_nested: bool = False) -> Block:
-        """Return an equivalent, cheaper plan."""
+    def optimize(
+        self, block: Block, chooser: Chooser | None = None, *, is_nested: bool = False, repeats: bool = False
+    ) -> Block:
+        """Return an equivalent, cheaper plan. `repeats`: whether the block may be evaluated several times."""
 
-        def subqueries(node: Node) -> Node:
+        def subqueries(in_loop: bool, node: Node) -> Node:
             if isinstance(node, Block):
-                return self.optimize(node, chooser, is_nested=True)
-            return map_children(node, subqueries)
+                return self.optimize(node, chooser, is_nested=True, repeats=in_loop)
+            if isinstance(node, Expansion | Match):
+                return map_children(node, lambda child: subqueries(in_loop or child is not node.of, child))
+            return map_children(node, partial(subqueries, in_loop))
 
-        steps: Steps = tuple([map_children(step, subqueries) for step in block.steps])
+        steps: Steps = ()
+        has_looped = repeats
+        for step in block.steps:
+            steps += (map_children(step, partial(subqueries, has_looped or _repeats_subqueries(step))),)
+            has_looped = has_looped or multiplies_rows(step)
         for at, rule in enumerate(self._rules):
             if chooser is not None and rule.apply is select_key_lookup:
-                chosen = chooser(steps, partial(self._finish, at, is_nested), partial(self.optimize, is_nested=True))
+                chosen = chooser(
+                    steps,
+                    partial(self._finish, at, is_nested, repeats),
+                    partial(self.optimize, is_nested=True, repeats=True),
+                )
                 steps = self._record(CHOOSE_BY_COST, steps, chosen)
-            steps = self._record(rule.name, steps, rule.apply(steps, is_nested))
+            steps = self._record(rule.name, steps, rule.apply(steps, repeats if rule.by_repetition else is_nested))
         return msgspec.structs.replace(block, steps=steps)
 
-    def _finish(self, first: int, is_nested: bool, steps: Steps) -> Steps:
+    def _finish(self, first: int, is_nested: bool, repeats: bool, steps: Steps) -> Steps:
         for rule in self._rules[first:]:
-            steps = rule.apply(steps, is_nested)
+            steps = rule.apply(steps, repeats if rule.by_repetition else is_nested)
         return steps
 
     def _record(self, rule: str, steps: Steps, rewritten: Steps) -> Steps:

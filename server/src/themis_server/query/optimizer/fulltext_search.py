@@ -10,7 +10,8 @@ import msgspec
 from themis_server.indexes.fulltext.analyzers import IDENTITY
 from themis_server.query.optimizer.index_ranges import admits_search, without_unselective_range
 from themis_server.query.optimizer.predicates import without_speculation
-from themis_server.query.planner.analysis import conjuncts, is_pure, used_variables
+from themis_server.query.optimizer.scans import Steps, is_known_before, rewrite_single_scan
+from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.effects import has_effect
 from themis_server.query.planner.steps import Compute, Filter, FullTextMatch, Scan, Sort, Step, Variable
 from themis_server.query.tree import Array, Attribute, Binary, Call, Literal, Node, Quantified
@@ -37,37 +38,41 @@ def select_fulltext_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[St
           FILTER "fox" IN WORDS(u.bio, "text_en")  about 1 row
           RETURN u                                 about 1 row
 
-    Does not apply in subqueries, to key, geo or vector lookups, to nested attributes, to the identity analyzer,
-    or if the terms depend on a variable.
+    Does not apply inside a loop, to key, geo or vector lookups, to nested attributes, to the identity analyzer,
+    or if the terms are computed after the scan.
     """
-    scan = steps[0]
-    if is_nested or not isinstance(scan, Scan) or not admits_search(scan) or scan.knn:
-        return steps
+    return steps if is_nested else rewrite_single_scan(steps, _with_search)
+
+
+def _with_search(scan: Scan, following: Steps) -> Scan:
+    if not admits_search(scan) or scan.knn:
+        return scan
     required: list[Node] = []
+    later = scan, *following
     computed: dict[int, Node] = {}
     fulltext = FullTextMatch(attributes=(), query=scan)
-    for step in takewhile(lambda step: not has_effect(step), steps[1:]):
+    for step in takewhile(lambda step: not has_effect(step), following):
         match step:
             case Filter(condition):
                 required += [
                     found
                     for item in conjuncts(without_speculation(condition))
-                    if (found := _required_terms(item, scan.variable)) is not None
+                    if (found := _required_terms(item, scan.variable, later)) is not None
                 ]
             case Compute(variable, value):
                 computed[variable.id] = value
             case Sort(keys=(key,), limit=limit) if limit is not None and key.descending:
                 score = computed.get(getattr(key.value, "id", 0), key.value)
-                fulltext = _ranking(score, scan.variable, limit) or fulltext
+                fulltext = _ranking(score, later, limit) or fulltext
                 break
             case _:
                 break
     if not required:
-        return steps
+        return scan
     attributes = tuple(dict.fromkeys([name for item in required for name in _attributes(item)]))
     conjunction = Array(items=(Literal(value="every"), *required))
     fulltext = msgspec.structs.replace(fulltext, attributes=attributes, query=conjunction)
-    return (msgspec.structs.replace(without_unselective_range(scan), fulltext=fulltext), *steps[1:])
+    return msgspec.structs.replace(without_unselective_range(scan), fulltext=fulltext)
 
 
 def _attributes(required: Node) -> list[str]:
@@ -78,46 +83,48 @@ def _attributes(required: Node) -> list[str]:
     return [name for item in rest for name in _attributes(item)]
 
 
-def _required_terms(node: Node, variable: Variable) -> Node | None:
+def _required_terms(node: Node, variable: Variable, later: Steps) -> Node | None:
     """Return the terms that a predicate requires, as `execution.fulltext_search` encodes them; None if none."""
     match node:
         case Binary("&&" | "||" as operator, left, right):
-            found = [_required_terms(left, variable), _required_terms(right, variable)]
+            found = [_required_terms(left, variable, later), _required_terms(right, variable, later)]
             known = [item for item in found if item is not None]
             if operator == "||" and len(known) < len(found):
                 return None
             kind = Literal(value="every" if operator == "&&" else "some")
             return Array(items=(kind, *known)) if known else None
         case Binary("IN", term, Call("WORDS", (text, analyzer))):
-            return _term_match(text, analyzer, term, variable)
+            return _term_match(text, analyzer, term, variable, later)
         case Quantified("ANY" | "ALL" as quantifier, _, "IN", terms, Call("WORDS", (text, analyzer))):
-            return _term_match(text, analyzer, terms, variable, needs_all=quantifier == "ALL")
+            return _term_match(text, analyzer, terms, variable, later, needs_all=quantifier == "ALL")
         case Call("PHRASE", (text, _, *_, Literal() as analyzer)) if len(node.arguments) > 2:
             parts = Call(name="WORDS", arguments=(Array(items=node.arguments[1:-1]), analyzer, Literal(value=False)))
-            return _term_match(text, analyzer, parts, variable, needs_all=True)
+            return _term_match(text, analyzer, parts, variable, later, needs_all=True)
     return None
 
 
-def _term_match(text: Node, analyzer: Node, terms: Node, variable: Variable, *, needs_all: bool = False) -> Node | None:
+def _term_match(
+    text: Node, analyzer: Node, terms: Node, variable: Variable, later: Steps, *, needs_all: bool = False
+) -> Node | None:
     """Encode that an attribute must contain terms; None if they are not known before the scan."""
     match text, analyzer:
         case Attribute(Variable(id), name), Literal(str() as analyzer_name) if (
             id == variable.id and analyzer_name != IDENTITY
         ):
-            if not used_variables(terms) and is_pure(terms):
+            if is_known_before(later, terms):
                 return Array(
                     items=(Literal(value="has"), Literal(value=name), analyzer, terms, Literal(value=needs_all))
                 )
     return None
 
 
-def _ranking(key: Node, variable: Variable, limit: int) -> FullTextMatch | None:
+def _ranking(key: Node, later: Steps, limit: int) -> FullTextMatch | None:
     """Return the ranking for a sort key, with a placeholder query; None if the index cannot rank by it."""
     match key:
         case Call("BM25" | "TFIDF" as name, (Array(query_terms), *numbers)):
-            weights = [_term_weight(item, variable) for item in query_terms]
+            weights = [_term_weight(item, later) for item in query_terms]
             known = [item for item in weights if item is not None]
-            if len(known) < len(weights) or any(used_variables(number) or not is_pure(number) for number in numbers):
+            if len(known) < len(weights) or not is_known_before(later, *numbers):
                 return None
             if name == "BM25":
                 numbers += [Literal(value=_BM25_K), Literal(value=_BM25_B)][len(numbers) :]
@@ -130,11 +137,11 @@ def _ranking(key: Node, variable: Variable, limit: int) -> FullTextMatch | None:
     return None
 
 
-def _term_weight(query_terms: Node, variable: Variable) -> Node | None:
+def _term_weight(query_terms: Node, later: Steps) -> Node | None:
     match query_terms:
         case Array((_, Array((Literal() as name,)), Literal(analyzer_name) as analyzer, _, terms, boost)) if (
             analyzer_name != IDENTITY
         ):
-            if not used_variables(terms) | used_variables(boost) and is_pure(terms) and is_pure(boost):
+            if is_known_before(later, terms, boost):
                 return Array(items=(name, analyzer, terms, boost))
     return None

@@ -13,14 +13,18 @@ from themis_server.query.optimizer.constraints import is_independent
 from themis_server.query.optimizer.index_fields import attribute_path
 from themis_server.query.optimizer.index_ranges import is_unselective
 from themis_server.query.optimizer.predicates import without_speculation
-from themis_server.query.optimizer.scans import following_conditions, rewrite_scans
+from themis_server.query.optimizer.scans import (
+    Steps,
+    following_conditions,
+    is_known_before,
+    rewrite_scans,
+    rewrite_single_scan,
+)
 from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.effects import has_effect
-from themis_server.query.planner.steps import Compute, Filter, GeoRange, Scan, Sort, Step, Variable
+from themis_server.query.planner.steps import Compute, Filter, GeoRange, Scan, Sort, Variable
 from themis_server.query.tree import Array, Binary, Call, Node
 from themis_server.query.tree import Literal as Constant
-
-Steps = tuple[Step, ...]
 
 _DISTANCE_FUNCTIONS: Final[dict[str, Literal["GEO_DISTANCE", "DISTANCE"]]] = {
     "GEO_DISTANCE": "GEO_DISTANCE",
@@ -83,14 +87,17 @@ def select_geo_nearest(steps: Steps, is_nested: bool) -> Steps:
           LIMIT 3                           about 3 rows
           RETURN s                          about 3 rows
 
-    Does not apply in subqueries, if the scan already uses a key or index, to descending or multi-key sorts, to sparse
+    Does not apply inside a loop, if the scan already uses a key or index, to descending or multi-key sorts, to sparse
     indexes, or with an ellipsoid argument.
     """  # noqa: E501
-    scan = steps[0]
-    if is_nested or not isinstance(scan, Scan) or scan.key is not None or not is_unselective(scan.index_range):
-        return steps
+    return steps if is_nested else rewrite_single_scan(steps, _with_search)
+
+
+def _with_search(scan: Scan, following: Steps) -> Scan:
+    if scan.key is not None or not is_unselective(scan.index_range):
+        return scan
     computed: dict[int, Node] = {}
-    for step in takewhile(lambda step: not has_effect(step), steps[1:]):
+    for step in takewhile(lambda step: not has_effect(step), following):
         match step:
             case Compute(variable, value):
                 computed[variable.id] = value
@@ -103,15 +110,15 @@ def select_geo_nearest(steps: Steps, is_nested: bool) -> Steps:
                     or distance.name not in _DISTANCE_FUNCTIONS
                     or len(distance.arguments) == 3
                 ):
-                    return steps
+                    return scan
                 geo_range = _geo_range(distance, scan, needs_nulls=True)
-                if geo_range is None:
-                    return steps
+                if geo_range is None or not is_known_before(following, geo_range.shape):
+                    return scan
                 geo_range = msgspec.structs.replace(geo_range, limit=limit, measure=_DISTANCE_FUNCTIONS[distance.name])
-                return (msgspec.structs.replace(scan, index_range=geo_range), *steps[1:])
+                return msgspec.structs.replace(scan, index_range=geo_range)
             case _:
-                return steps
-    return steps
+                return scan
+    return scan
 
 
 def _geo_indexes(scan: Scan) -> list[Index]:

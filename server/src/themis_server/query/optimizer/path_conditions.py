@@ -3,20 +3,23 @@
     p.edges[*].open ALL == true   e.open == true at every depth
     p.vertices[2].age > 30        v.age > 30 at depth 2
     e.km < 5                      e.km < 5 at the greatest depth; a shorter path may fail it and still lead to rows
+    v._id == @id                  likewise, and that vertex is the only target of the last edge
 
 A path that fails such a condition gives no row, and neither does any extension of it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from themis_server.query.optimizer.constraints import ID, KEY_FIELDS, REFERENCE, PredicateAnalyzer
 from themis_server.query.optimizer.predicates import binary, bound_to, negated
 from themis_server.query.planner.analysis import conjuncts, defined_variables, used_variables
 from themis_server.query.planner.conversions import converted, split_array_conversion
 from themis_server.query.planner.steps import Traversal, Variable
 from themis_server.query.tree import (
+    Array,
     Attribute,
     Binary,
     Call,
@@ -28,6 +31,7 @@ from themis_server.query.tree import (
     Match,
     Node,
     Quantified,
+    Spread,
     Unary,
 )
 from themis_server.query.walk import map_children
@@ -39,14 +43,28 @@ class HopCondition(NamedTuple):
     depth: int | None
     subject: Variable
     condition: Node
+    is_target_only: bool = False
+    """Whether to use only its `targets_of`, since testing the vertex would save no read."""
+
+
+def targets_of(vertex: Variable, conditions: Sequence[Node]) -> Node | None:
+    """Return `HopFilter.targets` if the conditions leave only certain values of `_id` or `_key`."""
+    ids, keys = list[Node](), list[Node]()
+    for terms in PredicateAnalyzer(vertex, KEY_FIELDS).implied_by(conditions):
+        term = next((one for operator in ("==", "IN") for one in terms if one.operator == operator), None)
+        if term is None:
+            return None
+        values = ids if term.field in (ID, REFERENCE) else keys
+        values.append(term.value if term.operator == "==" else Spread(Expansion(term.value)))
+    return Array((Array(tuple(ids)), Array(tuple(keys))))
 
 
 class PathAnalyzer:
-    """Analyzes the filters after a traversal that has an edge variable."""
+    """Analyzes the filters after a traversal."""
 
-    def __init__(self, step: Traversal, depth_max: int | None) -> None:
+    def __init__(self, step: Traversal, edge: Variable, depth_max: int | None) -> None:
         """`depth_max` is None if only the execution knows it."""
-        self._vertex, self._edge, *self._path = step.variables
+        self._vertex, self._edge, self._path = step.variables[0], edge, step.variables[2:]
         self._own = defined_variables(step)
         self._depth_max = depth_max
 
@@ -55,6 +73,8 @@ class PathAnalyzer:
         used = self._own & used_variables(condition)
         if used == {self._edge.id} and self._depth_max:
             yield HopCondition(self._depth_max, self._edge, condition)
+        elif used == {self._vertex.id} and self._depth_max and targets_of(self._vertex, [condition]):
+            yield HopCondition(self._depth_max, self._vertex, condition, is_target_only=True)
         elif used and used == {path.id for path in self._path}:
             found = self._on_all(condition) or self._on_one(condition)
             if found is not None and self._own & used_variables(found.condition) == {found.subject.id}:

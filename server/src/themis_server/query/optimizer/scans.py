@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
+from themis_server.query.planner.analysis import defined_variables, is_pure, used_variables
 from themis_server.query.planner.effects import has_effect
-from themis_server.query.planner.steps import Filter, Scan, Step
-from themis_server.query.tree import Node
+from themis_server.query.planner.steps import Block, Filter, Loop, Scan, Step, Unnest
+from themis_server.query.tree import Array, Binary, Literal, Node, Spread
+from themis_server.query.walk import nodes
 
 Steps = tuple[Step, ...]
 
@@ -22,3 +24,30 @@ def following_conditions(steps: Steps, at: int) -> Iterator[Node]:
         if not isinstance(step, Filter) or has_effect(step):
             return
         yield step.condition
+
+
+def multiplies_rows(step: Step) -> bool:
+    """Whether a step may give several rows for one."""
+    match step:
+        case Unnest(_, Array((only,))):
+            return isinstance(only, Spread)
+        case Unnest(_, Binary("..", Literal(first), Literal(last))):
+            return first != last
+    return isinstance(step, Loop)
+
+
+def rewrite_single_scan(steps: Steps, rewrite: Callable[[Scan, Steps], Scan]) -> Steps:
+    """Apply a rewrite to the scan that runs once in a block, if there is one. It also receives the later steps."""
+    for at, step in enumerate(steps):
+        if isinstance(step, Scan) and not step.build_keys:
+            return (*steps[:at], rewrite(step, steps[at + 1 :]), *steps[at + 1 :])
+        if multiplies_rows(step):
+            break
+    return steps
+
+
+def is_known_before(steps: Steps, *values: Node) -> bool:
+    """Whether values can be computed before some steps."""
+    later = frozenset[int]().union(*map(defined_variables, steps))
+    has_subquery = any(isinstance(node, Block) for value in values for node in nodes(value))
+    return not has_subquery and all(is_pure(value) and later.isdisjoint(used_variables(value)) for value in values)

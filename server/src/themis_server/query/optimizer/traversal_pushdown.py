@@ -19,7 +19,7 @@ from themis_server.query.optimizer.constraints import scan_conditions
 from themis_server.query.optimizer.index_ranges import constrains_indexed_field, route_of
 from themis_server.query.optimizer.index_selection import ranked_candidates, with_alternatives
 from themis_server.query.optimizer.ordered_scans import ordered_range
-from themis_server.query.optimizer.path_conditions import HopCondition, PathAnalyzer
+from themis_server.query.optimizer.path_conditions import HopCondition, PathAnalyzer, targets_of
 from themis_server.query.optimizer.predicate_pushdown import can_copy, warns_by_row
 from themis_server.query.optimizer.predicates import binary, call
 from themis_server.query.optimizer.required_order import Requirement, requirement_of
@@ -59,6 +59,7 @@ def push_into_traversals(plan: Block, constants: Constants, enabled: frozenset[s
     """Traversal pushdown: follow only the edges that can lead to a row, and find them in compound indexes.
 
     A traversal of depth 1 also reads its edges in the order that later steps require, and stops when they have enough.
+    An equality or IN on the `_id` or `_key` of a vertex selects the edges that lead to it.
 
     Query:
         FOR v, e IN OUTBOUND "users/a" rated FILTER e.stars > 2 SORT e.stars DESC LIMIT 3 RETURN v
@@ -115,6 +116,16 @@ class EdgeScan(NamedTuple):
         return "_from" if self.is_outbound else "_to"
 
     @property
+    def far_endpoint(self) -> str:
+        """The attribute that names its neighbor."""
+        return "_to" if self.is_outbound else "_from"
+
+    @property
+    def target_link(self) -> Node:
+        """The condition for `HopFilter.targets`, whose values are put in at run time."""
+        return binary(call("REFERENCE", Attribute(self.scan.variable, self.far_endpoint)), "==", Literal("<target>"))
+
+    @property
     def link(self) -> Node:
         """The join condition."""
         return binary(call("REFERENCE", Attribute(self.scan.variable, self.endpoint)), "==", _ORIGIN)
@@ -144,11 +155,13 @@ class _TraversalPlanner:
         self._following = inline_aliases((scan, *following), Counter(), documents)[1:]
 
     def planned(self) -> Traversal:
-        found = list(self._hop_conditions()) if len(self._step.variables) > 1 else []
+        found = list(self._hop_conditions())
         depths: list[int | None] = [*sorted({one.depth for one in found if one.depth is not None})]
         if any(one.depth is None for one in found):
             depths.append(None)
         filters = [self._hop_filter(depth, [one for one in found if one.depth in (depth, None)]) for depth in depths]
+        if any(one.targets and one.lookups for one in filters):  # fewer edges than an ordered scan would pass over
+            return replace(self._step, hop_filters=tuple(filters))
         first = next((one.on_edge for one in filters if one.depth in (1, None)), ())
         return replace(self._step, hop_filters=tuple(filters), join_lookups=self._join_lookups(first))
 
@@ -164,7 +177,7 @@ class _TraversalPlanner:
         filters = [self._simplifier.condition(one.condition) for one in steps if isinstance(one, Filter)]
         if not filters:
             return
-        analyzer = PathAnalyzer(self._step, self._depth_max())
+        analyzer = PathAnalyzer(self._step, self._edge, self._depth_max())
         for condition in [part for one in filters for part in conjuncts(one)]:
             is_known = computed.isdisjoint(used_variables(condition)) and can_copy(condition)
             found = list(filter(self._is_worth_copying, analyzer.implied_by(condition))) if is_known else []
@@ -174,16 +187,20 @@ class _TraversalPlanner:
 
     def _is_worth_copying(self, one: HopCondition) -> bool:
         """A copy repeats the warnings of its condition, which only an index makes up for."""
-        if not warns_by_row(one.condition, one.subject):
+        if one.is_target_only or not warns_by_row(one.condition, one.subject):
             return True
         return any(constrains_indexed_field(side.scan, one.condition) for side in self._sides)
 
     def _hop_filter(self, depth: int | None, found: Sequence[HopCondition]) -> HopFilter:
         on_edge = tuple([one.condition for one in found if one.subject == self._edge])
-        on_vertex = tuple([one.condition for one in found if one.subject != self._edge])
-        lookups = [self._lookup(side, on_edge) for side in self._sides if on_edge]
+        of_vertex = [one for one in found if one.subject != self._edge]
+        on_vertex = tuple([one.condition for one in of_vertex if not one.is_target_only])
+        if targets := targets_of(self._step.variables[0], [one.condition for one in of_vertex]):
+            lookups = [self._lookup(_routed_by_origin(side), on_edge, has_targets=True) for side in self._sides]
+        else:
+            lookups = [self._lookup(side, on_edge) for side in self._sides if on_edge]
         narrowed = tuple([one for one in lookups if one is not None and _is_narrowed(one.within)])
-        return HopFilter(depth=depth, on_edge=on_edge, on_vertex=on_vertex, lookups=narrowed)
+        return HopFilter(depth=depth, on_edge=on_edge, on_vertex=on_vertex, lookups=narrowed, targets=targets)
 
     # Access paths
 
@@ -203,15 +220,22 @@ class _TraversalPlanner:
         return lookups if gains and len(lookups) == len(found) else ()
 
     def _lookup(
-        self, side: EdgeScan, conditions: Sequence[Node], required: Requirement | None = None
+        self,
+        side: EdgeScan,
+        conditions: Sequence[Node],
+        required: Requirement | None = None,
+        *,
+        has_targets: bool = False,
     ) -> EdgeLookup | None:
         source = self._step.edge_sources[side.source]
         if (plain := source.from_index if side.is_outbound else source.to_index) is None:
             return None
         indexes = [one for one in source.collection.indexes if any(end in one.fields for end in EDGE_ENDPOINTS)]
-        edges = replace(side.scan, collection=replace(source.collection, indexes=tuple(indexes)))
+        edges = replace(side.scan, collection=replace(side.scan.collection, indexes=tuple(indexes)))
         steps: Steps = (edges, *[Filter(condition=one) for one in (side.link, *conditions)])
         steps = match_partial_indexes(match_expressions(steps, self._constants), self._constants)
+        if has_targets:  # only now, or its stand-in value could imply the condition of a partial index
+            steps += (Filter(condition=side.target_link),)
         scan, conditions = steps[0], scan_conditions(steps, 0)
         assert isinstance(scan, Scan)
         # Any other range would be read again for every vertex.
@@ -228,6 +252,13 @@ class _TraversalPlanner:
         if "route-by-index" in self._enabled:
             within = replace(within, route=route_of(scan, within))
         return EdgeLookup(source=side.source, is_outbound=side.is_outbound, within=within)
+
+
+def _routed_by_origin(side: EdgeScan) -> EdgeScan:
+    """Drop the routes that need the far endpoint, since targets become ranges of it (see `graph.targets`)."""
+    edges = side.scan.collection
+    routes = tuple([one for one in edges.routes if side.far_endpoint not in one.index.fields[: one.key_fields]])
+    return side._replace(scan=replace(side.scan, collection=replace(edges, routes=routes)))
 
 
 def _depth(value: Any) -> int | None:

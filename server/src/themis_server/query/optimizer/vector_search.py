@@ -9,7 +9,7 @@ from typing import Literal as OneOf
 import msgspec
 
 from themis_server.query.optimizer.index_ranges import admits_search, without_unselective_range
-from themis_server.query.planner.analysis import is_pure, used_variables
+from themis_server.query.optimizer.scans import Steps, is_known_before, rewrite_single_scan
 from themis_server.query.planner.effects import has_effect
 from themis_server.query.planner.null_distances import unguarded
 from themis_server.query.planner.steps import Compute, Filter, KnnSearch, Scan, Sort, Step
@@ -46,14 +46,17 @@ def select_vector_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step
           LIMIT 3                                   about 3 rows
           RETURN u                                  about 3 rows
 
-    Does not apply in subqueries, if the scan is a key lookup, to several sort keys or farthest-first order, to
-    nested attributes, or if the query vector depends on a variable.
+    Does not apply inside a loop, if the scan is a key lookup, to several sort keys or farthest-first order, to
+    nested attributes, or if the query vector is computed after the scan.
     """
-    scan = steps[0]
-    if is_nested or not isinstance(scan, Scan) or not admits_search(scan):
-        return steps
+    return steps if is_nested else rewrite_single_scan(steps, _with_search)
+
+
+def _with_search(scan: Scan, following: Steps) -> Scan:
+    if not admits_search(scan):
+        return scan
     computed: dict[int, Node] = {}
-    for step in takewhile(lambda step: not has_effect(step), steps[1:]):
+    for step in takewhile(lambda step: not has_effect(step), following):
         match step:
             case Compute(variable, value):
                 computed[variable.id] = value
@@ -63,20 +66,16 @@ def select_vector_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step
                 # The search returns nulls last; an ascending key does so only if it is guarded.
                 sorted_by = key.value if key.descending else unguarded(key.value)
                 if sorted_by is None:
-                    return steps
+                    return scan
                 compared = computed.get(getattr(sorted_by, "id", 0), sorted_by)
-                knn = _knn_search(compared, scan, limit, descending=key.descending)
-                return (
-                    steps
-                    if knn is None
-                    else (msgspec.structs.replace(without_unselective_range(scan), knn=knn), *steps[1:])
-                )
+                knn = _knn_search(compared, scan, following, limit, descending=key.descending)
+                return scan if knn is None else msgspec.structs.replace(without_unselective_range(scan), knn=knn)
             case _:
-                return steps
-    return steps
+                return scan
+    return scan
 
 
-def _knn_search(compared: Node, scan: Scan, limit: int, *, descending: bool) -> KnnSearch | None:
+def _knn_search(compared: Node, scan: Scan, following: Steps, limit: int, *, descending: bool) -> KnnSearch | None:
     if not isinstance(compared, Call) or compared.name not in _METRICS:
         return None
     metric, is_greatest = _METRICS[compared.name]
@@ -84,11 +83,11 @@ def _knn_search(compared: Node, scan: Scan, limit: int, *, descending: bool) -> 
     options = None
     if compared.name.startswith(_APPROXIMATE):
         options = rest[0] if rest else Literal(None)
-        if used_variables(options) or not is_pure(options):
+        if not is_known_before((scan, *following), options):
             return None
     for vector, target in ((one, other), (other, one)):
         match vector:
             case Attribute(of, name) if of == scan.variable and descending == is_greatest:
-                if not used_variables(target) and is_pure(target):
+                if is_known_before((scan, *following), target):
                     return KnnSearch(attribute=name, target=target, metric=metric, limit=limit, options=options)
     return None

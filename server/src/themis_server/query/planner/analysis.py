@@ -81,7 +81,7 @@ def defined_variables(step: Step) -> frozenset[int]:
 def hop_conditions(step: GraphSearch) -> list[Node]:
     """Return the conditions that a search applies to single edges and vertices."""
     filters = step.hop_filters if isinstance(step, Traversal) else ()
-    return [condition for one in filters for condition in (*one.on_edge, *one.on_vertex)]
+    return [condition for one in filters for condition in (*one.on_edge, *one.on_vertex, one.targets) if condition]
 
 
 def used_variables(node: Node) -> frozenset[int]:

@@ -379,7 +379,9 @@ class HopFilter(Node, frozen=True):
     on_edge: tuple[Node, ...]
     on_vertex: tuple[Node, ...]
     lookups: tuple[EdgeLookup, ...]
-    """For the sources and directions in which an index serves `on_edge`."""
+    """For the sources and directions in which an index serves `on_edge` or `targets`."""
+    targets: Node | None = None
+    """If set, `[ids, keys]`: the vertex must have one of them. They replace the far endpoint in the `lookups`."""
 
 
 class GraphSearch(Step, frozen=True, kw_only=True):
