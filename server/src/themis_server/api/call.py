@@ -103,6 +103,8 @@ class Call(msgspec.Struct, eq=False):
     _meter: Meter
     principal: Principal = NOBODY
     """The caller, once the gate has admitted the call."""
+    key_owner: Principal | None = None
+    """In the mode open, the caller of a request with an Idempotency-Key. It serves only to scope the key."""
     would_be_refused: bool = False
     """Whether the gate has reported that, in the mode observe."""
     namespaces: Sequence[str] = ()
@@ -197,9 +199,9 @@ class Call(msgspec.Struct, eq=False):
                 "an Idempotency-Key must have 1 to 255 visible ASCII characters",
                 parameter="Idempotency-Key",
             )
-        user_id = self.principal.user_id
+        user_id = (self.key_owner or self.principal).user_id
         scoped = f"{user_id} {key}" if user_id else key  # a client's key has no space
-        return IdempotencyKey(scoped, key_origin(key, self.request.headers))
+        return IdempotencyKey(scoped, key_origin(key, self.request.headers), self.key_owner is not None)
 
     @contextmanager
     def reserve_body(self, body: bytes) -> Iterator[None]:

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Coroutine
+from collections.abc import Callable, Coroutine
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, TypeVar, cast
 
@@ -87,7 +88,11 @@ ADMINISTRATION: Final = frozenset([name for name, rule in _RULES.items() if rule
 class Gate:
     """Sets `Call.principal`, and refuses callers. Event loop only."""
 
-    def __init__(self, access: AccessControl, authenticator: Authenticator, clock: Clock) -> None:
+    def __init__(
+        self, access: AccessControl, authenticator: Authenticator, clock: Clock, scopes_keys: Callable[[], bool]
+    ) -> None:
+        """`scopes_keys`: whether all nodes scope idempotency keys to their user in the mode open."""
+        self._scopes_keys = scopes_keys
         self._access = access
         self._records = access.records
         self.tenant_of = access.tenant_of
@@ -103,7 +108,7 @@ class Gate:
         """Admit a call if that needs no waiting; False: call `admit`."""
         rule = _RULES[call.operation.operation_id]
         if self._records.mode == "open" or rule.is_public:
-            return not rule.identifies
+            return not (rule.identifies or (rule.changes and self._lacks_key_owner(call)))
         principal = self._authenticator.known(call.request)
         rights = self._records.rights(principal)
         if self._now_ms() >= rights.expires_ms:
@@ -116,12 +121,24 @@ class Gate:
         call.principal = principal
         return True
 
+    def _lacks_key_owner(self, call: Call) -> bool:
+        """A key belongs to its user in every mode, so that a retry after a change of the mode finds its record."""
+        if not (self._records.users or "Authorization" in call.headers) or "Idempotency-Key" not in call.headers:
+            return False
+        return call.key_owner is None and self._records.mode == "open" and self._scopes_keys()
+
     async def admit(self, call: Call) -> None:
         """Admit a call that `passes` did not.
 
         Raises:
             ThemisServerError: unauthenticated, forbidden, or namespace_not_found for another tenant's namespace.
         """
+        if self._lacks_key_owner(call):
+            call.key_owner = NOBODY
+            with suppress(TokenRefused):
+                call.key_owner = await self._authenticator.identify(call.request)
+            if self.passes(call):
+                return
         reason = await self._identify(call)
         if call.principal.user and self._access.is_enforced and self._missing_in(call) is not None:
             await self._access.catch_up()

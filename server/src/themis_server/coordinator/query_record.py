@@ -11,7 +11,7 @@ from __future__ import annotations
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import namespace_converted, outcome_unknown
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.idempotency_keys import query_pool_id
+from themis_server.gateway.idempotency_keys import IdempotencyKey, anonymous_key, query_pool_id
 from themis_server.gateway.records import identity_of
 from themis_server.gateway.transactions.service import Identity
 from themis_server.query.execution.journal import namespace_of, with_namespace
@@ -25,11 +25,14 @@ class QueryRecord:
         self._namespace = request.namespace
         self._is_script = request.is_script
         self._key = key
+        self._anonymous = (
+            anonymous_key(IdempotencyKey(key, request.key_origin, gateway.access.is_open)) if " " in key else None
+        )
         self._now_ms = gateway.writes.commands.now_ms()
         self.pool = query_pool_id(request.key_origin, request.namespace)
         self._slots = self._current_slots()
         self._slot = self._slots[0]
-        self._name = self._first_name(self._slot)
+        self._name = self._first_name(key, self._slot)
         self._written: dict[bytes, bytes] = {}
         """The worker's last value, and how it was stored."""
 
@@ -41,13 +44,13 @@ class QueryRecord:
         former = [slot for slot, until_ms in namespace.record.former_slots if self._now_ms < until_ms]
         return [namespace.record.slot, *former, None] if former else [namespace.record.slot]
 
-    def _first_name(self, slot: int | None) -> str:
-        return self._key if slot is None else f"{self._key}\nin {self._namespace}"  # namespaces may share a slot
+    def _first_name(self, key: str, slot: int | None) -> str:
+        return key if slot is None else f"{key}\nin {self._namespace}"  # namespaces may share a slot
 
     @property
     def may_be_elsewhere(self) -> bool:
         """Whether a commit could miss the record of an earlier request, so that `read` must come first."""
-        return len(self._slots) > 1
+        return len(self._slots) > 1 or self._anonymous is not None
 
     def identity(self, fingerprint: bytes) -> Identity:
         """Return the identity of a commit that creates the record, or else is replayed."""
@@ -70,17 +73,22 @@ class QueryRecord:
         if self._namespace not in self._gateway.catalog_sync.catalog.namespaces:
             await self._gateway.catalog_sync.confirm_if_available()
         self._slots = self._current_slots()
+        if self._anonymous and (found := await self._read_as(self._anonymous, fingerprint)):
+            return found
+        return await self._read_as(self._key, fingerprint)
+
+    async def _read_as(self, key: str, fingerprint: bytes) -> bytes:
         # The hash comes last: it may have the abandoned record of a request that began before its namespace existed.
         for slot in sorted(dict.fromkeys(self._slots), key=lambda slot: slot is None):
-            name, found = await self._read_in(slot, fingerprint)
+            name, found = await self._read_in(key, slot, fingerprint)
             if found or slot == self._slots[0]:
                 self._slot, self._name = slot, name
             if found:
                 return found
         return b""
 
-    async def _read_in(self, slot: int | None, fingerprint: bytes) -> tuple[str, bytes]:
-        records, name = self._gateway.records, self._first_name(slot)
+    async def _read_in(self, key: str, slot: int | None, fingerprint: bytes) -> tuple[str, bytes]:
+        records, name = self._gateway.records, self._first_name(key, slot)
         while created_ms := namespace_of(found := await records.swap(name, fingerprint, None, b"", slot)):
             sync = self._gateway.catalog_sync
             # A replay needs no metadata store, but only the store can tell that the query must run again.

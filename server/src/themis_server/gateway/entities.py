@@ -11,7 +11,7 @@ from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import key_in_collection, outcome_error
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.idempotency_keys import origin_of, pool_id
+from themis_server.gateway.idempotency_keys import anonymous_key, origin_of, pool_id, uuid_of_idempotency_key
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.retry import is_rejection
@@ -140,14 +140,18 @@ class Entities:
         """
 
         async def attempt(handle: CollectionHandle, table_epoch: int) -> _Result:
-            collection, target = handle.collection, uuid
+            collection, target, own, used = handle.collection, uuid, None, key
             if is_new and collection.schema is not None and (own := collection.schema.key(document)) is not None:
                 target = own.uuid
+            if anonymous := anonymous_key(key):
+                earlier = uuid_of_idempotency_key(anonymous) if is_new and own is None else target
+                if await self._writes.former_keys.is_recorded(anonymous, [(collection, uuid_to_bytes(earlier))]):
+                    used, target = anonymous, earlier
             change_feed = collection.record.options.change_feed
             write = Write(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name)
             if self._writes.constrained.covers(collection):
-                return await self._write_constrained(handle, target, write, key), None
-            return await self._attempt(handle, target, write, key, table_epoch)
+                return await self._write_constrained(handle, target, write, used), None
+            return await self._attempt(handle, target, write, used, table_epoch)
 
         action = Action.CREATE_OR_WRITE if op is WriteOp.PUT else Action.WRITE
         result, _ = await self._writes.retrier.run(await self._resolver.resolve(context, prefix, action), attempt)

@@ -1,4 +1,4 @@
-"""Keeps a retry from being applied a second time after a conversion.
+"""Keeps a retry from being applied a second time after a conversion, or after its sender has got a token.
 
 Idempotency records are scoped to a collection id and stay in their shards, so the new id has none. Until they expire, a
 write with a key therefore first looks for a record under the former id.
@@ -22,7 +22,7 @@ _READ_ONLY: Final = CompareAndSwap(b"", b"")
 
 
 class FormerKeys:
-    """Looks up idempotency keys from before a conversion. Event loop only."""
+    """Looks up idempotency keys under their former scopes. Event loop only."""
 
     def __init__(self, retrier: Retrier, shards: Shards) -> None:
         self._retrier = retrier
@@ -38,8 +38,21 @@ class FormerKeys:
         ids = {number: earlier or [number] for number, earlier in former.items()}
         placed = {placement_key(number, uuid) for collection, uuid in entities for number in ids[collection.id]}
         records = [digest(str(key_in_collection(key, number)), part) for number in ids[entities[0][0].id]]
+        if await self._has_any(records, placed):
+            error = outcome_unknown(
+                "a request with this Idempotency-Key was processed before its namespace was converted, and "
+                "cannot be replayed; read the data, and send what is missing with a new key"
+            )
+            error.replayed = True
+            raise error
 
-        async def look_up(table_epoch: int) -> None:
+    async def is_recorded(self, key: str, entities: Sequence[tuple[Collection, bytes]], part: int = 0) -> bool:
+        """Whether a key has a record for some entities. The first one's collection scopes the key."""
+        placed = {placement_key(collection.id, uuid) for collection, uuid in entities}
+        return await self._has_any([digest(str(key_in_collection(key, entities[0][0].id)), part)], placed)
+
+    async def _has_any(self, records: Sequence[bytes], placed: set[PlacementKey]) -> bool:
+        async def look_up(table_epoch: int) -> bool:
             by_shard: dict[str, list[PlacementKey]] = {}
             for one in placed:
                 by_shard.setdefault(self._shards.routing.topology.shard_map.owner(one), []).append(one)
@@ -49,14 +62,10 @@ class FormerKeys:
                     if isinstance(result, ThemisServerError):
                         raise result
                     if isinstance(result[0], KeyReused):
-                        error = outcome_unknown(
-                            "a request with this Idempotency-Key was processed before its namespace was converted, and "
-                            "cannot be replayed; read the data, and send what is missing with a new key"
-                        )
-                        error.replayed = True
-                        raise error
+                        return True
+            return False
 
-        await self._retrier.follow_moves(look_up)
+        return await self._retrier.follow_moves(look_up)
 
 
 def _former_ids(collection: Collection, now_ms: int) -> list[int]:

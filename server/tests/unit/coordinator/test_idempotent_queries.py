@@ -78,12 +78,12 @@ async def app(server, request):
 async def test_a_key_needs_no_worker_and_in_one_shard_no_entry(server, monkeypatch, placement, entries_max, options):
     app, entries, apply = await App(server).create(placement), [], DataMachine.apply
     monkeypatch.setattr(DataMachine, "apply", lambda *args: entries.append(args) or apply(*args))
-    for text in (INCREMENT, PATCH, INSERT):
-        await app.run(text, f"first {text}", prefer_inline=False, **options)
+    for number, text in enumerate((INCREMENT, PATCH, INSERT)):
+        await app.run(text, f"first-{number}", prefer_inline=False, **options)
         await app.jobs()  # waits for the intents
         on_workers, before = server.count("ended"), len(entries)
 
-        await app.run(text, text, prefer_inline=False, **options)
+        await app.run(text, f"second-{number}", prefer_inline=False, **options)
 
         await app.jobs()
         assert server.count("ended") == on_workers

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping
 from typing import NamedTuple
-from uuid import NAMESPACE_OID, uuid4, uuid5
+from uuid import uuid4
 
 from themis_server._generated.names import InvalidName, key_of
 from themis_server._generated.urn import UrnPrefix, parse_prefix
@@ -20,6 +20,7 @@ from themis_server.gateway.commands import ABSENT, PRESENT
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.entities import Written
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.idempotency_keys import uuid_of_idempotency_key
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import WriteOp
@@ -214,11 +215,6 @@ class EntityHandlers:
                 raise
             return UrnPrefix(model, namespace, collection).text
         return found.collection.prefix.text
-
-
-def uuid_of_idempotency_key(key: str) -> str:
-    """Derive the uuid of a new entity from the idempotency key, so that retries get the same one."""
-    return str(uuid5(NAMESPACE_OID, key))
 
 
 def _expected_versions(call: Call) -> tuple[int, ...] | None:

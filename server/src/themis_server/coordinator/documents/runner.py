@@ -175,7 +175,9 @@ class DocumentRunner:
         gateway = self._gateway
         context, provenance = gateway.context(principal=request.principal), Provenance(gateway.routing.me)
         began_s = self._now_s()
-        key = request.idempotency_key and IdempotencyKey(request.idempotency_key, request.key_origin)
+        key = request.idempotency_key and IdempotencyKey(
+            request.idempotency_key, request.key_origin, gateway.access.is_open
+        )
         updated = await self._updater.update(context, update, key, provenance)
         result = self._result([_row(update, updated)], self._now_s() - began_s, updated=1)
         return FirstResponse(_encode(result), session.render(provenance.session), updated.replayed)
