@@ -5,11 +5,11 @@ from __future__ import annotations
 import argparse
 import statistics
 import sys
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 from benchmarks.budgets.nodes import Build, released
 from benchmarks.bulk.meters import CallMeter, CpuMeter, WriteMeter
-from benchmarks.bulk.operations import CALLS_MAX, Dataset, measure
+from benchmarks.bulk.operations import CALLS_MAX, CONSTRAINTS, Dataset, measure
 from tools import previous
 
 
@@ -18,16 +18,28 @@ def main(arguments: Sequence[str]) -> int:
     parser = _parser()
     options = parser.parse_args(arguments)
     chosen = options.operations or list(CALLS_MAX)
-    dataset = Dataset(options.documents, options.indexes, options.schema, options.shards)
+    dataset = Dataset(
+        options.documents, options.indexes, options.schema, options.shards, tuple(options.constraint), options.schedule
+    )
     if unknown := set(chosen) - set(CALLS_MAX):
         parser.error(f"there is no operation {min(unknown)}; choose from: {', '.join(CALLS_MAX)}")
-    if options.cpu and (options.functions or not options.release):
-        parser.error("--cpu needs the --release to compare with, and cannot list --functions")
+    if not (dataset.is_indexed or {"unique", "global"} & {*dataset.constraints}):
+        if "index" in options.operations:
+            parser.error("the operation index needs --indexes, or --constraint unique or global")
+        chosen = [name for name in chosen if name != "index"]
+    if options.overhead and not (options.cpu and dataset.constraints):
+        parser.error("--overhead needs --cpu and a --constraint")
+    if options.cpu and (options.functions or not (options.release or options.overhead)):
+        parser.error("--cpu needs --overhead or the --release to compare with, and cannot list --functions")
     if options.writes and (options.cpu or options.functions):
         parser.error("--writes cannot be combined with --cpu or --functions")
     build = released(options.release) if options.release else Build()
-    if options.cpu:
-        _compare_cpu(build, dataset, chosen, options.cpu)
+    if options.overhead:
+        _compare_cpu(
+            {"without": (build, dataset._replace(constraints=())), "with": (build, dataset)}, chosen, options.cpu
+        )
+    elif options.cpu:
+        _compare_cpu({"release": (build, dataset), "tree": (Build(), dataset)}, chosen, options.cpu)
     elif options.writes:
         _count_writes(build, dataset, chosen)
     else:
@@ -49,16 +61,17 @@ def _count_writes(build: Build, dataset: Dataset, chosen: Collection[str]) -> No
         print(f"{name:12} {cost.total:8.2f}", flush=True)
 
 
-def _compare_cpu(release: Build, dataset: Dataset, chosen: Collection[str], rounds: int) -> None:
-    print(f"{'CPU µs':12} {'release':>8} {'tree':>8} {'ratio':>8}")
+def _compare_cpu(sides: Mapping[str, tuple[Build, Dataset]], chosen: Collection[str], rounds: int) -> None:
+    first, second = sides
+    print(f"{'CPU µs':12} {first:>8} {second:>8} {'ratio':>8}")
     ratios: dict[str, list[float]] = {name: [] for name in chosen}
-    builds = [release, Build()]
+    order = list(sides.items())
     for _ in range(rounds):
-        costs = {build: dict(measure(build, CpuMeter, dataset, chosen)) for build in builds}
-        builds.reverse()
+        costs = {side: dict(measure(build, CpuMeter, dataset, chosen)) for side, (build, dataset) in order}
+        order.reverse()
         for name, found in ratios.items():
             # Idle CPU time varies too much to be subtracted.
-            old, new = costs[release][name].total, costs[Build()][name].total
+            old, new = costs[first][name].total, costs[second][name].total
             found.append(new / old)
             print(f"{name:12} {old:8.1f} {new:8.1f} {new / old:8.2f}", flush=True)
     for name, found in ratios.items():
@@ -72,9 +85,12 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("--shards", type=int, default=8, metavar="N", help="with 1, `move` halves a shard")
     parser.add_argument("--indexes", action="store_true", help="give the collection two indexes")
     parser.add_argument("--schema", action="store_true", help="give it a schema with a default and a check")
+    parser.add_argument("--constraint", action="append", default=[], choices=CONSTRAINTS, help="add one; repeatable")
+    parser.add_argument("--schedule", type=int, default=0, metavar="SECONDS", help="take backups at this interval")
     parser.add_argument("--functions", type=int, default=0, metavar="N", help="list the N most called functions")
     parser.add_argument("--release", choices=previous.RELEASES, help="count an earlier release")
     parser.add_argument("--cpu", type=int, default=0, metavar="ROUNDS", help="compare CPU time with that release")
+    parser.add_argument("--overhead", action="store_true", help="compare with and without the constraints instead")
     parser.add_argument("--writes", action="store_true", help="measure write amplification instead of calls")
     return parser
 

@@ -102,6 +102,11 @@ class CapacityOperations:
         self._admin("backup", "create", *self._backup)
         return self._bytes
 
+    def back_up_deletes(self, backups: Path) -> int:
+        """Add an incremental backup to a full one from before the deletes."""
+        self._admin("backup", "create", str(backups), *self._backup[1:], "--incremental")
+        return self._bytes - self._bytes * len(self._kinds) // mails.KINDS
+
     def remove(self) -> int:
         """Remove one kind by one statement, under the default time limit."""
         with self.client() as db:
