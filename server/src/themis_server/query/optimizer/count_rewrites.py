@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from itertools import takewhile
+
 import msgspec
 
 from themis_server.query.functions.registry import FUNCTIONS
+from themis_server.query.optimizer.scans import gives_one_row
 from themis_server.query.planner.analysis import is_infallible
 from themis_server.query.planner.steps import AggregateCall, Collect, CollectionName, Compute, Scan, Step, Variable
 from themis_server.query.tree import Call, Node
@@ -26,11 +29,12 @@ def count_from_statistics(steps: tuple[Step, ...], is_nested: bool) -> tuple[Ste
         LET n = COLLECTION_COUNT(users)  about 1 row
         RETURN n                         about 1 row
 
-    Does not apply unless the block starts with a scan followed directly by a COLLECT that only counts.
+    Does not apply unless the scan runs exactly once, and is followed directly by a COLLECT that only counts.
     """
-    if len(steps) < 2:
+    at = len(list(takewhile(gives_one_row, steps)))
+    if len(steps) < at + 2:
         return steps
-    scan, collect = steps[:2]
+    scan, collect = steps[at : at + 2]
     if not isinstance(scan, Scan) or scan.key is not None or not isinstance(collect, Collect):
         return steps
     if (
@@ -42,8 +46,9 @@ def count_from_statistics(steps: tuple[Step, ...], is_nested: bool) -> tuple[Ste
     name = CollectionName(collection=scan.collection, at=scan.at)
     count = Call(name="COLLECTION_COUNT", arguments=(name,), at=scan.at)
     return (
+        *steps[:at],
         *[Compute(variable=aggregate.variable, value=count, at=scan.at) for aggregate in collect.aggregates],
-        *steps[2:],
+        *steps[at + 2 :],
     )
 
 

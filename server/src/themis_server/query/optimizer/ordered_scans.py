@@ -27,11 +27,16 @@ from themis_server.query.optimizer.required_order import (
     distinct_fields,
     requirement_of,
 )
-from themis_server.query.optimizer.scans import Steps, following_conditions, rewrite_scans
+from themis_server.query.optimizer.scans import (
+    Steps,
+    following_conditions,
+    gives_one_row,
+    multiplies_rows,
+    rewrite_scans,
+)
 from themis_server.query.planner.analysis import has_writing_subquery, only_reads
 from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.steps import (
-    Compute,
     GeoRange,
     GraphSearch,
     IndexRange,
@@ -105,7 +110,7 @@ def _with_sort_at_limit(steps: Steps, at: int) -> Steps:
     """Move the sort after a scan past the joins that separate it from a LIMIT. It is stable, so the rows stay."""
     start = consumer_position(steps, at)
     sort = steps[start]
-    if not isinstance(sort, Sort) or sort.limit is not None or any(isinstance(one, Loop) for one in steps[:at]):
+    if not isinstance(sort, Sort) or sort.limit is not None or any(map(multiplies_rows, steps[:at])):
         return steps
     end = consumer_position(steps, start)
     match steps[end]:
@@ -161,8 +166,8 @@ def _skippable(steps: Steps, at: int, scan: Scan, within: IndexRange) -> int:
         case (Sort(is_incremental=False), Limit(offset, count)), Ordering(descending=(_, *_)) if (
             count and offset >= OFFSET_MIN
         ):
-            only_lets = all(isinstance(step, Compute) for step in (*steps[:at], *steps[start:end]))
-            if only_lets and all(map(only_reads, steps)) and is_exact(within, scan_conditions(steps, at), scan):
+            keeps_rows = all(map(gives_one_row, (*steps[:at], *steps[start:end])))
+            if keeps_rows and all(map(only_reads, steps)) and is_exact(within, scan_conditions(steps, at), scan):
                 return offset
     return 0
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 
 from themis_server.query.planner.analysis import defined_variables, is_pure, used_variables
 from themis_server.query.planner.effects import has_effect
-from themis_server.query.planner.steps import Block, Filter, Loop, Scan, Step, Unnest
+from themis_server.query.planner.steps import Block, Compute, Filter, Loop, Scan, Step, Unnest
 from themis_server.query.tree import Array, Binary, Literal, Node, Spread
 from themis_server.query.walk import nodes
 
@@ -34,6 +34,11 @@ def multiplies_rows(step: Step) -> bool:
         case Unnest(_, Binary("..", Literal(first), Literal(last))):
             return first != last
     return isinstance(step, Loop)
+
+
+def gives_one_row(step: Step) -> bool:
+    """Whether a step gives exactly one row for each: a LET, or a loop over a single value."""
+    return isinstance(step, Compute | Unnest) and not multiplies_rows(step)
 
 
 def rewrite_single_scan(steps: Steps, rewrite: Callable[[Scan, Steps], Scan]) -> Steps:
