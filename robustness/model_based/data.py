@@ -110,6 +110,7 @@ class Index:
     stored: tuple[str, ...] = ()
     type: str = "persistent"
     is_global: bool = False
+    is_unique: bool = False
     expression: Expression | None = None
     """On the document `d`. It takes the place of the first field, whose values it mostly has."""
     where: tuple[str, str, Any] | None = None

@@ -1,4 +1,4 @@
-"""The nodes of a run, of which at most one is killed or paused at a time."""
+"""The nodes of a run, and their faults."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import contextlib
 import subprocess
 import threading
 from collections.abc import Iterator, Mapping
+from itertools import combinations
 from pathlib import Path
 from typing import Final, Literal
 
@@ -73,6 +74,19 @@ class Nodes:
             node.pause()
         else:
             node.stop()
+
+    @contextlib.contextmanager
+    def without_another_shard(self) -> Iterator[list[int]]:
+        """Kill two of five nodes, so that a shard other than the tenant's has no majority. Yields the other nodes."""
+        shards = (self._cluster.topology() or {})["shards"]
+        groups = [{replica["node_id"] for replica in shard["replicas"]} for shard in shards]
+        needed = {node.id for node in self._cluster.tenant_replicas()}
+        pairs = [set(pair) for group in groups for pair in combinations(sorted(group), 2)]
+        victims = next(pair for pair in pairs if not pair <= needed)
+        for name in victims:
+            self._cluster.nodes[name].kill()
+        yield [number for number, node in enumerate(self.all) if node.id not in victims]
+        self._cluster.start_all()
 
     def heal(self) -> None:
         """Bring back the node that is down, if any, and wait until every shard has a leader."""

@@ -179,7 +179,7 @@ class Session:
         elif response.is_transient and not has_key:
             self._resolve(write, prediction)
         else:
-            self._finish(write, prediction, self._retry(write.request) if response.is_transient else response)
+            self._finish(write, prediction, self.retry(write.request) if response.is_transient else response)
 
     def _finish(self, write: Write, prediction: Prediction, response: Response, size: str = "") -> None:
         status = HTTPStatus.CONFLICT if prediction.violations else write.status
@@ -200,7 +200,7 @@ class Session:
     ) -> None:
         """A statement has the result of one transaction, or its error tells which of its source rows are written."""
         if response.is_transient and IDEMPOTENCY_KEY in write.request.headers:
-            response = self._retry(write.request, final="outcome_unknown")
+            response = self.retry(write.request, final="outcome_unknown")
         if response.is_transient or response.status >= HTTPStatus.BAD_REQUEST:
             if response.is_transient:
                 wait_for(self._deletes_have_ended, "the end of large deletes", WAIT_MAX_S)
@@ -299,6 +299,7 @@ class Session:
         """Begin to build an index."""
         body: dict[str, Any] = {"name": index.name, "fields": index.fields, "type": index.type, "sparse": index.sparse}
         body |= {"scope": "global"} if index.is_global and self.release >= (0, 5) else {}
+        body |= {"unique": True} if index.is_unique else {}
         if index.expression and self.release >= (0, 5):
             body["fields"] = [index_text(index.expression), *index.fields[1:]]
         if index.where and self.release >= (0, 5):
@@ -326,12 +327,12 @@ class Session:
         self, request: Request, *statuses: int, node: int | None = None, origin: Request | None = None
     ) -> Response:
         """Send a request until its answer is definite, which must have one of some statuses: by default 200."""
-        response, allowed = self._retry(request, node), statuses or (HTTPStatus.OK,)
+        response, allowed = self.retry(request, node), statuses or (HTTPStatus.OK,)
         if response.is_transient or response.status not in allowed:
             raise Mismatch(f"{request.path} answers {response.status}", origin or request, response.body, allowed)
         return response
 
-    def _retry(self, request: Request, node: int | None = None, final: str | None = None) -> Response:
+    def retry(self, request: Request, node: int | None = None, final: str | None = None) -> Response:
         """Send a request until its answer is definite or has the `final` code, or time runs out."""
         deadline_s = time.monotonic() + WAIT_MAX_S
         while True:

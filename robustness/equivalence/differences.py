@@ -1,0 +1,120 @@
+"""Compares the outcomes of two forms of a statement, and lists the differences that are justified."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Final, Literal, NamedTuple
+
+from robustness.equivalence.rewrites import SCRIPT, TRANSACTION, WRITING_SCRIPT, WRITTEN_SHARDS, Form
+from robustness.model_based.oracle import shown
+
+Aspect = Literal["acceptance", "rows", "documents", "shards"]
+
+_READ_FACTOR: Final = 3
+_READ_SLACK: Final = 64
+
+
+class Outcome(NamedTuple):
+    """What a form has done."""
+
+    error: str = ""
+    discrepancy: str | None = None
+    """How its rows or its writes differ from those of the model."""
+    documents: int = 0
+    shards: int = 0
+
+
+class Difference(NamedTuple):
+    """How a form differs from the statement as it was generated, or from the model."""
+
+    family: str
+    aspect: Aspect
+    form: Form
+    detail: str
+
+    @property
+    def reason(self) -> str:
+        """Why it is justified; empty if it is not."""
+        return next((one.reason for one in JUSTIFIED if one.covers(self)), "")
+
+    def __str__(self) -> str:
+        head = f"{self.family}, {' + '.join(self.form.rewrites) or 'as generated'}: {self.aspect}: {self.detail}"
+        return f"{head}\n  {self.form.text}\n  {shown(self.form.params)}"
+
+
+class Justification(NamedTuple):
+    """Allows a difference after any of some rewrites, in the families that match a regular expression."""
+
+    reason: str
+    aspects: tuple[Aspect, ...]
+    families: str
+    rewrites: tuple[str, ...] = ()
+    """Empty: all."""
+
+    def covers(self, difference: Difference) -> bool:
+        """Whether it allows a difference."""
+        return (
+            difference.aspect in self.aspects
+            and re.fullmatch(self.families, difference.family) is not None
+            and (not self.rewrites or any(name in self.rewrites for name in difference.form.rewrites))
+        )
+
+
+_VALIDATED: Final = (WRITING_SCRIPT, TRANSACTION)
+_SNAPSHOT: Final = "in a hashed namespace, a read-only script takes a snapshot of all shards, without search indexes"
+JUSTIFIED: Final = (
+    Justification(
+        "only some forms of a search use its index",
+        ("documents",),
+        "nearest|nearest_places|within_distance|text_search|best_texts",
+    ),
+    Justification(
+        "a commit validates documents, so index entries alone cannot answer",
+        ("documents",),
+        "count_by_index|by_computed_index|top_by_index|merged_ranges|skip_scan|correlated|limited_subquery",
+        _VALIDATED,
+    ),
+    Justification(
+        "statistics and partial indexes need values that are known during planning",
+        ("documents",),
+        "by_index|by_computed_index|top_by_index|selective_join",
+        ("values of a row",),
+    ),
+    Justification(
+        "a commit validates the range of a global index in every shard",
+        ("shards",),
+        ".*_by_global_index|by_(value|index|computed_index|either_index)|(count|top)_by_index|covered|selective_join",
+        (SCRIPT, *_VALIDATED),
+    ),
+    Justification(
+        "a node with all shards reads more than three keys in one view of them",
+        ("shards",),
+        "stored_revision|audited_write",
+        (WRITING_SCRIPT,),
+    ),
+    Justification(_SNAPSHOT, ("shards",), "lookup_.*|by_.*", (SCRIPT,)),
+    Justification(_SNAPSHOT, ("documents",), "indexed_word", (SCRIPT,)),
+    Justification(
+        "a document has no revision until its transaction commits", ("acceptance",), "audited_write", (TRANSACTION,)
+    ),
+)
+
+
+def compare(family: str, form: Form, found: Outcome, original: Outcome) -> Iterator[Difference]:
+    """Yield the differences of a form. It may be either of the two that costs too much."""
+    if found.error:
+        yield Difference(family, "acceptance", form, found.error)
+    if found.discrepancy:
+        yield Difference(family, "rows", form, found.discrepancy)
+    if found.error or original.error:
+        return
+    fewer, more = sorted((found.documents, original.documents))
+    if more > _READ_FACTOR * fewer + _READ_SLACK:
+        yield Difference(family, "documents", form, f"{found.documents} instead of {original.documents}")
+    surplus = found.shards - original.shards
+    # A transaction reaches the shards that it writes only with its commit.
+    if surplus > WRITTEN_SHARDS * (WRITING_SCRIPT in form.rewrites) or (
+        surplus < 0 and TRANSACTION not in form.rewrites
+    ):
+        yield Difference(family, "shards", form, f"{found.shards} instead of {original.shards}")
