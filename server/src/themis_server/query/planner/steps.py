@@ -333,9 +333,8 @@ class EdgeSource(Node, frozen=True):
     collection: Collection
     direction: OneOf["OUTBOUND", "INBOUND", "ANY"]
     from_index: Index | None = None
-    """The index for a vertex's outgoing edges, if one exists and the search needs it."""
+    """The index for a vertex's outgoing edges, if one exists and the search needs it; `to_index` for incoming ones."""
     to_index: Index | None = None
-    """The same for incoming edges."""
     from_route: IndexRoute | None = None
     """Set if `from_index` is global."""
     to_route: IndexRoute | None = None
@@ -379,7 +378,6 @@ class HopFilter(Node, frozen=True):
     on_edge: tuple[Node, ...]
     on_vertex: tuple[Node, ...]
     lookups: tuple[EdgeLookup, ...]
-    """For the sources and directions in which an index serves `on_edge` or `targets`."""
     targets: Node | None = None
     """If set, `[ids, keys]`: the vertex must have one of them. They replace the far endpoint in the `lookups`."""
 
