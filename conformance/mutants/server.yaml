@@ -212,7 +212,7 @@
 - name: keys-forgotten-after-a-moment
   about: Seconds are treated as milliseconds, so idempotency keys expire a thousand times too early.
   file: themis_server/node/services.py
-  find: "        config.idempotency.retention_s * 1000,"
+  find: "        config.idempotency.retention_ms,"
   replace: "        config.idempotency.retention_s // 100,"
   cases:
   - protocol/several-requests/a-key-is-known-for-longer-than-a-moment

@@ -18,6 +18,7 @@ from themis_server.config.backup_sections import Backup
 from themis_server.config.cluster_sections import PATH, Cluster, Metadata, Peer
 from themis_server.config.encryption_sections import Encryption
 from themis_server.config.file_sections import Files
+from themis_server.config.idempotency_sections import Idempotency
 from themis_server.config.memory import Memory
 from themis_server.config.oidc_sections import Oidc
 from themis_server.config.query_sections import Query
@@ -525,21 +526,6 @@ class Storage(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     change_feed_retention_s: Annotated[
         int, Meta(ge=0, le=31_536_000, description="How long changes are kept for the change feed.")
     ] = 86_400
-
-
-class Idempotency(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """Retention of the outcomes of writes that carried an Idempotency-Key."""
-
-    retention_s: Annotated[
-        int, Meta(ge=1, le=31_536_000, description="How long a repeated key returns the original response.")
-    ] = 86_400
-    records_max: Annotated[
-        int,
-        Meta(ge=1, le=100_000_000, description="Keys chosen by callers, per namespace and shard; more are refused."),
-    ] = 10_000_000
-    generated_records_max: Annotated[
-        int, Meta(ge=1, le=100_000_000, description="Keys made by SDKs, per namespace and shard; the oldest go first.")
-    ] = 100_000
 
 
 class Catalog(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):

@@ -273,7 +273,7 @@ class Node:
             clock,
             views,
             command_bytes_max=command_bytes_max(config),
-            idempotency_retention_ms=config.idempotency.retention_s * 1000,
+            idempotency_retention_ms=config.idempotency.retention_ms,
         )
         self._news = RoutingChanges()
         self._leaders = LeaderTracker(thread)

@@ -214,7 +214,7 @@ def build_services(components: Components) -> Services:
     me = config.node.id
     write_limits = WriteLimits(
         limits.body_bytes_max,
-        config.idempotency.retention_s * 1000,
+        config.idempotency.retention_ms,
         config.idempotency.generated_records_max,
         command_bytes_max=config.raft.entry_bytes_max // 2,
         atomic_bytes_max=limits.batch_bytes_max,
@@ -248,7 +248,7 @@ def build_services(components: Components) -> Services:
         components.store,
         components.shards,
         clock,
-        retention_ms=config.idempotency.retention_s * 1000,
+        retention_ms=config.idempotency.retention_ms,
         drops=retention,
     )
     constraints = ConstraintRecovery(gateway, components.local, changes.remove_dropped)
