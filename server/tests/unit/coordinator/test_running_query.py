@@ -110,6 +110,7 @@ class _Data:
         self.has_all_shards = True
         self.scatters = self.reads_one_state = False
         self.is_building = False
+        self.leave_view = lambda reason: None
         self.closed = False
 
     def close(self) -> None:

@@ -156,6 +156,7 @@ def blank(wal: Path, binding: Binding, *pages: int, of: bytes = bytes(PAGE)) -> 
     wal.write_bytes(data)
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("pages", [(13,), (16,), (20,), (24, 25, 26, 31, 40), (61,), tuple(range(14, 62))])
 def test_a_record_at_the_tail_whose_pages_were_not_all_written_is_cut(
     tmp_path: Path, pages: tuple[int, ...], binding: Binding

@@ -72,6 +72,7 @@ def _delete_most(state, is_ordered=True):
     return deleted, rows
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("is_ordered", [True, False])
 def test_no_step_of_a_read_crosses_a_whole_run(state, is_ordered):
     (deleted, rows), random = _delete_most(state, is_ordered), Random(2)

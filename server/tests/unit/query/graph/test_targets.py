@@ -27,6 +27,7 @@ def _condition(random):
     )
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize("seed", seeds(4))
 def test_rows_and_their_order_stay_the_same(seed):
     store = network(random := Random(seed))
