@@ -20,8 +20,12 @@ export default defineConfig({
     assetsInlineLimit: 0,
     license: { fileName: "licenses.txt" },
     modulePreload: { polyfill: false },
-    // "use client" matters only for server-side rendering, which is not used.
-    rolldownOptions: { checks: { moduleLevelDirective: false } },
+    rolldownOptions: {
+      // "use client" matters only for server-side rendering, which is not used.
+      checks: { moduleLevelDirective: false },
+      // Monaco imports this helper. In the entry chunk, it would give Monaco a new hash with every change.
+      output: { codeSplitting: { groups: [{ name: "preload", test: /vite\/preload-helper/ }] } },
+    },
     // tools/console/budget.py checks the sizes.
     reportCompressedSize: false,
     chunkSizeWarningLimit: Infinity,

@@ -13,5 +13,8 @@ test("a running job is canceled, and then listed as finished", async ({ user, cl
   await running.getByRole("button", { name: "Cancel" }).click();
   await user.expectText("Its writes are not rolled back.");
   await user.confirm("Cancel the job");
-  await expect(user.rows("Finished jobs").filter({ hasText: namespace })).toContainText("canceled");
+  const finished = user.rows("Finished jobs").filter({ hasText: namespace });
+  await expect(finished).toContainText("canceled");
+  await finished.getByRole("link").click();
+  await expect(user.rows("Detached queries")).toContainText("SLEEP(59)");
 });

@@ -1,6 +1,6 @@
 /** The long-running work that the user may see. The node says what the user may do with each job. */
 
-import { Box, Stack, Typography } from "@mui/material";
+import { Box, Link, Stack, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
@@ -12,6 +12,7 @@ import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { Progress } from "@/ui/Progress";
 import { RemoteData } from "@/ui/RemoteData";
+import { href } from "@/ui/route";
 import { bytes, count, duration, formatTime } from "@/values/format";
 
 type Job = Api["Job"];
@@ -67,10 +68,11 @@ const COMMON: Column<Job>[] = [
     {
         name: "Job",
         wraps: true,
-        cell: ({ kind, description, job_id }) => (
+        cell: ({ kind, description, job_id, namespace }) => (
             <Box sx={{ py: 0.5 }}>
                 <div>
                     <strong>{kindName(kind)}</strong> {description}
+                    {kind === "query" && namespace && <Link href={href("query", namespace)}>text and outcome</Link>}
                 </div>
                 <Hint sx={{ whiteSpace: "nowrap" }}>{job_id}</Hint>
             </Box>

@@ -50,7 +50,7 @@ class RebalanceResumer(Resumer):
     def discover(self) -> Iterator[Job]:
         """Yield the stored rebalance while it is active."""
         if (one := self._records.latest) is not None and one.is_active:
-            description = f"rebalance {one.id}" + ("" if one.kind == "rebalance" else f" ({one.kind})")
+            description = f"number {one.id}" + ("" if one.kind == "rebalance" else f" ({one.kind})")
             yield Job(_id(one), self.kind, description, unit="bytes", state=one.state, started_ms=one.started_ms)
 
     async def resume(self, execution: Execution) -> None:
