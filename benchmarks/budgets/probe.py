@@ -28,6 +28,7 @@ _APPLY: Final = "DataMachine.apply"
 _ROOTS: Final = {
     "Connection.start": "instructions",
     "Connection.data_received": "instructions",
+    "InlineScheduler._run_batch": "instructions",
     _APPLY: "instructions",
     "WorkerConnection.data_received": "spawned",
     "_Connection._serve": "spawned",
