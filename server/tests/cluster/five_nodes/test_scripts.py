@@ -68,3 +68,30 @@ def test_copies_of_new_documents_have_their_revisions_in_any_order_of_collection
         for _ in range(3):
             db.run_script(script)
         assert db.query(check) == [True] * 24
+
+
+@pytest.mark.parametrize("options", [pytest.param({}, marks=pytest.mark.core), {"unique": True}, {"scope": "global"}])
+def test_searches_and_traversals_to_a_vertex_read_little_in_every_form(cluster, options) -> None:
+    with ThemisClient([cluster.nodes[0].endpoint], namespace="club", timeout=120) as db:
+        guests = db.with_options(namespace="guests")
+        guests.query("INSERT {_key: 'm7', n: -7} INTO fans")
+        (namesake,) = guests.query("RETURN URN('fans/m7')")
+        db.create_collection("likes", "graph")
+        db.create_index("likes", ["_to", "_from"], wait=True, **options)
+        db.query("INSERT {_from: @namesake, _to: 'bands/x'} INTO likes", namesake=namesake)
+        db.query("""FOR n IN 1..200 INSERT {_key: CONCAT('m', n), n, bio: CONCAT('word', n)} INTO fans
+            INSERT {_from: NEW._id, _to: 'bands/x'} INTO likes""")
+        db.create_index("fans", ["bio"], type="fulltext", wait=True)
+        expected = {
+            "FOR v IN INBOUND 'bands/x' likes FILTER v._id == 'fans/m7' RETURN v.n": {7, -7},
+            "FOR v IN INBOUND 'bands/x' likes FILTER v._key IN ['m7', 'm8'] RETURN v.n": {7, -7, 8},
+            "FOR f IN fans SEARCH ANALYZER(f.bio == 'word7', 'text_en') SORT BM25(f) DESC LIMIT 2 RETURN f.n": {7},
+        }
+        for text in [*expected] * 2:
+            for rows in (
+                db.query(f"FOR n IN UNION(({text}), []) RETURN n"),
+                db.run_script(f"INSERT {{}} INTO visits; {text}"),
+                db.run_transaction(lambda tx, text=text: tx.query(text)),
+            ):
+                assert set(rows) == expected[text]
+                assert rows.stats.documents_scanned + rows.stats.documents_looked_up < 30, text

@@ -86,7 +86,8 @@ class EdgeScanner:
             pairs = found.pairs
         else:
             batches = run.store.ordered_index_scan(self.collection, [(index.number, spans)], order)
-            pairs = list(next(batches or iter(()), None) or ())
+            first = None if batches is None else next(batches, None)
+            pairs = list(first or ())
         run.stats.documents_looked_up += len(pairs)
         ends = [end for (end,) in FieldReader([self._far])(pairs) if end.__class__ is str]
         return min(filter(None, [canonical_reference(end, run.store.namespace) for end in ends]), default=None)
