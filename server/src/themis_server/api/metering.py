@@ -49,7 +49,7 @@ class Meter:
         if call.request.origin.delegate is None:  # an import or an export was charged when it began
             self.quotas.charge(call.principal, namespaces, may_refuse=not deletes)
 
-    def query(self, call: Call, namespace: str) -> AbstractContextManager[None]:
+    def query(self, call: Call, namespace: str) -> AbstractContextManager[object]:
         """Count a call as a concurrent query inside the context; raises rate_limited."""
         return self.quotas.query(call.principal, namespace) if call.request.origin.delegate is None else nullcontext()
 

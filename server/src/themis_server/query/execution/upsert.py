@@ -320,7 +320,7 @@ class Upserter(Writer):
         index = self._validated_index
         if index is None or not self.writes.validates_searches or not (spans := index.spans_to_validate(values)):
             return None
-        return self._validator() and MissedSearch(spans, fingerprint(self._examples.canonical(values)))
+        return MissedSearch(spans, fingerprint(self._examples.canonical(values))) if self._validator() else None
 
     def _create(self, row: _Upsert, missed: MissedSearch | None = None) -> None:
         document = self.require_object(row.document)

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from itertools import chain, islice
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
+
+import msgspec
 
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.range_reads import IndexSpan
@@ -49,7 +51,7 @@ class IndexSearch:
         return ()
 
 
-class UpsertSearch(NamedTuple):
+class UpsertSearch(msgspec.Struct, frozen=True):
     """The compiled search of an UPSERT. Its functions take the values of an input row."""
 
     matches: Callable[..., Iterator[Any]]

@@ -194,7 +194,7 @@ def _split_path(node: Node) -> tuple[Node, _Path]:
     """The inverse of `_attribute`."""
     path: _Path = ()
     while isinstance(node, Attribute):
-        node, path = node.of, (node.name, *path)
+        path, node = (node.name, *path), node.of
     return node, path
 
 
