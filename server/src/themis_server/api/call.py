@@ -230,7 +230,7 @@ class Call(msgspec.Struct, eq=False):
         if self._meter.limits:
             self._meter.charge(self, set(namespaces_of(urns)), deletes=deletes)
 
-    def as_query(self, namespace: str) -> AbstractContextManager[None]:
+    def as_query(self, namespace: str) -> AbstractContextManager[object]:
         """Like `use`, for a query that needs no worker: inside the context it counts as a concurrent query."""
         self.use(namespace)
         return self._meter.query(self, namespace)
