@@ -54,18 +54,11 @@ class RocksScans:
         """Whether a scan of a range may cross too many tombstones for the event loop."""
         return len(self.tombstones.split_keys(start, end)) >= _LONG_RUN_SPLITS
 
-    def scan(self, start: bytes, end: bytes, limit: int | None = None, *, fills_cache: bool = True) -> Iterator[Pair]:
+    def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[Pair]:
         """Yield pairs with start <= key < end in key order, at most `limit`; a consistent view as of the first pair."""
         if (left := -1 if limit is None else limit) == 0:
             return
-        splits, options = self.tombstones.split_keys(start, end), []
-        for bound in (*splits, end):
-            options.append(one := bounded_options(self._binding, bound))
-            if not fills_cache:
-                one.fill_cache(False)  # type: ignore[call-arg]
-            elif not splits and (limit is None or limit > 1000):
-                one.set_readahead_size(_READAHEAD_BYTES)
-        for low, iterator in zip((start, *splits), self._open(options), strict=True):
+        for low, iterator in self._split(start, end, limit):
             iterator.seek(low)
             current_key, current_value, advance = iterator.key, iterator.value, iterator.next
             while (key := current_key()) is not None:
@@ -78,11 +71,28 @@ class RocksScans:
     def read_slice(self, start: bytes, end: bytes) -> list[Pair]:
         """Return the first pairs of a range, about a millisecond's worth, without filling the block cache."""
         pairs, room = list[Pair](), _SLICE_BYTES
-        for pair in self.scan(start, end, _SLICE_PAIRS, fills_cache=False):
-            pairs.append(pair)
-            if (room := room - len(pair[1])) <= 0:
-                break
+        for low, iterator in self._split(start, end, _SLICE_PAIRS, fills_cache=False):
+            iterator.seek(low)
+            while (key := iterator.key()) is not None:  # `scan` would cost a call for each pair
+                pairs.append((key, value := iterator.value()))
+                if (room := room - len(value)) <= 0 or len(pairs) == _SLICE_PAIRS:
+                    return pairs
+                iterator.next()
+            self._check(iterator)
         return pairs
+
+    def _split(
+        self, start: bytes, end: bytes, limit: int | None, fills_cache: bool = True
+    ) -> Iterator[tuple[bytes, RdictIter]]:
+        """Yield the start and the bounded iterator of each part of a range, all in one view."""
+        splits, options = self.tombstones.split_keys(start, end), []
+        for bound in (*splits, end):
+            options.append(one := bounded_options(self._binding, bound))
+            if not fills_cache:
+                one.fill_cache(False)  # type: ignore[call-arg]
+            elif not splits and (limit is None or limit > 1000):
+                one.set_readahead_size(_READAHEAD_BYTES)
+        yield from zip((start, *splits), self._open(options), strict=True)
 
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
         """Return the keys of some ranges, range after range, `limit` at most; raises `TooManyTombstones`."""
