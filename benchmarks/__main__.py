@@ -32,7 +32,7 @@ _DOCUMENTS = 1_000_000
 _DOCUMENTS_QUICK = 50_000
 _MEGABYTES = 2000
 _MEGABYTES_QUICK = 20
-_OTHER_BUILDS = ("application", "capacity", "move-impact")
+_OTHER_BUILDS = ("application", "capacity", "cluster-overload", "move-impact")
 
 
 def main(arguments: Sequence[str]) -> int:

@@ -31,7 +31,7 @@ class Bench:
     only: str = ""
     """A regular expression for the names of the requests that `application` sends."""
     server: Path | None = None
-    """The `themis-server` of another build, for `application`, `capacity` and `move-impact`."""
+    """The `themis-server` of another build, for the scenarios that can run one."""
     megabytes: int = 2000
     """How much `capacity` stores."""
     nodes: int = 1

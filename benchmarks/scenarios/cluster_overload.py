@@ -53,9 +53,13 @@ class _Phase(NamedTuple):
 def run(bench: Bench) -> list[Figure]:
     """Find the capacity in a closed loop, then offer multiples of it in an open loop; then measure cold starts."""
     duration_s, per_address = bench.effort.rounds * bench.effort.round_s, str(2 * _CONNECTIONS_MAX)
+    program = str(bench.server or "")
     bench.say("starting three nodes")
     with clusters.running(
-        bench.scratch / "cluster", limits__connections_per_address_max=per_address, limits__waiting_requests_max="128"
+        bench.scratch / "cluster",
+        program=program,
+        limits__connections_per_address_max=per_address,
+        limits__waiting_requests_max="128",
     ) as cluster:
         busy, quiet = _tenant(bench, cluster, _BUSY), _tenant(bench, cluster, _QUIET)
         terms = clusters.terms(cluster.state)
@@ -76,7 +80,7 @@ def run(bench: Bench) -> list[Figure]:
         retrying, after = offer("3 ×, by SDKs that retry", 3, through_sdk=True), offer("0.5 × right afterwards", 0.5)
         elections = clusters.terms(cluster.state) - terms
     bench.say("measuring cold starts")
-    cold = cold_start.measure(bench.scratch / "cold")
+    cold = cold_start.measure(bench.scratch / "cold", program)
     best, overloaded = max(capacity, *[one.goodput for one in curve]), curve[-1]
     grid = Grid(_HEAD, tuple([one.row() for one in (*curve, retrying, after)]))
     note = f"goodput counts successes within {_DEADLINE_S:g} s; the load generators share the nodes' cores"
