@@ -68,9 +68,12 @@ def test_a_retry_is_replayed_after_any_change_of_the_access_mode(anybody):
     assert all(replays(app, "late"))
 
 
-def test_in_the_mode_open_a_retry_is_replayed_after_its_sender_has_got_a_token(anybody):
+def test_in_the_mode_open_a_retry_is_replayed_whatever_its_credentials(anybody):
     assert not any(replays(anybody, "adopted"))
     assert all(replays(anybody.new_user(), "adopted"))
+    assert not any(replays(anybody.new_user(), "shared"))
+    assert all(replays(anybody, "shared"))
+    assert all(replays(anybody.new_user(), "shared"))
 
 
 def test_the_retention_is_in_seconds(anybody):

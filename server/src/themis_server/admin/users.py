@@ -18,6 +18,7 @@ from themis_server.metadata.access import (
     CHANGED,
     GRANTS_MAX,
     MODE,
+    MODE_CHANGED,
     REMOVED,
     TOKENS,
     USERS,
@@ -235,6 +236,8 @@ class Users:
             for attempt in range(1, _ATTEMPTS_MAX + 1):
                 await catalog_sync.confirm_access()
                 ops = [*plan(), Put(MODE, _encode(mode or records.mode)), Put(CHANGED, b"{}")]
+                if mode not in (None, records.mode) and catalog_sync.catalog.by_id:
+                    ops.append(Put(MODE_CHANGED, _encode(self._clock.unix_ms())))
                 try:
                     await catalog_sync.catalog.commit({MODE: records.revision}, ops, NO_EXTRAS)
                     return

@@ -104,7 +104,7 @@ class Call(msgspec.Struct, eq=False):
     principal: Principal = NOBODY
     """The caller, once the gate has admitted the call."""
     key_owner: Principal | None = None
-    """In the mode open, the caller of a request with an Idempotency-Key. It serves only to scope the key."""
+    """After a change to the mode open, the caller to whom its Idempotency-Key belonged before."""
     would_be_refused: bool = False
     """Whether the gate has reported that, in the mode observe."""
     namespaces: Sequence[str] = ()
@@ -199,9 +199,11 @@ class Call(msgspec.Struct, eq=False):
                 "an Idempotency-Key must have 1 to 255 visible ASCII characters",
                 parameter="Idempotency-Key",
             )
-        user_id = (self.key_owner or self.principal).user_id
+        user_id, origin = self.principal.user_id, key_origin(key, self.request.headers)
         scoped = f"{user_id} {key}" if user_id else key  # a client's key has no space
-        return IdempotencyKey(scoped, key_origin(key, self.request.headers), self.key_owner is not None)
+        if (owner := (self.key_owner or self.principal).user_id) and self._gate.may_predate_mode(origin):
+            return IdempotencyKey(scoped, origin, key if user_id else f"{owner} {key}")
+        return IdempotencyKey(scoped, origin)
 
     @contextmanager
     def reserve_body(self, body: bytes) -> Iterator[None]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Callable, Coroutine
+from collections.abc import Coroutine
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, TypeVar, cast
@@ -20,6 +20,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.access import AccessControl, AccessEvent
 from themis_server.security.rights import ALL, NOBODY, Rights, Role
 from themis_server.security.tokens import TokenRefused
+from themis_server.statemachine.record_pools import KeyOrigin
 
 if TYPE_CHECKING:
     from themis_server.api.call import Call
@@ -83,16 +84,17 @@ class _Rule:
 _RULES: Final = {operation.operation_id: _Rule.of(operation) for operation in OPERATIONS}
 ADMINISTRATION: Final = frozenset([name for name, rule in _RULES.items() if rule.is_administration])
 """The operations that `Gate.conclude` reports."""
+_GENERATED_KEY_RETRIES_MS: Final = 300_000
+"""An SDK uses a key of its own for one call, and this is ten times a call's default timeout."""
 
 
 class Gate:
     """Sets `Call.principal`, and refuses callers. Event loop only."""
 
     def __init__(
-        self, access: AccessControl, authenticator: Authenticator, clock: Clock, scopes_keys: Callable[[], bool]
+        self, access: AccessControl, authenticator: Authenticator, clock: Clock, key_retention_ms: int
     ) -> None:
-        """`scopes_keys`: whether all nodes scope idempotency keys to their user in the mode open."""
-        self._scopes_keys = scopes_keys
+        self._key_retention_ms = key_retention_ms
         self._access = access
         self._records = access.records
         self.tenant_of = access.tenant_of
@@ -121,11 +123,17 @@ class Gate:
         call.principal = principal
         return True
 
-    def _lacks_key_owner(self, call: Call) -> bool:
-        """A key belongs to its user in every mode, so that a retry after a change of the mode finds its record."""
-        if not (self._records.users or "Authorization" in call.headers) or "Idempotency-Key" not in call.headers:
+    def may_predate_mode(self, origin: KeyOrigin) -> bool:
+        """Whether the first request with an idempotency key may have come under another access mode."""
+        if not (changed_ms := self._records.mode_changed_ms):
             return False
-        return call.key_owner is None and self._records.mode == "open" and self._scopes_keys()
+        lifetime_ms = _GENERATED_KEY_RETRIES_MS if origin is KeyOrigin.GENERATED else self._key_retention_ms
+        return self._now_ms() < changed_ms + lifetime_ms
+
+    def _lacks_key_owner(self, call: Call) -> bool:
+        if not self._records.mode_changed_ms or "Idempotency-Key" not in call.headers:
+            return False
+        return call.key_owner is None and self._records.mode == "open" and self.may_predate_mode(KeyOrigin.CALLER)
 
     async def admit(self, call: Call) -> None:
         """Admit a call that `passes` did not.

@@ -11,7 +11,7 @@ from __future__ import annotations
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import namespace_converted, outcome_unknown
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.idempotency_keys import IdempotencyKey, anonymous_key, query_pool_id
+from themis_server.gateway.idempotency_keys import query_pool_id
 from themis_server.gateway.records import identity_of
 from themis_server.gateway.transactions.service import Identity
 from themis_server.query.execution.journal import namespace_of, with_namespace
@@ -25,9 +25,7 @@ class QueryRecord:
         self._namespace = request.namespace
         self._is_script = request.is_script
         self._key = key
-        self._anonymous = (
-            anonymous_key(IdempotencyKey(key, request.key_origin, gateway.access.is_open)) if " " in key else None
-        )
+        self._former = request.former_key
         self._now_ms = gateway.writes.commands.now_ms()
         self.pool = query_pool_id(request.key_origin, request.namespace)
         self._slots = self._current_slots()
@@ -50,7 +48,7 @@ class QueryRecord:
     @property
     def may_be_elsewhere(self) -> bool:
         """Whether a commit could miss the record of an earlier request, so that `read` must come first."""
-        return len(self._slots) > 1 or self._anonymous is not None
+        return len(self._slots) > 1 or self._former is not None
 
     def identity(self, fingerprint: bytes) -> Identity:
         """Return the identity of a commit that creates the record, or else is replayed."""
@@ -73,7 +71,7 @@ class QueryRecord:
         if self._namespace not in self._gateway.catalog_sync.catalog.namespaces:
             await self._gateway.catalog_sync.confirm_if_available()
         self._slots = self._current_slots()
-        if self._anonymous and (found := await self._read_as(self._anonymous, fingerprint)):
+        if self._former and (found := await self._read_as(self._former, fingerprint)):
             return found
         return await self._read_as(self._key, fingerprint)
 

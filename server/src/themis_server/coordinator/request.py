@@ -61,6 +61,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     bindings: tuple[tuple[tuple[str, str], int], ...] = ()
     """For a fragment, the id that its query has found for each namespace and collection name."""
     idempotency_key: str | None = None
+    former_key: str | None = None
+    """See `IdempotencyKey.former`."""
     key_origin: KeyOrigin = KeyOrigin.CALLER
     atomic: bool = False
     """Whether to fail rather than write in parts."""

@@ -11,7 +11,7 @@ again only if it is idempotent. Must not know: HTTP, query plans.
     bindings                            keeps a statement or a batch on its collections when names change
     access                              whether a principal may act
     write, retry, validation, commands  the write path and its one retry loop
-    former_keys                         idempotency keys from before a conversion or a token
+    former_keys                         idempotency keys from before a conversion or a change of the access mode
     entities, batch, scan, records      operations on single entities, batches, whole collections, CAS records
     read_session, local_state           the reads of one query; direct reads of this node's files
     scatter, probe_session              index reads of all shards, with one request to each node

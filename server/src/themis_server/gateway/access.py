@@ -1,6 +1,6 @@
 """Authorization: decides whether a principal may act, under the cluster's access mode.
 
-open        everything is allowed, and credentials only scope idempotency keys
+open        everything is allowed, and nobody is identified
 observe     everything is allowed, and what would be refused is reported
 enforced    only what a grant allows
 """
@@ -62,11 +62,6 @@ class AccessControl:
     def is_enforced(self) -> bool:
         """Whether requests are refused."""
         return self.records.mode == "enforced"
-
-    @property
-    def is_open(self) -> bool:
-        """Whether requests are not even checked."""
-        return self.records.mode == "open"
 
     def report(self, event: AccessEvent) -> None:
         """Pass an event to the listeners."""

@@ -14,7 +14,7 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
-from themis_server.gateway.idempotency_keys import anonymous_key, origin_of, pool_id
+from themis_server.gateway.idempotency_keys import former_key, origin_of, pool_id
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import Records
 from themis_server.gateway.resolve import CollectionHandle, Resolver
@@ -82,11 +82,11 @@ class BatchWriter:
         self, groups: Sequence[WriteGroup], prefixes: Sequence[str], key: str | None, provenance: Provenance
     ) -> Results:
         """Apply writes of one kind. `prefixes` are the collections that the request names, also missing ones."""
-        if anonymous := anonymous_key(key):
+        if former := former_key(key):
             for handle, _, mutations in groups:
                 entities = [(handle.collection, one.uuid) for one in mutations]
-                if await self._writes.former_keys.is_recorded(anonymous, entities):
-                    key = anonymous
+                if await self._writes.former_keys.is_recorded(former, entities):
+                    key = former
         batch = _Batch({group.handle.collection.id: group for group in groups}, key, provenance, {})
         await asyncio.gather(*[self._write_or_defer(batch, group) for group in groups])
         if deferred := batch.deferred(list(batch.groups)):

@@ -13,7 +13,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import digest
-from themis_server.gateway.idempotency_keys import anonymous_key
+from themis_server.gateway.idempotency_keys import former_key
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
 from themis_server.metadata.catalog_keys import namespace_key
@@ -118,8 +118,8 @@ class CatalogChanges:
         path = f"{_IDEMPOTENCY_PREFIX}{digest(key).hex()}"
         fingerprint = digest(request.hex()).hex()
         now_ms = self._clock.unix_ms()
-        if anonymous := anonymous_key(key):
-            known = await self._store.get(f"{_IDEMPOTENCY_PREFIX}{digest(anonymous).hex()}")
+        if former := former_key(key):
+            known = await self._store.get(f"{_IDEMPOTENCY_PREFIX}{digest(former).hex()}")
             if (done := await self._replayed(known, fingerprint, now_ms, namespace)) is not None:
                 return done
         known = await self._store.get(path)

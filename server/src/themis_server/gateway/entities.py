@@ -11,7 +11,7 @@ from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import key_in_collection, outcome_error
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.idempotency_keys import anonymous_key, origin_of, pool_id, uuid_of_idempotency_key
+from themis_server.gateway.idempotency_keys import former_key, origin_of, pool_id, uuid_of_idempotency_key
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.retry import is_rejection
@@ -143,10 +143,10 @@ class Entities:
             collection, target, own, used = handle.collection, uuid, None, key
             if is_new and collection.schema is not None and (own := collection.schema.key(document)) is not None:
                 target = own.uuid
-            if anonymous := anonymous_key(key):
-                earlier = uuid_of_idempotency_key(anonymous) if is_new and own is None else target
-                if await self._writes.former_keys.is_recorded(anonymous, [(collection, uuid_to_bytes(earlier))]):
-                    used, target = anonymous, earlier
+            if former := former_key(key):
+                earlier = uuid_of_idempotency_key(former) if is_new and own is None else target
+                if await self._writes.former_keys.is_recorded(former, [(collection, uuid_to_bytes(earlier))]):
+                    used, target = former, earlier
             change_feed = collection.record.options.change_feed
             write = Write(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name)
             if self._writes.constrained.covers(collection):

@@ -24,7 +24,6 @@ class Feature(Enum):
     """
 
     INDEX_LOADS = "bulk loads of unique and global indexes", "0.7"
-    KEYS_BY_USER = "idempotency keys that belong to their user in the access mode open", "0.7"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

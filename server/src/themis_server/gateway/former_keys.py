@@ -1,4 +1,4 @@
-"""Keeps a retry from being applied a second time after a conversion, or after its sender has got a token.
+"""Keeps a retry from being applied a second time after a conversion or a change of the access mode.
 
 Idempotency records are scoped to a collection id and stay in their shards, so the new id has none. Until they expire, a
 write with a key therefore first looks for a record under the former id.

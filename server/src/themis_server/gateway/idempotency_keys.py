@@ -13,15 +13,15 @@ from themis_server.statemachine.record_pools import POOL_ID_BYTES, KeyOrigin
 class IdempotencyKey(str):
     """A key that knows its origin. Only its text identifies a request; a plain string is a key of the server's own."""
 
-    __slots__ = ("is_open", "origin")
+    __slots__ = ("former", "origin")
     origin: KeyOrigin
-    is_open: bool
-    """Whether it came in the access mode open."""
+    former: str | None
+    """Its text before a recent change of the access mode, which decides whether keys belong to users."""
 
-    def __new__(cls, text: str, origin: KeyOrigin, is_open: bool = False) -> Self:
+    def __new__(cls, text: str, origin: KeyOrigin, former: str | None = None) -> Self:
         """Attach an origin to a key."""
         key = super().__new__(cls, text)
-        key.origin, key.is_open = origin, is_open
+        key.origin, key.former = origin, former
         return key
 
 
@@ -30,14 +30,9 @@ def origin_of(key: str | None) -> KeyOrigin:
     return key.origin if isinstance(key, IdempotencyKey) else KeyOrigin.SERVER
 
 
-def anonymous_key(key: str | None) -> IdempotencyKey | None:
-    """Return a user's key without its user, if an earlier request may have recorded it so. That record then counts.
-
-    In the mode open, an application may have got its token since, and release 0.6 ignored the token.
-    """
-    if not isinstance(key, IdempotencyKey) or not key.is_open or key.origin == KeyOrigin.GENERATED or " " not in key:
-        return None
-    return IdempotencyKey(key.rpartition(" ")[2], key.origin)
+def former_key(key: str | None) -> IdempotencyKey | None:
+    """Return a key as a request under the former access mode may have recorded it. That record then counts."""
+    return IdempotencyKey(key.former, key.origin) if isinstance(key, IdempotencyKey) and key.former else None
 
 
 def uuid_of_idempotency_key(key: str) -> str:

@@ -1,6 +1,7 @@
 """The stored users, tokens and access mode, and this node's copy of them.
 
     /catalog/access/mode           the mode; rewritten with every change of a user, so that those are serialized
+    /catalog/access/mode_changed   the Unix time in ms at which the mode of a cluster with data last changed
     /catalog/access/users/{name}   UserRecord
     /catalog/access/tokens/{id}    TokenRecord of a session or an API token
     /catalog/access/removed/{name} tombstone of a removed user, which no restore brings back
@@ -26,6 +27,7 @@ Mode: TypeAlias = Literal["open", "observe", "enforced"]
 
 ROOT: Final = "/catalog/access/"
 MODE: Final = ROOT + "mode"
+MODE_CHANGED: Final = ROOT + "mode_changed"
 USERS: Final = ROOT + "users/"
 TOKENS: Final = ROOT + "tokens/"
 REMOVED: Final = ROOT + "removed/"
@@ -104,6 +106,7 @@ class AccessRecords:
 
     def __init__(self) -> None:
         self.mode: Mode = "open"
+        self.mode_changed_ms = 0
         self.revision = 0
         """The revision of `MODE`: it changes with the mode, a user or a grant."""
         self.users: dict[str, UserRecord] = {}
@@ -118,7 +121,7 @@ class AccessRecords:
     def clear(self) -> None:
         """Forget everything, before the catalog is loaded again."""
         self.mode, self.revision, self.users, self.tokens = "open", 0, {}, {}
-        self._token_revisions = {}
+        self.mode_changed_ms, self._token_revisions = 0, {}
         self.removed = set()
         self.invalidate()
 
@@ -126,6 +129,8 @@ class AccessRecords:
         """Apply a change of a key; `data` is None for a deletion."""
         if key == MODE:
             self.mode, self.revision = decode_mode(data), 0 if data is None else revision
+        elif key == MODE_CHANGED:
+            self.mode_changed_ms = int(data or 0)
         elif key.startswith(USERS):
             if data is None:
                 self.users.pop(key.removeprefix(USERS), None)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
-from functools import partial
 
 from themis_server.admin.credentials import Credentials
 from themis_server.admin.oidc_logins import OidcLogins
@@ -20,7 +19,6 @@ from themis_server.api.handlers.oidc import OidcHandlers
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.routing.node_calls import NodeCalls
 
 
@@ -53,6 +51,6 @@ def build_access(config: Config, gateway: Gateway, calls: NodeCalls, clock: Cloc
         logins = OidcLogins(provider, tokens, gateway.access, clock) if config.oidc.client_id else None
         jobs = {"oidc-keys": provider.keep_current}
     oidc_handlers = OidcHandlers(config, gateway.access.records, logins)
-    gate = Gate(gateway.access, authenticator, clock, partial(gateway.router.has, Feature.KEYS_BY_USER))
+    gate = Gate(gateway.access, authenticator, clock, config.idempotency.retention_ms)
     handlers = AccessHandlers(gateway, users, credentials, refusals, strict_json=config.limits.strict_json)
     return AccessServices(gate, users, credentials, refusals, handlers, oidc_handlers, jobs)

@@ -56,7 +56,11 @@ class DocumentHandlers:
         if isinstance(update := statement.result, DocumentUpdate):
             call.urns = [self._urn(call, update)]
         request = replace(
-            request, principal=call.principal, idempotency_key=key and str(key), key_origin=origin_of(key)
+            request,
+            principal=call.principal,
+            idempotency_key=key and str(key),
+            former_key=key and key.former,
+            key_origin=origin_of(key),
         )
         return await self.respond(statement, call, raw, request)
 

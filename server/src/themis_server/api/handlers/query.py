@@ -74,7 +74,9 @@ class QueryHandlers:
         else:
             request = await self.parser.run(call, raw, partial(QueryRequestParser.parse, raw=raw, token=token))
         # No SDK generates a key for a query, so it is the caller's whatever it looks like.
-        request = msgspec.structs.replace(request, principal=call.principal, idempotency_key=key and str(key))
+        request = msgspec.structs.replace(
+            request, principal=call.principal, idempotency_key=key and str(key), former_key=key and key.former
+        )
         call.use_for_query(request.namespace)
         return query_response(await self._forwarder.run(request, partial(await_worker, call, raw)))
 

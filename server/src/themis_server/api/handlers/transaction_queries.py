@@ -79,6 +79,7 @@ class TransactionQueryHandlers:
             use_cache=False,
             principal=call.principal,
             idempotency_key=key and str(key),
+            former_key=key and key.former,
             key_origin=origin_of(key),
         )
         return await self._queries.respond(call, raw, request)

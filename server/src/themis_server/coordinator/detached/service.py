@@ -28,7 +28,7 @@ from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, shutting_down
 from themis_server.gateway.commands import digest
-from themis_server.gateway.idempotency_keys import anonymous_key, origin_of, query_pool_id
+from themis_server.gateway.idempotency_keys import former_key, origin_of, query_pool_id
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.peer.identity import Identity
 from themis_server.security.rights import Principal
@@ -85,8 +85,8 @@ class DetachedQueries:
         await self._access.require(request.principal, "reader", request.namespace)
         with suppress(ThemisServerError):  # it cannot start again, but runs on the cached catalog during an outage
             await self._gateway.resolver.await_current()
-        if (anonymous := anonymous_key(key)) and await self._find(f"detached-{digest(anonymous).hex()}"):
-            key = anonymous
+        if (former := former_key(key)) and await self._find(f"detached-{digest(former).hex()}"):
+            key = former
         query_id = f"detached-{digest(key or secrets.token_hex()).hex()}"
         request_digest = digest(repr((request.namespace, request.text, request.params)))
         # Readers start these too, and must not use up the room of the namespace's writers.

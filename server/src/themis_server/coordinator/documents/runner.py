@@ -176,7 +176,7 @@ class DocumentRunner:
         context, provenance = gateway.context(principal=request.principal), Provenance(gateway.routing.me)
         began_s = self._now_s()
         key = request.idempotency_key and IdempotencyKey(
-            request.idempotency_key, request.key_origin, gateway.access.is_open
+            request.idempotency_key, request.key_origin, request.former_key
         )
         updated = await self._updater.update(context, update, key, provenance)
         result = self._result([_row(update, updated)], self._now_s() - began_s, updated=1)

@@ -24,7 +24,7 @@ from themis_server.gateway.commands import digest, key_in_collection, outcome_er
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.edge_endpoints import with_normalized_ends
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.idempotency_keys import anonymous_key
+from themis_server.gateway.idempotency_keys import former_key
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.contender import Contender
@@ -94,9 +94,9 @@ class DocumentUpdater:
             while self._gateway.deadline_in(0) < context.deadline_s:
                 handle = await self.resolve(context, update) or await self._create_collection(context, update)
                 check = Item.of(handle, WriteOp.CHECK, uuid_to_bytes(update.key.uuid))
-                anonymous, entity = anonymous_key(idempotency_key), (handle.collection, check.write.uuid)
-                if anonymous and await self._gateway.writes.former_keys.is_recorded(anonymous, [entity]):
-                    idempotency_key = anonymous
+                former, entity = former_key(idempotency_key), (handle.collection, check.write.uuid)
+                if former and await self._gateway.writes.former_keys.is_recorded(former, [entity]):
+                    idempotency_key = former
                 options = _options(check, update, idempotency_key)
                 try:
                     if updated := await self._attempt(check, update, options, provenance, locks=is_contended):

@@ -23,7 +23,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.commands import CommandBuilder, digest, fingerprint, key_in_collection, rules_too_old
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.former_keys import FormerKeys
-from themis_server.gateway.idempotency_keys import SERVER_POOL, anonymous_key, origin_of, pool_id
+from themis_server.gateway.idempotency_keys import SERVER_POOL, former_key, origin_of, pool_id
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.resolve import CollectionHandle
@@ -228,10 +228,10 @@ class TransactionService:
         Raises:
             ThemisServerError: nothing was written, or (outcome_unknown) everything may have been.
         """
-        if options.identity is None and (anonymous := anonymous_key(options.idempotency_key)):
+        if options.identity is None and (former := former_key(options.idempotency_key)):
             written = [(item.handle.collection, item.write.uuid) for item in items]
-            if await self._former_keys.is_recorded(anonymous, written, options.part):
-                options = options._replace(idempotency_key=anonymous)
+            if await self._former_keys.is_recorded(former, written, options.part):
+                options = options._replace(idempotency_key=former)
         request = _Request(items, options)
         lease_ms = LEASE_MS + (0 if options.reads is None else options.reads.size // _READS_PER_LEASE_MS)
         first = begun or self.begin(context, request.anchor, min(lease_ms, LEASE_MAX_MS))
