@@ -212,8 +212,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.2</version>
         <configuration>
-          <!-- LocalNodeTest takes every new node in the temporary directory for its own. -->
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Djava.io.tmpdir=${project.build.directory}"</argLine>
+          <!-- LocalNodeTest takes every new node in the temporary directory for its own.
+               With two processors, CompletableFuture would not use the common pool. -->
+          <argLine>-XX:ActiveProcessorCount=8 -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Djava.io.tmpdir=${project.build.directory}"</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- OpenTelemetry's SDK for tests has no modules; the package test runs the module as one. -->
           <useModulePath>false</useModulePath>

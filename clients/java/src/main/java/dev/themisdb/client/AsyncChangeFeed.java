@@ -1,5 +1,6 @@
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.BlockingTasks;
 import dev.themisdb.client.core.ChangeReader;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -126,6 +127,7 @@ public final class AsyncChangeFeed implements AutoCloseable {
               } else {
                 result.completeExceptionally(error);
               }
-            });
+            },
+            BlockingTasks.THREADS);
   }
 }

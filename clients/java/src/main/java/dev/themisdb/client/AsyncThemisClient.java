@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * client.
  *
  * <p>Cancelling or completing a returned future aborts its in-flight requests. Futures complete on
- * the common pool, so run blocking callbacks with the {@code Async} methods of {@link
+ * the SDK's threads, so run blocking callbacks with the {@code Async} methods of {@link
  * CompletableFuture} and your own executor.
  */
 public final class AsyncThemisClient extends AsyncQueryCalls implements AutoCloseable {
@@ -278,8 +278,9 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
   }
 
   /**
-   * Stops the background refresh and releases connections. Later calls fail, and in-flight calls
-   * send no further requests. A client with a password first waits up to two seconds to log out.
+   * Stops the background refresh and releases connections. Later calls fail. Requests that are
+   * queued or in flight complete, but are not retried. A client with a password first waits up to
+   * two seconds to log out.
    */
   @Override
   public void close() {

@@ -516,8 +516,10 @@ public final class ClientBuilder<C> {
     if (transport != null) {
       return transport;
     }
-    return new CoalescingTransport(
-        new HttpTransport(trusting(tls, System.getenv("THEMIS_CA")), poolSize, connectTimeout));
+    HttpTransport pool =
+        new HttpTransport(trusting(tls, System.getenv("THEMIS_CA")), poolSize, connectTimeout);
+    // One call at a time has nothing to share, and a second queue would let others overtake it.
+    return poolSize == 1 ? pool : new CoalescingTransport(pool);
   }
 
   /** Adds the CA file from THEMIS_CA, unless the options specify one. */

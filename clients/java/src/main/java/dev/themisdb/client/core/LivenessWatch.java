@@ -67,7 +67,7 @@ final class LivenessWatch {
     var unused =
         timer
             .completeOnTimeout(true, intervalNanos, TimeUnit.NANOSECONDS)
-            .thenRunAsync(this::check);
+            .thenRunAsync(this::check, BlockingTasks.THREADS);
     var unused2 = result.whenComplete((response, error) -> timer.cancel(false));
   }
 
