@@ -100,14 +100,19 @@ async def totals_under_transfers() -> set[int]:
                 async with node.gateway.snapshots.open() as snapshot:
                     totals.append(sum(orjson.loads(account)["balance"] for account in await documents(node, snapshot)))
 
+        async def snapshots_taken(count: int) -> None:
+            """The timeout is for each snapshot, since all of them take minutes on a starved host."""
+            while (taken := len(totals)) < count:
+                await cluster.until(lambda taken=taken: len(totals) > taken)
+
         async def move_leaders() -> None:
             for group in range(1, 5):
-                await cluster.until(lambda group=group: len(totals) >= 15 * group)
+                await snapshots_taken(15 * group)
                 await cluster.move(group, nodes[group % 3])
+            await snapshots_taken(90)
 
         try:
-            async with asyncio.timeout(60):
-                await asyncio.gather(move_leaders(), *map(transfer, nodes * 2), *map(audit, nodes))
+            await asyncio.gather(move_leaders(), *map(transfer, nodes * 2), *map(audit, nodes))
         finally:
             for task in recovery:
                 task.cancel()
