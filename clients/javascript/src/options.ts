@@ -60,7 +60,7 @@ export interface ClientOptions {
   readonly namespace?: string;
   /** Timeout of a call, including retries and backoff. Default: 30,000, but a day for a statement that writes in bulk. */
   readonly timeout?: number;
-  /** Maximum number of retries per call. Default: 3. */
+  /** Maximum number of retries per call. Default: 3, not counting failover, which only the timeout ends. */
   readonly maxRetries?: number;
   /** A bearer token, or a callback that returns one. Default: THEMIS_TOKEN, unless `user` is set. */
   readonly token?: Token;
@@ -80,7 +80,7 @@ export interface ClientOptions {
   readonly connectTimeout?: number;
   /** The full retry policy. Its `retriesMax` overrides `maxRetries`. */
   readonly retry?: RetryOptions;
-  /** Limits the retries of all calls together; clients may share a RetryBudget. */
+  /** Limits the retries of all calls together; clients may share a RetryBudget. If set, failover spends it too. */
   readonly retryBudget?: RetryBudget | RetryBudgetOptions;
   /**
    * Whether to generate an idempotency key for each write, which makes it safe to retry. Without one, a write that may
@@ -187,7 +187,12 @@ export interface ResolvedOptions {
   readonly timeoutMs: number;
   readonly hasDefaultTimeout: boolean;
   readonly retry: RetryPolicy;
+  /** Whether the retry count includes failover, because it or the backoff was set. */
+  readonly limitsFailover: boolean;
   readonly budget: RetryBudget;
+  readonly hasDefaultBudget: boolean;
+  /** Whether a query that writes gets a generated idempotency key and is retried. */
+  readonly retriesWriteQueries?: boolean;
   readonly hooks: readonly Hooks[];
   readonly idempotencyKeys: boolean;
   readonly arrayMatching: ArrayMatching | undefined;
@@ -343,6 +348,8 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
     hasDefaultTimeout: options.timeout === undefined,
     retry: new RetryPolicy({ ...retry, retriesMax: retry.retriesMax ?? maxRetries }),
     budget: isBudget(retryBudget) ? retryBudget : new RetryBudget(retryBudget),
+    hasDefaultBudget: options.retryBudget === undefined,
+    limitsFailover: (options.maxRetries ?? retry.retriesMax ?? retry.backoffBaseMs ?? retry.backoffMaxMs) !== undefined,
     hooks: [...(hooks as readonly Hooks[])],
     idempotencyKeys,
     arrayMatching:

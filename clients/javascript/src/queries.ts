@@ -2,7 +2,7 @@
  * Runs AQL queries.
  *
  * A read-only query is retried if its response is lost. One that may write is never sent again once it may have
- * arrived, because its outcome is unknown.
+ * arrived, unless `retriesWriteQueries` gives it an idempotency key.
  */
 
 import { queryAqlBody, queryAqlOptionNames, type QueryOptions as GeneratedQueryOptions } from "./_generated/methods.js";
@@ -250,8 +250,9 @@ export class RowReader<T> {
     }
     const mayWrite = WRITE_KEYWORD.test(this.#text);
     const { parts, headers, anyReplica } = requestOf(this.#core, this.#text, this.#params, this.#options);
-    // A key does not make the query repeatable: release 0.3 ignores it.
-    Object.assign(headers, keyHeader(this.#core, this.#options.idempotencyKey ?? false));
+    const { idempotencyKey } = this.#options;
+    const generatesKey = mayWrite && this.#core.options.retriesWriteQueries === true;
+    Object.assign(headers, keyHeader(this.#core, generatesKey ? idempotencyKey : (idempotencyKey ?? false)));
     const { queryAql } = OPERATIONS;
     const overrides = mayWrite
       ? { once: true, repeatable: false, outlastsTimeout: outlastsTimeout(this.#core, this.#text, this.#options) }

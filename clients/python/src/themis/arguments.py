@@ -82,6 +82,7 @@ def build_core(
             has_default_timeout=isinstance(timeout, DefaultTimeout),
             retry=retry if retry is not None else RetryPolicy(retries_max=max_retries),
             budget=retry_budget if retry_budget is not None else RetryBudget(),
+            has_default_budget=retry_budget is None,
             hooks=tuple(hooks),
             token=environment_token() if token is None and login is None else token,
             idempotency_keys=idempotency_keys,

@@ -142,7 +142,7 @@ public final class ClientBuilder<C> {
   /**
    * Sets the maximum number of retries per call.
    *
-   * @param retries defaults to 3
+   * @param retries defaults to 3, not counting failover, which only the timeout ends
    * @return this builder
    */
   public ClientBuilder<C> maxRetries(int retries) {
@@ -151,7 +151,7 @@ public final class ClientBuilder<C> {
   }
 
   /**
-   * Sets the retry policy, overriding {@link #maxRetries}.
+   * Sets the retry policy, overriding {@link #maxRetries}. Its number of retries includes failover.
    *
    * @param policy the policy
    * @return this builder
@@ -162,7 +162,7 @@ public final class ClientBuilder<C> {
   }
 
   /**
-   * Limits retries across all calls. Clients may share a budget.
+   * Limits retries across all calls. Clients may share a budget. If set, failover spends it too.
    *
    * @param budget the budget
    * @return this builder
@@ -494,7 +494,7 @@ public final class ClientBuilder<C> {
         timeout,
         hasDefaultTimeout,
         policy(),
-        retryBudget == null ? new RetryBudget() : retryBudget,
+        retryBudget,
         hooks,
         hasCredentials ? token : defaultToken(System.getenv("THEMIS_TOKEN")),
         tokenSource,

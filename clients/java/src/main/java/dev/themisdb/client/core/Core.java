@@ -1,6 +1,7 @@
 package dev.themisdb.client.core;
 
 import dev.themisdb.client.Consistency;
+import dev.themisdb.client.RetryBudget;
 import dev.themisdb.client.errors.ConfigurationException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
@@ -25,6 +27,8 @@ public final class Core {
   final Supplier<Instant> wallClock;
   final DoubleSupplier uniform;
   final Router router;
+  final RetryBudget budget;
+  final LivenessProbes probes = new LivenessProbes();
   final @Nullable Session session;
   final HookList hooks;
   final PlacementCache placements = new PlacementCache();
@@ -33,6 +37,7 @@ public final class Core {
   final Map<String, String> headers;
   final boolean hasTokenProvider;
   volatile @Nullable String token;
+  volatile boolean retriesWriteQueries;
 
   /** Set by the driver to wake its background refresh. */
   volatile Runnable requestRefresh = () -> {};
@@ -50,6 +55,7 @@ public final class Core {
   Core(Options options, LongSupplier clock, Supplier<Instant> wallClock, DoubleSupplier uniform) {
     this.options = options;
     this.clock = clock;
+    this.budget = Objects.requireNonNullElseGet(options.budget(), RetryBudget::new);
     this.wallClock = wallClock;
     this.uniform = uniform;
     this.router =
@@ -93,6 +99,11 @@ public final class Core {
           "cannot merge a session: the client was built with sessions(false)");
     }
     session.merge(token);
+  }
+
+  /** Gives each query that writes a generated idempotency key, with which it is retried. */
+  public void retryWriteQueries() {
+    retriesWriteQueries = true;
   }
 
   /** Begins a new session. */

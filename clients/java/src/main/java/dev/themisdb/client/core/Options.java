@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the default timeout per call
  * @param hasDefaultTimeout whether the user has left the timeout unset
  * @param retry the retry policy
- * @param budget the retry budget
+ * @param budget the retry budget; null for the default
  * @param hooks the request hooks
  * @param token a fixed bearer token
  * @param tokenSource the token provider
@@ -43,7 +43,7 @@ public record Options(
     Duration timeout,
     boolean hasDefaultTimeout,
     RetryPolicy retry,
-    RetryBudget budget,
+    @Nullable RetryBudget budget,
     List<Hooks> hooks,
     @Nullable String token,
     @Nullable Supplier<? extends CompletionStage<String>> tokenSource,
@@ -68,7 +68,7 @@ public record Options(
    * @param timeout the default timeout per call
    * @param hasDefaultTimeout whether the user has left the timeout unset
    * @param retry the retry policy
-   * @param budget the retry budget
+   * @param budget the retry budget; null for the default
    * @param hooks the request hooks
    * @param token a fixed bearer token
    * @param tokenSource the token provider

@@ -169,10 +169,21 @@ public final class QueryFlows {
     call.namespace = core.namespace(options.namespace());
     String key = options.idempotencyKey();
     if (key != null && operation == Operation.QUERY_AQL) {
-      // Still not retried, because 0.3 nodes ignore the key.
       call.headers.put(Headers.IDEMPOTENCY_KEY, Checks.idempotencyKey(key));
+    } else if (call.writes && core.retriesWriteQueries) {
+      Headers.addKey(core, call.headers, null, false);
     }
     return call;
+  }
+
+  /** Whether a query that writes is retried. */
+  static boolean mayResend(Core core, Call call) {
+    TopologyView view = core.router.view();
+    // Release 0.3, whose token table has no ID, ignores the key.
+    boolean honorsKey = view != null && view.tableId() != null;
+    return core.retriesWriteQueries
+        && call.headers.containsKey(Headers.IDEMPOTENCY_KEY)
+        && honorsKey;
   }
 
   /** Builds the idempotent call for the page after a row offset. */
