@@ -28,7 +28,7 @@ from tools.codegen.released import released_members
 from tools.codegen.source import load_yaml
 from tools.codegen.spec_rules import check_spec_rules
 from tools.codegen.typescript_errors import emit_typescript_errors
-from tools.codegen.typescript_methods import emit_typescript_methods
+from tools.codegen.typescript_methods import emit_typescript_admin, emit_typescript_methods
 from tools.codegen.typescript_models import emit_typescript_models
 from tools.codegen.typescript_operations import emit_typescript_operations
 from tools.codegen.typescript_shapes import emit_typescript_shapes
@@ -105,6 +105,7 @@ def generate(spec: Spec) -> dict[str, str]:
     files[f"{_TYPESCRIPT}/operations.ts"] = emit_typescript_operations(api)
     files[f"{_TYPESCRIPT}/errors.ts"] = emit_typescript_errors(api)
     files[f"{_TYPESCRIPT}/shapes.ts"] = emit_typescript_shapes(api)
+    files[f"{_TYPESCRIPT}/admin.ts"] = emit_typescript_admin(api)
     files[f"{_TYPESCRIPT}/methods.ts"] = emit_typescript_methods(api)
     for name, text in emit_java_models(api, released_members(SPEC / "released")).items():
         files[f"{_JAVA}/{name}"] = text

@@ -201,6 +201,11 @@ export class CollectionHandle<
     return key;
   }
 
+  /** @internal */
+  insertWithNewKey(document: object, options: WriteOptions): Promise<WriteResult> {
+    return this.#run(options, null, () => entities.insertWithNewKey(this.#core, this.#locate, document, options));
+  }
+
   /**
    * Update fields of a document (JSON Merge Patch, RFC 7396). A null removes the field; `update` can store one.
    *
@@ -308,11 +313,21 @@ export class CollectionHandle<
    * @throws PutManyError if some documents were not written. It lists the failures and the written keys.
    */
   async putMany(documents: Documents<DocumentInput<T>>, options: PutManyOptions = {}): Promise<PutManyResult> {
+    return this.load(documents, options, (item) => item);
+  }
+
+  /** @internal */
+  async load(
+    documents: Documents<object>,
+    options: PutManyOptions,
+    convert: (item: unknown) => unknown,
+  ): Promise<PutManyResult> {
     const { maxFailures = 1000, ...limits } = this.#check(options, [...CALL_OPTIONS, "maxFailures"]);
     return putMany(documents, {
       keys: this.#keys,
       parallel: this.client.parallel,
       maxFailures,
+      convert,
       write: (puts, ordered) =>
         this.#run(limits, null, () =>
           putEncoded(
@@ -542,7 +557,8 @@ export class CollectionHandle<
   }
 }
 
-function isMissingCollection(error: unknown): boolean {
+/** @internal */
+export function isMissingCollection(error: unknown): boolean {
   return error instanceof CollectionNotFoundError || error instanceof NamespaceNotFoundError;
 }
 

@@ -192,10 +192,7 @@ export async function put(
   return writeResultOf(reply, { urn, name }, reply.response.status === 201);
 }
 
-/**
- * Creates an entity and returns its key. The UUID is random, or derived from the caller's idempotency key. If the
- * collection has a primary key, the server reports the key to use instead.
- */
+/** Creates an entity and returns its key. */
 export async function insert(
   core: ClientCore,
   locate: KeyResolver,
@@ -205,6 +202,20 @@ export async function insert(
   if (hasFilledAttributes(data)) {
     return insertFetched(core, locate, data, options);
   }
+  const { name, urn } = await insertWithNewKey(core, locate, data, options);
+  return name ?? urn.uuid;
+}
+
+/**
+ * Creates an entity under a UUID, which is random or derived from the caller's idempotency key. If the collection has
+ * a primary key, the server reports the key to use instead.
+ */
+export async function insertWithNewKey(
+  core: ClientCore,
+  locate: KeyResolver,
+  data: object,
+  options: WriteOptions,
+): Promise<WriteResult> {
   const { idempotencyKey: key } = options;
   const headers = { "Content-Type": JSON_TYPE, "If-None-Match": "*" };
   const { urn } = locate(typeof key === "string" ? uuidOfKey(key) : newUuid());
@@ -221,15 +232,16 @@ export async function insert(
     if (typeof primaryKey !== "string") {
       throw error;
     }
-    await put(core, locate(primaryKey), data, { ...options, ifNoneMatch: "*" }).catch((putError: unknown) => {
+    return put(core, locate(primaryKey), data, { ...options, ifNoneMatch: "*" }).catch((putError: unknown) => {
       throw asDuplicateKey(putError, urn.collection, primaryKey);
     });
-    return primaryKey;
   }
   if (reply.response.status === 412 && reply.attempts === 1) {
     throw reply.error();
   }
-  return urn.uuid;
+  return reply.response.status === 412
+    ? { urn, version: Number(reply.error().problem["version"]), created: true, replayed: true }
+    : writeResultOf(reply, { urn, name: null }, true);
 }
 
 /** Creates an entity under the key that `get` has filled in. If that is taken, stores a copy. */

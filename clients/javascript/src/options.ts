@@ -385,15 +385,17 @@ export function defaultToken(): string | undefined {
   return token === "" ? undefined : token;
 }
 
-/** The endpoints from the environment, or the local default. */
+/** The URLs from the environment, or the local default, and the variable that they come from. */
+export function defaultUrls(): { readonly urls: string; readonly variable: string } {
+  const { env = {} } = (globalThis as Environment).process ?? {};
+  const variable = URL_VARIABLES.find((name) => (env[name] ?? "").trim() !== "");
+  return variable === undefined ? { urls: DEFAULT_ENDPOINT, variable: "" } : { urls: env[variable] ?? "", variable };
+}
+
 function defaultEndpoints(): Endpoint[] {
-  const { process } = globalThis as Environment;
-  const variable = URL_VARIABLES.find((name) => (process?.env?.[name] ?? "").trim() !== "");
-  if (variable === undefined) {
-    return parseEndpoints(DEFAULT_ENDPOINT);
-  }
+  const { urls, variable } = defaultUrls();
   try {
-    return parseEndpoints(process?.env?.[variable]);
+    return parseEndpoints(urls);
   } catch (error) {
     throw new ConfigurationError(`${variable}: ${(error as ConfigurationError).message}`);
   }

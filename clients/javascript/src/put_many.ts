@@ -53,6 +53,8 @@ export interface BulkLoadOptions {
   readonly parallel: number;
   /** Input is not read further after more than this many failures. */
   readonly maxFailures: number;
+  /** Converts an input item. What it throws is the failure of that item. */
+  readonly convert: (item: unknown) => unknown;
   /** Writes a batch. */
   readonly write: (puts: readonly EncodedPut[], ordered: boolean) => Promise<BatchResult<WriteResult>>;
   /** Fetches the schema of the collection. */
@@ -189,10 +191,11 @@ class BulkLoad {
   #encode(input: unknown, position: number): Entry | null {
     let key = "";
     try {
-      const { key: given, address, document } = this.#splitInput(input);
+      const item = this.#options.convert(input);
+      const { key: given, address, document } = this.#splitInput(item);
       key = given ?? "";
       const json = encodeDocument(document, this.#options.keys.formats);
-      const fetched = fetchedKey(input);
+      const fetched = fetchedKey(item);
       const isCopy = fetched !== undefined && this.#isCopied.has(fetched);
       if (fetched !== undefined) {
         this.#isCopied.set(fetched, isCopy);
@@ -396,7 +399,7 @@ function isPrimaryKeyMismatch(error: ThemisError | undefined): boolean {
 }
 
 /** Converts the input to an iterable. Throws ConfigurationError. */
-function toIterable(documents: Documents<object>): Iterable<unknown> | AsyncIterable<unknown> {
+export function toIterable(documents: Documents<object>): Iterable<unknown> | AsyncIterable<unknown> {
   if (typeof documents === "object" && (documents as unknown) !== null) {
     if (Symbol.asyncIterator in documents || Symbol.iterator in documents) {
       return documents as Iterable<unknown>;

@@ -65,16 +65,25 @@ const hasOptionalKey = /* @__PURE__ */ new WeakMap<object, boolean>();
  * @throws EncodingError with the paths of the invalid fields.
  */
 export async function readAs<T>(value: unknown, schema: Schema<T>, what = "the value"): Promise<T> {
-  const standard = (schema as Partial<Schema<T>> | null)?.["~standard"];
-  if (typeof standard?.validate !== "function") {
+  const read = await checkSchema(schema)["~standard"].validate(value);
+  if (read.issues !== undefined) {
+    throw schemaMismatch(what, read.issues);
+  }
+  return read.value as T;
+}
+
+/** Throws ConfigurationError unless the argument is a Standard Schema. */
+export function checkSchema<T>(schema: Schema<T>): Schema<T> {
+  if (typeof (schema as Partial<Schema<T>> | null)?.["~standard"]?.validate !== "function") {
     throw invalidArgument("type", "a Standard Schema, such as one from zod, valibot or arktype", schema);
   }
-  const read = await standard.validate(value);
-  if (read.issues === undefined) {
-    return read.value as T;
-  }
-  const messages = read.issues.slice(0, ISSUES_SHOWN).map((issue) => `${pathPrefix(issue)}${issue.message}`);
-  throw new EncodingError(`${what} does not match the requested type: ${messages.join("; ")}`);
+  return schema;
+}
+
+/** The error for a value that a schema refuses. */
+export function schemaMismatch(what: string, issues: readonly SchemaIssue[]): EncodingError {
+  const messages = issues.slice(0, ISSUES_SHOWN).map((issue) => `${pathPrefix(issue)}${issue.message}`);
+  return new EncodingError(`${what} does not match the requested type: ${messages.join("; ")}`);
 }
 
 /** Parses a document with the schema, if there is one. `label` names it in errors. */

@@ -222,8 +222,8 @@ export class TransactionAttempt {
     });
   }
 
-  /** Buffers the creation of an entity, and returns its key. */
-  insert(collection: CollectionRef, data: object): Promise<string> {
+  /** Buffers the creation of an entity, and returns its key. With `replaces`, its primary key may exist. */
+  insert(collection: CollectionRef, data: object, replaces = false): Promise<string> {
     const { system, document } = this.#encode(data);
     const fetched = fetchedKey(data)?.key;
     return this.#write(collection, [], async (keys) => {
@@ -233,7 +233,9 @@ export class TransactionAttempt {
         (isFree ? fetched : splitKey(system, keys).key) ?? (await this.#primaryKey(collection, document));
       const address = keys.locate(explicitKey ?? newUuid());
       const key = address.name ?? address.urn.uuid;
-      if (explicitKey !== null && (await this.#isTaken(address))) {
+      if (replaces) {
+        await this.#validatePatch(address);
+      } else if (explicitKey !== null && (await this.#isTaken(address))) {
         throw asDuplicateKey(this.#preconditionFailed(address, "already exists"), collection.name, key);
       }
       this.#buffer.put(address, document);
@@ -267,6 +269,31 @@ export class TransactionAttempt {
       await this.#validatePatch(address);
       this.#buffer.delete(address);
     });
+  }
+
+  /** Buffers deletes, and returns how many of the entities exist. That counts as a read of them. */
+  deleteExisting(
+    collection: CollectionRef,
+    keys: readonly DocumentKey[],
+    ifMatch: VersionMatch | undefined,
+  ): Promise<number> {
+    this.#checkWritable();
+    const read = this.batchGet(collection, keys);
+    return this.#write(collection, keys, async ({ locate }) => {
+      await read;
+      let count = 0;
+      for (const address of keys.map((key) => locate(key))) {
+        await this.#requireVersion(address, ifMatch);
+        count += this.#buffer.document(address) === null ? 0 : 1;
+        this.#buffer.delete(address);
+      }
+      return count;
+    });
+  }
+
+  /** The `_key` that a key in any of its forms stands for. */
+  keyOf(collection: CollectionRef, key: DocumentKey): Promise<string> {
+    return this.#call(collection, [key], ({ locate }) => Promise.resolve(this.#buffer.keyOf(locate(key))));
   }
 
   /** Ends the attempt, waits for calls that are still running, and sends the writes with the versions that were read. */
