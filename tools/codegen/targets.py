@@ -18,6 +18,7 @@ from tools.codegen.java_models import emit_java_models
 from tools.codegen.java_operations import emit_java_operations
 from tools.codegen.operations import read_api
 from tools.codegen.python_errors import emit_errors
+from tools.codegen.python_facade import FACADE, emit_admin, emit_facade_twin
 from tools.codegen.python_methods import emit_handle_methods, emit_methods
 from tools.codegen.python_models import Side, emit_models
 from tools.codegen.python_operations import emit_operations, emit_requests
@@ -123,6 +124,10 @@ def _python_methods(api: Api) -> dict[str, str]:
     files = {f"{folder}/methods.py": methods, f"{folder}/async_methods.py": emit_twin(methods, "async_methods.py")}
     handles = files[f"{folder}/handle_operations.py"] = emit_handle_methods(api)
     files[f"{folder}/async_handle_operations.py"] = emit_twin(handles, "async_handle_operations.py")
+    files[f"{folder}/admin.py"] = emit_admin(api)
+    for name in FACADE:
+        text = (ROOT / _PYTHON_SDK / f"{name}.py").read_text(encoding="utf-8")
+        files[f"{folder}/async_{name}.py"] = emit_facade_twin(text, f"async_{name}.py")
     for group in _PYTHON_GROUPS:
         text = (ROOT / _PYTHON_SDK / f"{group}.py").read_text(encoding="utf-8")
         files[f"{folder}/async_{group}.py"] = emit_twin(text, f"async_{group}.py")

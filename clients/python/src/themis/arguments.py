@@ -26,6 +26,7 @@ from themis.options import (
     environment_token,
     parse_endpoints,
 )
+from themis.range_filters import check_ranges
 from themis.retry import RetryBudget, RetryPolicy
 from themis.urn import Urn
 
@@ -143,6 +144,7 @@ def encode_values(core: Core, values: Mapping[str, Any], what: str) -> Any:
 
 def encode_filter(core: Core, filter: Mapping[str, Any], what: str) -> Any:
     """Like `encode_values`, for a filter, which may have compiled patterns."""
+    check_ranges(core.options.formats, filter)
     return encode_values(core, with_patterns(filter), what)
 
 

@@ -24,6 +24,7 @@ from themis.flow import Flow
 from themis.json_codec import encode_document
 from themis.options import Consistency, ReadOptions
 from themis.query_result import Plan, Rows
+from themis.range_filters import check_parameters
 from themis.session import HEADER
 from themis.transport.message import Endpoint
 
@@ -230,6 +231,7 @@ def read_level(core: Core, read: ReadOptions, headers: dict[str, str]) -> tuple[
 
 
 def _body(core: Core, text: str, params: Mapping[str, Any], options: QueryOptions | None) -> bytes:
+    check_parameters(core.options.formats, text, params, may_write)
     request = msgspec.structs.replace(core.options.query, query=text, namespace=core.options.namespace, options=options)
     encoded = msgspec.json.encode(request)
     # Encoded separately because parameters accept the same values as documents.
