@@ -78,7 +78,11 @@ class QueryHandlers:
         # SDKs that do not mark their keys generate none for a query, so an unmarked one is the caller's.
         origin = KeyOrigin.GENERATED if key and origin_of(key) is KeyOrigin.GENERATED else KeyOrigin.CALLER
         request = msgspec.structs.replace(
-            request, principal=call.principal, idempotency_key=key and str(key), key_origin=origin
+            request,
+            principal=call.principal,
+            idempotency_key=key and str(key),
+            former_key=key and key.former,
+            key_origin=origin,
         )
         call.use_for_query(request.namespace)
         return query_response(await self._forwarder.run(request, partial(await_worker, call, raw)))
