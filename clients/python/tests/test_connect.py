@@ -151,6 +151,7 @@ class Invoice(BaseModel):
     lines: list[Line] = []
     by_tax: dict[str, set[Cents]] = {}
     last: Line | Note | None = None
+    rate: tuple[Cents, Decimal] | None = None
     fee: Fee | None = None
     label: pydantic.Base64Str = ""
     at: datetime | None = None
@@ -175,6 +176,7 @@ class Invoice(BaseModel):
         ({"lines": {"$has": Line(unitPrice=ONE)}}, {"lines": {"$has": {"unitPrice": 100}}}),
         ({"lines.unit_price": ONE, "by_tax.low": ONE}, {"lines.unitPrice": 100, "by_tax.low": 100}),
         ({"last.unit_price": ONE, "last.any.thing": ONE}, {"last.unitPrice": 100, "last.any.thing": 1}),
+        ({"rate": (ONE, ONE), "rate.1": ONE}, {"rate": [100, 1], "rate.1": 1}),
         ({"fee": Fee(ONE), "fee.amount": ONE}, {"fee": {"amount": 100}, "fee.amount": 100}),
         ({"label": "hi", "at": "2026-03-01T13:00:00+01:00"}, {"label": "aGk=", "at": "2026-03-01T12:00:00.000Z"}),
     ],

@@ -14,6 +14,7 @@ import msgspec
 
 from themis.errors import ConfigurationError
 from themis.field_codec import UNTYPED, FieldCodec, codec_of
+from themis.pydantic_models import is_model
 from themis.range_filters import RANGE_OPERATORS
 from themis.standard_types import RealDateTypes
 
@@ -96,7 +97,7 @@ class FieldTranslator:
     def _member(self, outer: _Codecs, name: Any) -> tuple[Any, _Codecs]:
         """Return the stored name of a member, and its codecs. A path looks through arrays."""
         if str(name).isdigit() and any(codec.elements for codec in outer):
-            return name, _elements(outer)
+            return name, _elements(outer, int(name))
         codecs, level = list(outer), outer
         for _ in range(_ARRAY_DEPTH_MAX):
             level = [element for codec in level for element in codec.elements]
@@ -161,11 +162,12 @@ class FieldTranslator:
     # Values
 
     def _bound(self, codecs: _Codecs, value: Any, at: str) -> Any:
+        value = _parsed(codecs, value) if self._is_strict else value
         stored = self._value(codecs, value, at)
         if isinstance(stored, str) and isinstance(value, int | float | Decimal | timedelta | RealDateTypes.DATE):
-            # A date sorts as text if it begins with its year, month and day.
-            probe = self._value(codecs, value.replace(2001, 2, 3), at) if isinstance(value, RealDateTypes.DATE) else ""
-            if not re.match(r"2001\D?02\D?03", probe):
+            # A date sorts as text if it begins with its year and month. No time zone moves this one out of them.
+            probe = self._value(codecs, value.replace(2001, 2, 15), at) if isinstance(value, RealDateTypes.DATE) else ""
+            if not re.match(r"2001\D?02", probe):
                 raise ConfigurationError(
                     f"the field {at!r} is stored as text such as {stored!r:.80}, which does not sort by value: "
                     "store a number or an ISO 8601 time, or convert it in AQL"
@@ -181,16 +183,20 @@ class FieldTranslator:
         elif value.__class__ in _ARRAYS:
             is_vector = all(each.__class__ is float for each in value)
             if not is_vector and (not any(codec.is_custom for codec in codecs) or any(map(_is_mapping, value))):
-                return [self._value(_elements(codecs), element, at) for element in value]
+                return [self._value(_elements(codecs, index), each, at) for index, each in enumerate(value)]
         elif all(codec.is_array for codec in codecs) and not getattr(value, "ndim", 0):
             codecs = _elements(codecs)  # a comparison also matches an element
         return self._dump(codecs, _parsed(codecs, value) if self._is_strict else value, at)
 
     def _entry(self, codecs: _Codecs, name: Any, value: Any) -> tuple[Any, Any]:
+        if len(codecs) == 1 and name in codecs[0].verbatim_fields and _is_json(value):
+            return name, value
         stored, inner = self._member(codecs, name)
         return stored, self._value(inner, value, name)
 
     def _dump(self, codecs: _Codecs, value: Any, at: str) -> Any:
+        if not self._is_strict and is_model(value) and not any(codec.is_custom for codec in codecs):
+            return value  # as the field's type, a subclass would lose its own fields
         forms: list[Any] = []
         failure = None
         for codec in [codec for codec in codecs if value.__class__ in codec.types] or codecs:
@@ -210,8 +216,8 @@ class FieldTranslator:
         ) from failure
 
 
-def _elements(codecs: _Codecs) -> _Codecs:
-    return [element for codec in codecs for element in codec.elements] or [UNTYPED]
+def _elements(codecs: _Codecs, index: int | None = None) -> _Codecs:
+    return [element for codec in codecs for element in codec.elements_at(index)] or [UNTYPED]
 
 
 def _parsed(codecs: _Codecs, value: Any) -> Any:

@@ -79,6 +79,22 @@ class FieldCodec:
                 found.append(UNTYPED)
         return found
 
+    @cached_property
+    def verbatim_fields(self) -> frozenset[str]:
+        """The stored names of the fields that keep JSON's scalars, and arrays of them, as they are."""
+        converted = {field.stored_name for field, codec in self.fields if not codec._is_verbatim()}
+        return frozenset(field.stored_name for field, _ in self.fields) - converted
+
+    def elements_at(self, index: int | None) -> list[FieldCodec]:
+        """The codecs of one element, which in a tuple of fixed length depend on its position."""
+        if index is None or len(self.elements) <= 1 or sum(map(_is_array, self.types)) > 1:
+            return self.elements
+        return self.elements[index : index + 1]
+
+    def _is_verbatim(self) -> bool:
+        types = [kind for codec in (self.elements if self.is_array else [self]) for kind in codec.types]
+        return self.dump is None and all(kind in (str, int, float, bool, type(None)) for kind in types)
+
     def _field(self, record: Any, field: DeclaredField) -> FieldCodec:
         if not is_model(record):
             return self._inner(field.type, lambda value: {field.name: value}, field.stored_name)
