@@ -163,7 +163,7 @@ class Database:
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> pyarrow.Table:
         """Run an AQL query, and return an Arrow table with a column for each attribute."""
-        columns = self._run(frames.query(self._core_for(options), text, params or {}, "pyarrow"))
+        columns = self._run(frames.query(self._core_for(options), text, dict(params or {}), "pyarrow"))
         emit_warnings(columns.warnings)
         return columns.table()
 
@@ -171,7 +171,7 @@ class Database:
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> pandas.DataFrame:
         """Run an AQL query, and return a pandas DataFrame with a column for each attribute."""
-        columns = self._run(frames.query(self._core_for(options), text, params or {}, "pandas"))
+        columns = self._run(frames.query(self._core_for(options), text, dict(params or {}), "pandas"))
         emit_warnings(columns.warnings)
         return columns.to_pandas()
 
@@ -179,7 +179,7 @@ class Database:
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> polars.DataFrame:
         """Run an AQL query, and return a Polars DataFrame with a column for each attribute."""
-        columns = self._run(frames.query(self._core_for(options), text, params or {}, "polars"))
+        columns = self._run(frames.query(self._core_for(options), text, dict(params or {}), "polars"))
         emit_warnings(columns.warnings)
         return columns.to_polars()
 

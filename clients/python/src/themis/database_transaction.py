@@ -62,7 +62,7 @@ class DatabaseTransaction:
         if not isinstance(name, str):
             if name._core.router is not self._transaction._core.router:
                 raise ConfigurationError(f"{name!r} belongs to another connection: pass its name instead")
-            name, namespace, type = name.name, name._handle.namespace, type or name._codec.kind
+            namespace, type, name = name._handle.namespace, type or name._codec.kind, name.name
         handle = self._transaction.collection(name, namespace=namespace)
         collection: TransactionDocumentCollection[Any] = TransactionDocumentCollection(
             handle, DocumentCodec(type, name)

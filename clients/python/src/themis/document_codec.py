@@ -181,7 +181,7 @@ def _restore(value: Any, stored: Any) -> Any:
     if kind in (RealDateTypes.DATETIME, time, timedelta):
         return with_nanoseconds(value, stored)
     if kind in (list, tuple) and stored.__class__ is list and len(value) == len(stored):
-        return kind(map(_restore, value, stored))
+        return value.__class__(map(_restore, value, stored))
     if stored.__class__ is not dict:
         return value
     if kind is dict:

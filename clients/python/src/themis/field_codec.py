@@ -149,7 +149,7 @@ def _is_array(kind: Any) -> bool:
 
 def _array_of(kind: Any, element: Any) -> Any:
     origin: Any = get_origin(kind) or kind
-    return origin([element]) if origin in (set, frozenset, tuple) else [element]
+    return origin([element]) if _is_subclass(kind, (set, frozenset, tuple)) else [element]
 
 
 def _model_of(model: Any, name: str, value: Any) -> Any:

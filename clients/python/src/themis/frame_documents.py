@@ -59,7 +59,7 @@ def _from_arrow(
             others = chunk.drop_columns(times)
             rest = iter(batch_to_documents(pyarrow, others, report, digits=digits) if others.num_columns else ())
             for row in chunk.select(times).to_pylist():
-                yield {name: value for name, value in row.items() if value is not None} | next(rest, {})
+                yield {name: value for name, value in row.items() if value is not None} | next(rest, dict[str, Any]())
 
 
 def _from_pandas(

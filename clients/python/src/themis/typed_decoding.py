@@ -147,7 +147,7 @@ def _adapted(info: inspect.Type, value: Any) -> Any:
         info = next((one for one in tagged if value.get(one.tag_field) == one.tag), info)
     if value.__class__ is dict and (fields := _fields(info)):
         return {name: _adapted(fields[name], item) if name in fields else item for name, item in value.items()}
-    if isinstance(value, int | msgspec.Raw) and not isinstance(value, bool):
+    if value.__class__ in (int, msgspec.Raw):
         kinds = {member.__class__ for member in _members(info)}
         is_duration = inspect.TimeDeltaType in kinds and kinds.isdisjoint((inspect.IntType, inspect.FloatType))
         return duration_of(value) if is_duration else value

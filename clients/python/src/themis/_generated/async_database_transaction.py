@@ -67,7 +67,7 @@ class AsyncDatabaseTransaction:
         if not isinstance(name, str):
             if name._core.router is not self._transaction._core.router:
                 raise ConfigurationError(f"{name!r} belongs to another connection: pass its name instead")
-            name, namespace, type = name.name, name._handle.namespace, type or name._codec.kind
+            namespace, type, name = name._handle.namespace, type or name._codec.kind, name.name
         handle = self._transaction.collection(name, namespace=namespace)
         collection: AsyncTransactionDocumentCollection[Any] = AsyncTransactionDocumentCollection(
             handle, DocumentCodec(type, name)
