@@ -7,6 +7,7 @@ module dev.themisdb.client {
   requires java.net.http;
   requires static io.opentelemetry.api;
   requires static io.opentelemetry.context;
+  requires static org.junit.jupiter.api;
   requires static transitive org.jspecify;
 
   exports dev.themisdb.client;

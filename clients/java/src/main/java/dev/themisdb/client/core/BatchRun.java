@@ -149,7 +149,7 @@ final class BatchRun {
     if (items.isEmpty() || !core.router.needsTopology()) {
       return begin(items);
     }
-    if (core.hasTokenProvider && core.token == null) {
+    if (core.hasTokenProvider && core.root.token == null) {
       // Loading the topology needs the token too. If the fetch times out, each request reports
       // that.
       return Step.after(

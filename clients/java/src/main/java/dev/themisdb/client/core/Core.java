@@ -22,18 +22,21 @@ public final class Core {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int ID_BYTES = 16;
 
+  /** The core that holds the token: this one, unless it is a view. */
+  final Core root;
+
   final Options options;
   final LongSupplier clock;
   final Supplier<Instant> wallClock;
   final DoubleSupplier uniform;
   final Router router;
   final RetryBudget budget;
-  final LivenessProbes probes = new LivenessProbes();
+  final LivenessProbes probes;
   final @Nullable Session session;
   final HookList hooks;
-  final PlacementCache placements = new PlacementCache();
-  final FeedPolls feeds = new FeedPolls();
-  final ModelCache models = new ModelCache();
+  final PlacementCache placements;
+  final FeedPolls feeds;
+  final ModelCache models;
   final Map<String, String> headers;
   final boolean hasTokenProvider;
   volatile @Nullable String token;
@@ -51,9 +54,35 @@ public final class Core {
     this(options, System::nanoTime, Instant::now, () -> ThreadLocalRandom.current().nextDouble());
   }
 
+  /** Creates a view, which shares all state but has other defaults. */
+  public Core(Core shared, CallDefaults defaults) {
+    this.root = shared.root;
+    this.options = shared.options.with(defaults);
+    this.clock = shared.clock;
+    this.wallClock = shared.wallClock;
+    this.uniform = shared.uniform;
+    this.router = shared.router;
+    this.budget = shared.budget;
+    this.probes = shared.probes;
+    this.session = shared.session;
+    this.hooks = shared.hooks;
+    this.placements = shared.placements;
+    this.feeds = shared.feeds;
+    this.models = shared.models;
+    this.headers = shared.headers;
+    this.hasTokenProvider = shared.hasTokenProvider;
+    this.retriesWriteQueries = shared.retriesWriteQueries;
+    this.requestRefresh = shared.requestRefresh;
+  }
+
   /** Injects clocks and a random source, for tests. */
   Core(Options options, LongSupplier clock, Supplier<Instant> wallClock, DoubleSupplier uniform) {
+    this.root = this;
     this.options = options;
+    this.probes = new LivenessProbes();
+    this.placements = new PlacementCache();
+    this.feeds = new FeedPolls();
+    this.models = new ModelCache();
     this.clock = clock;
     this.budget = Objects.requireNonNullElseGet(options.budget(), RetryBudget::new);
     this.wallClock = wallClock;
@@ -104,6 +133,11 @@ public final class Core {
   /** Gives each query that writes a generated idempotency key, with which it is retried. */
   public void retryWriteQueries() {
     retriesWriteQueries = true;
+  }
+
+  /** Fails the polls of all change feeds. */
+  public void closeFeeds() {
+    feeds.close();
   }
 
   /** Begins a new session. */

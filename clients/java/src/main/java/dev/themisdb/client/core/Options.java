@@ -8,6 +8,7 @@ import dev.themisdb.client.hooks.Hooks;
 import dev.themisdb.client.transport.Endpoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -157,6 +158,31 @@ public record Options(
         model,
         discovers,
         null);
+  }
+
+  Options with(CallDefaults defaults) {
+    return new Options(
+        endpoints,
+        Objects.requireNonNullElse(defaults.namespace(), namespace),
+        Objects.requireNonNullElse(defaults.timeout(), timeout),
+        hasDefaultTimeout && defaults.timeout() == null,
+        retry,
+        budget,
+        hooks,
+        token,
+        tokenSource,
+        login,
+        idempotencyKeys,
+        refreshInterval,
+        userAgent,
+        parallel,
+        json,
+        freshness.withOverrides(defaults.consistency(), defaults.maxLag()),
+        locality,
+        sessions,
+        model,
+        discovers,
+        arrayMatching);
   }
 
   @Override

@@ -151,6 +151,9 @@ public final class QueryFlows {
             ? Freshness.UNSPECIFIED
             : core.freshness(options.consistency(), options.maxLag());
     ObjectNode values = params.isEmpty() ? null : core.options.json().parameters(params);
+    if (values != null) {
+      checkDurations(text, params, values);
+    }
     Call call = new Call(operation, operation.path(), timeoutNanos(core, options));
     call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);
     call.body = Json.encodeModel(request(core, text, values, options, size, freshness));
@@ -184,6 +187,21 @@ public final class QueryFlows {
     return core.retriesWriteQueries
         && call.headers.containsKey(Headers.IDEMPOTENCY_KEY)
         && honorsKey;
+  }
+
+  /** ThemisClient stores durations as text, in which two days are less than a minute. */
+  private static void checkDurations(String text, Map<String, ?> params, ObjectNode encoded) {
+    params.forEach(
+        (name, value) -> {
+          if (value instanceof Duration && encoded.path(name).toString().startsWith("\"")) {
+            String parameter = "@" + Pattern.quote(name) + "\\b";
+            if (Pattern.compile("[<>]=?\\s*" + parameter + "|" + parameter + "\\s*[<>]")
+                .matcher(text)
+                .find()) {
+              OperandEncoder.reportUnordered("@" + name, value, !isReadOnly(text));
+            }
+          }
+        });
   }
 
   /** Builds the idempotent call for the page after a row offset. */

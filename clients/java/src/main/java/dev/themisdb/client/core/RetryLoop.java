@@ -142,7 +142,7 @@ final class RetryLoop {
     if (call.anonymous) {
       return choose();
     }
-    if (core.hasTokenProvider && core.token == null) {
+    if (core.hasTokenProvider && core.root.token == null) {
       // Fetch the token first, so that a hung provider cannot block the shared topology load.
       return fetchToken(null, this::route);
     }
@@ -155,7 +155,7 @@ final class RetryLoop {
    */
   private Step<CallResult> renewEarly() {
     return Step.await(
-        new Effect.FetchToken(core.token, remaining() / 2),
+        new Effect.FetchToken(core.root.token, remaining() / 2),
         (fetched, failure) -> {
           throwIfAborted(failure);
           if (failure != null) {
@@ -270,7 +270,7 @@ final class RetryLoop {
   }
 
   private Step<CallResult> send(Endpoint node) {
-    String token = call.anonymous ? null : core.token;
+    String token = call.anonymous ? null : core.root.token;
     if (token != null) {
       headers.put("Authorization", "Bearer " + token);
     }
