@@ -177,7 +177,7 @@ export async function batchGet(
         return {
           urn,
           version,
-          doc: withKey(doc, name ?? urn.uuid, version),
+          doc: withKey(doc, name ?? urn.uuid, version, urn),
           name,
           role: null,
           lagMs: null,
@@ -200,7 +200,11 @@ export async function batchPut(
   options: BatchPutOptions,
 ): Promise<BatchResult<WriteResult>> {
   return write(core, OPERATIONS.batchPut, resolverFor, putEntries(items), options, (address, { document, ifMatch }) =>
-    putItem({ address, json: encodeDocument(withoutOwnKey(document, address), core.options.formats), ifMatch }),
+    putItem({
+      address,
+      json: encodeDocument(withoutOwnKey(document, address, core.options.fetchedKeys), core.options.formats),
+      ifMatch,
+    }),
   );
 }
 

@@ -154,17 +154,22 @@ export class ThemisClient extends QueryMethods {
   ): Promise<T | null> {
     checkOptionNames(options, [...GET_OPTIONS, "namespace"]);
     return this.#withAddress(model, collection, key, options, async ({ urn }) =>
-      parseFetched(await entities.get(this.#core, urn, options), options.type, urn, this.#core.options.fillKeys),
+      parseFetched(await entities.get(this.#core, urn, options), options.type, urn, {
+        fetchedKeys: this.#core.options.fetchedKeys,
+        collection,
+      }),
     );
   }
 
   /** Like `get`, by URN or id (`users/alice`). */
   async getByUrn<T = Document>(urn: Urn | string, options: ReadOptions & TypeOption<T> = {}): Promise<T | null> {
     checkOptionNames(options, GET_OPTIONS);
-    const document = await withAddress(this.#core, urn, options, (found, remaining) =>
-      entities.get(this.#core, found.urn, remaining),
+    return withAddress(this.#core, urn, options, async (found, remaining) =>
+      parseFetched(await entities.get(this.#core, found.urn, remaining), options.type, urn, {
+        fetchedKeys: this.#core.options.fetchedKeys,
+        collection: found.urn.collection,
+      }),
     );
-    return parseFetched(document, options.type, urn, this.#core.options.fillKeys);
   }
 
   /** Read a document with its version, or null if it does not exist. */
@@ -318,6 +323,7 @@ export class ThemisClient extends QueryMethods {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
     return entities.insert(
       this.#core,
+      collection,
       keyResolver(model, namespaceOf(this.#core, options.namespace), collection),
       data,
       options,

@@ -185,7 +185,7 @@ export async function put(
     }
     headers["If-None-Match"] = "*";
   }
-  const body = encodeDocument(withoutOwnKey(data, { urn, name }), core.options.formats);
+  const body = encodeDocument(withoutOwnKey(data, { urn, name }, core.options.fetchedKeys), core.options.formats);
   const call = writeCall(core, "putEntity", urn, headers, body, options);
   const query = name === null ? [] : [`name=${encodeURIComponent(name)}`];
   const reply = await perform(core, { ...call, target: withQuery(call.target, query) });
@@ -195,12 +195,14 @@ export async function put(
 /** Creates an entity and returns its key. */
 export async function insert(
   core: ClientCore,
+  collection: string,
   locate: KeyResolver,
   data: object,
   options: WriteOptions,
 ): Promise<string> {
-  if (hasFilledAttributes(data)) {
-    return insertFetched(core, locate, data, options);
+  const fetched = core.options.fetchedKeys.find(data, collection);
+  if (hasFilledAttributes(data, fetched)) {
+    return insertFetched(core, collection, locate, data, fetched?.relation === "copy", options);
   }
   const { name, urn } = await insertWithNewKey(core, locate, data, options);
   return name ?? urn.uuid;
@@ -244,30 +246,33 @@ export async function insertWithNewKey(
     : writeResultOf(reply, { urn, name: null }, true);
 }
 
-/** Creates an entity under the key that `get` has filled in. If that is taken, stores a copy. */
+/** Creates an entity under the key that `get` has filled in. If that is taken, a copy gets a new key. */
 async function insertFetched(
   core: ClientCore,
+  collection: string,
   locate: KeyResolver,
   data: { readonly _key?: string },
+  isCopy: boolean,
   options: WriteOptions,
 ): Promise<string> {
   const [key, fields] = [data._key, storedFields(data)];
   if (key === undefined) {
-    return insert(core, locate, fields, options);
+    return insert(core, collection, locate, fields, options);
   }
   try {
     await put(core, locate(key), fields, { ...options, ifNoneMatch: "*" });
     return key;
   } catch (error) {
     // The copy of a row has another primary key.
-    if (!(error instanceof PreconditionFailedError || error instanceof SchemaViolationError)) {
-      throw error;
+    if (!((isCopy && error instanceof PreconditionFailedError) || error instanceof SchemaViolationError)) {
+      throw asDuplicateKey(error, collection, key);
     }
   }
   // The failed request has used up the caller's idempotency key.
   const used = options.idempotencyKey;
   return insert(
     core,
+    collection,
     locate,
     fields,
     typeof used === "string" ? { ...options, idempotencyKey: uuidOfKey(used) } : options,
@@ -288,7 +293,7 @@ export async function patch(
     "patchEntity",
     address.urn,
     headers,
-    encodeDocument(withoutOwnKey(changes, address), core.options.formats),
+    encodeDocument(withoutOwnKey(changes, address, core.options.fetchedKeys), core.options.formats),
     options,
   );
   const reply = await perform(core, call).catch((error: unknown) => {
@@ -428,7 +433,7 @@ function versionOf(reply: CallReply): number {
 
 function documentOf(core: ClientCore, reply: CallReply, urn: Urn): Document {
   const document = decodeReply(core, reply, isObject, "JSON object", decimalsIn(core, null));
-  return withKey(document, nameOf(reply.response.headers["themis-name"]) ?? urn.uuid, versionIfAny(reply) ?? 0);
+  return withKey(document, nameOf(reply.response.headers["themis-name"]) ?? urn.uuid, versionIfAny(reply) ?? 0, urn);
 }
 
 function writeResultOf(reply: CallReply, { urn, name }: Address, created: boolean): WriteResult {

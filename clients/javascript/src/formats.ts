@@ -1,7 +1,7 @@
 /** Configurable encodings of values that JSON has no type for. */
 
-import { ConfigurationError } from "./errors.js";
-import { isJsonNumber } from "./exact_number.js";
+import { ConfigurationError, EncodingError } from "./errors.js";
+import { fitsDouble, isJsonNumber } from "./exact_number.js";
 import { finerInstant, isDuration, storedDatetime } from "./time_values.js";
 import { checkChoice, ifDefined, typeTag } from "./validation.js";
 
@@ -29,6 +29,11 @@ const DATETIME_ADVICE =
 const BYTES_ADVICE =
   'a Buffer was written as {"type": "Buffer", "data": [...]}, whereas the other SDKs write bytes as base64. ' +
   'Set the client option bytes: "base64", or "original" to keep this encoding';
+const ROUNDING_ADVICE =
+  'Use connect(), or set the client options integers: "bigint" and parseDecimal; integers: "number" accepts rounding';
+// Skips the usual doubles of up to 17 digits, which would be slow to check.
+const SUSPECT_NUMBER = /[:,[] ?(-?(?:\d{12}[\d.]{4,}|(?:0\.0*)?[1-9][\d.]{18,}))(?=[,\]}])/g;
+const ROUNDED_MAX = 100_000;
 // String.fromCharCode takes its input as arguments, whose number is limited.
 const BASE64_CHUNK_BYTES = 8192;
 
@@ -39,6 +44,9 @@ export class ValueFormats {
   #datetimes: DatetimeFormat | undefined;
   #bytes: BytesFormat | undefined;
   readonly #decimals: DecimalFormat;
+  /** The latest results of rounding an integer on a read. */
+  #rounded = new Set<number>();
+  #hasReportedRounding = false;
 
   constructor(
     datetimes: DatetimeFormat | undefined,
@@ -92,6 +100,31 @@ export class ValueFormats {
       emitWarning(DATETIME_ADVICE, "DatetimeOrderWarning");
     }
     return text;
+  }
+
+  /** Warns once if parsing this JSON has rounded a number, and remembers the rounded integers. */
+  recordRounding(json: string, roundsIntegers: boolean, roundsDecimals: boolean): void {
+    for (let match; (match = SUSPECT_NUMBER.exec(json)) !== null;) {
+      const [, text = ""] = match;
+      const isInteger = !text.includes(".");
+      if (!(isInteger ? roundsIntegers : roundsDecimals) || fitsDouble(text)) {
+        continue;
+      }
+      if (isInteger && this.#rounded.add(Number(text)).size > 2 * ROUNDED_MAX) {
+        this.#rounded = new Set([...this.#rounded].slice(ROUNDED_MAX));
+      }
+      if (!this.#hasReportedRounding) {
+        this.#hasReportedRounding = true;
+        emitWarning(`a read has rounded a large integer or a long decimal. ${ROUNDING_ADVICE}`, "RoundingWarning");
+      }
+    }
+  }
+
+  /** Throws EncodingError for an integer that a read has rounded. */
+  checkNotRounded(value: number): void {
+    if (this.#rounded.size > 0 && this.#rounded.has(value)) {
+      throw new EncodingError(`cannot encode an integer that was rounded when it was read. ${ROUNDING_ADVICE}`);
+    }
   }
 
   /** Refuses the bound of a range whose stored form does not sort like it. A read of `ThemisClient` only warns. */

@@ -85,6 +85,7 @@ class JsonEncoder {
       return value;
     }
     if (typeof value === "number") {
+      this.#formats.checkNotRounded(value);
       return value > INTEGER_MIN && value < INTEGER_END ? value : NOT_PLAIN;
     }
     if (typeof value !== "object" || depth > DEPTH_MAX || value instanceof RawJson) {
@@ -143,6 +144,7 @@ class JsonEncoder {
         return quote(value);
       case "number":
         checkNumber(value);
+        this.#formats.checkNotRounded(value);
         return value > INTEGER_MIN && value < INTEGER_END ? String(value) : value.toExponential();
       case "bigint":
         if (this.#formats.isLossless && (value < INTEGER_MIN || value >= INTEGER_END)) {

@@ -4,6 +4,7 @@ import type { ArrayMatching } from "./_generated/models.js";
 import { ConfigurationError } from "./errors.js";
 import { type Consistency, ReadConsistency } from "./consistency.js";
 import type { DecimalParser } from "./exact_json_reader.js";
+import { FetchedKeys } from "./fetched_keys.js";
 import { type BytesFormat, type DatetimeFormat, type DecimalFormat, ValueFormats } from "./formats.js";
 import type { Hooks } from "./hooks.js";
 import type { Integers } from "./json.js";
@@ -101,6 +102,7 @@ export interface ClientOptions {
   /**
    * How integers beyond ±(2^53-1) in documents are read: rounded, as JSON.parse does (`"number"`, the default), or
    * exactly, as BigInts (`"bigint"`; then only those integers are BigInts). BigInts are always written exactly.
+   * Unless `"number"` is set explicitly, a read that rounds a number warns, and writing a rounded integer back throws.
    */
   readonly integers?: Integers;
   /**
@@ -200,13 +202,15 @@ export interface ResolvedOptions {
   readonly userAgent: string;
   readonly parallel: number;
   readonly integers: Integers;
+  /** False if the program has asked for numbers to be rounded. */
+  readonly reportsRounding: boolean;
   readonly formats: ValueFormats;
   readonly parseDecimal: DecimalParser | undefined;
   readonly read: ReadConsistency;
   readonly datacenter: string | undefined;
   readonly rack: string | undefined;
   readonly sessions: boolean;
-  readonly fillKeys: boolean | undefined;
+  readonly fetchedKeys: FetchedKeys;
 }
 
 /** Browsers have no `process`. */
@@ -360,13 +364,14 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
     userAgent: `themis-js/${VERSION}${userAgent === undefined ? "" : ` ${userAgent}`}`,
     parallel,
     integers,
+    reportsRounding: options.integers !== "number",
     formats: new ValueFormats(datetimes, decimals, bytes),
     parseDecimal: options.parseDecimal,
     read: new ReadConsistency(options),
     datacenter: datacenter === undefined ? undefined : checkName(datacenter, "datacenter"),
     rack: rack === undefined ? undefined : checkName(rack, "rack"),
     sessions,
-    fillKeys,
+    fetchedKeys: new FetchedKeys(fillKeys),
   };
 }
 

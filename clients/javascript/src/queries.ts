@@ -77,6 +77,7 @@ export const SCRIPT_OPTIONS = [...queryAqlOptionNames, "namespace"].filter(
 );
 
 const MATCH_BY_EXAMPLE = /\bmatches\s*\(|\bupsert\s*@/i;
+const RANGE_PARAMETER = /[<>]=?\s*@(\w+)|@(\w+)\s*[<>]/g;
 const PAGE_SIZE = 1000;
 const ROWS_MAX = 100_000;
 const CLOSE_TIMEOUT_MS = 5000;
@@ -313,6 +314,9 @@ export function sessionRead(
 
 /** Parameters may be documents, whose undefined fields are omitted, unless the query could use them as filters. */
 function encodeParams(core: ClientCore, text: string, params: QueryParams): QueryParams | RawJson {
+  for (const [, after, before] of isObject(params) ? text.matchAll(RANGE_PARAMETER) : []) {
+    core.options.formats.checkBound(params[after ?? before ?? ""], WRITE_KEYWORD.test(text));
+  }
   const isStrict = !isObject(params) || Object.values(params).includes(undefined) || MATCH_BY_EXAMPLE.test(text);
   return isStrict ? params : new RawJson(encodeDocument(params, core.options.formats));
 }

@@ -7,9 +7,9 @@
 
 import type { SystemAttributes } from "./document_types.js";
 import { EncodingError } from "./errors.js";
-import { markFetched } from "./fetched_keys.js";
+import type { FetchedKeys } from "./fetched_keys.js";
 import { isObject } from "./shapes.js";
-import { withKey } from "./system_attributes.js";
+import { withKey, withOriginOf } from "./system_attributes.js";
 import type { Urn } from "./urn.js";
 import { invalidArgument } from "./validation.js";
 
@@ -97,17 +97,19 @@ export async function parseDocument<T>(
     : readAs(document, schema, label.toString());
 }
 
-/** Like `parseDocument`, for the result of `get`. `fillKeys` is the client's option. */
+/** Like `parseDocument`, for the result of `get`. A handle with a type always fills the key. */
 export async function parseFetched<T>(
   document: unknown,
   schema: Schema<T> | undefined,
   label: { toString(): string },
-  fillKeys: boolean | undefined,
+  { fetchedKeys, collection, hasType = false }: { fetchedKeys: FetchedKeys; collection: string; hasType?: boolean },
 ): Promise<T | null> {
   if (document === null || schema === undefined) {
     return document as T | null;
   }
-  const parsed = await readAs(document, schema, label.toString());
+  const fillKeys = hasType || fetchedKeys.fillKeys;
+  const parsed = withOriginOf(document, await readAs(document, schema, label.toString()));
+  fetchedKeys.recordExplicit(parsed);
   if (fillKeys === true || !isObject(parsed) || !Object.prototype.propertyIsEnumerable.call(parsed, "_key")) {
     return parsed;
   }
@@ -121,7 +123,7 @@ export async function parseFetched<T>(
   if (fillKeys === false) {
     delete result["_key"];
   } else {
-    markFetched(result);
+    fetchedKeys.record(result, collection);
   }
   return (Object.isFrozen(parsed) ? Object.freeze(result) : result) as T;
 }
@@ -132,11 +134,11 @@ export async function parseEntity<E extends { urn: Urn; name: string | null; ver
   schema: Schema<T> | undefined,
 ): Promise<Omit<E, "doc"> & { doc: T }> {
   const { urn, name, doc } = entity;
-  withKey(doc, name ?? urn.uuid, entity.version);
+  withKey(doc, name ?? urn.uuid, entity.version, urn);
   if (schema === undefined) {
     return entity as E & { doc: T };
   }
-  return { ...entity, doc: (await parseDocument(doc, schema, urn)) as T };
+  return { ...entity, doc: withOriginOf(doc, await parseDocument(doc, schema, urn)) as T };
 }
 
 /** Parses a query row with the schema, if there is one. Its system attributes are kept, even by a strict schema. */

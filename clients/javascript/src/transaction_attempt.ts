@@ -25,7 +25,6 @@ import {
   TransactionConflictError,
   TransactionEndedError,
 } from "./errors.js";
-import { fetchedKey } from "./fetched_keys.js";
 import { newUuid } from "./ids.js";
 import { decodeJson, encodeDocument, encodeStrict, RAW_DECIMALS, RawJson } from "./json.js";
 import { membersOf, objectOf } from "./merge_patch.js";
@@ -209,7 +208,7 @@ export class TransactionAttempt {
     ifMatch: VersionMatch | undefined,
     mustBeNew: boolean,
   ): Promise<void> {
-    const { system, document } = this.#encode(data);
+    const { system, document } = this.#encode(collection, data);
     return this.#write(collection, [key], async (keys) => {
       const address = keys.locate(key);
       stripSystemAttributes(system, key, keys);
@@ -224,13 +223,15 @@ export class TransactionAttempt {
 
   /** Buffers the creation of an entity, and returns its key. With `replaces`, its primary key may exist. */
   insert(collection: CollectionRef, data: object, replaces = false): Promise<string> {
-    const { system, document } = this.#encode(data);
-    const fetched = fetchedKey(data)?.key;
+    const { system, document } = this.#encode(collection, data);
+    const fetched = this.core.options.fetchedKeys.find(data, collection.name);
     return this.#write(collection, [], async (keys) => {
-      // If a fetched key is taken, the document is a copy.
-      const isFree = typeof fetched === "string" && !(await this.#isTaken(keys.locate(fetched)));
+      // If a fetched key is taken, a row may have another primary key, and a copy gets a new key.
+      const isFree = fetched !== undefined && !(await this.#isTaken(keys.locate(fetched.key)));
       const explicitKey =
-        (isFree ? fetched : splitKey(system, keys).key) ?? (await this.#primaryKey(collection, document));
+        (isFree ? fetched.key : splitKey(system, keys).key) ??
+        (await this.#primaryKey(collection, document)) ??
+        (fetched === undefined || fetched.relation === "copy" ? null : fetched.key);
       const address = keys.locate(explicitKey ?? newUuid());
       const key = address.name ?? address.urn.uuid;
       if (replaces) {
@@ -250,7 +251,7 @@ export class TransactionAttempt {
     changes: object,
     ifMatch: VersionMatch | undefined,
   ): Promise<void> {
-    const { system, document } = this.#encode(changes);
+    const { system, document } = this.#encode(collection, changes);
     return this.#write(collection, [key], async (keys) => {
       const address = keys.locate(key);
       stripSystemAttributes(system, key, keys);
@@ -507,11 +508,12 @@ export class TransactionAttempt {
       found = findModel(this.core, namespace, name, this.#options);
       this.#models.set(`${namespace}/${name}`, found);
     }
-    const { formats } = this.core.options;
+    const { formats, fetchedKeys } = this.core.options;
     return withRowKeys(this.core, { model: await found, namespace, name }, input, this.#options, (locate) => ({
       collection: name,
       locate,
       formats,
+      fetchedKeys,
     }));
   }
 
@@ -525,7 +527,7 @@ export class TransactionAttempt {
   }
 
   /** Encodes at once, since the caller may change the object afterwards, and takes the system attributes out. */
-  #encode(data: object): { system: object; document: string } {
+  #encode(collection: CollectionRef, data: object): { system: object; document: string } {
     const document = encodeDocument(data, this.core.options.formats);
     if (!document.includes('"_')) {
       return { system: {}, document };
@@ -536,13 +538,14 @@ export class TransactionAttempt {
       system[name] = JSON.parse(members.get(name) ?? "null");
       members.delete(name);
     }
-    return { system: fetchedKey(data) === undefined ? system : {}, document: objectOf(members) };
+    const isFetched = this.core.options.fetchedKeys.find(data, collection.name) !== undefined;
+    return { system: isFetched ? {} : system, document: objectOf(members) };
   }
 
   #parsed(document: string | null, address: Address, buffer = this.#buffer): unknown {
     const parsed =
       document === null ? null : decodeJson(document, this.core.options.integers, decimalsIn(this.core, null));
-    return withKey(parsed, buffer.keyOf(address), buffer.version(address.urn));
+    return withKey(parsed, buffer.keyOf(address), buffer.version(address.urn), address.urn);
   }
 
   async #read(urn: Urn): Promise<void> {
