@@ -184,13 +184,17 @@ live("conversions that would change or misorder a value are refused", async (db)
     "c",
     z
       .object({
+        trimmed: z.string().trim(),
         halved: z.number().transform((n) => n / 2),
         lower: z.string().transform((text) => text.toLowerCase()),
         text: z.codec(z.string(), z.bigint(), { decode: BigInt, encode: String }),
       })
       .partial(),
   );
-  await c.put("a", { lower: "a", text: 10n });
+  await c.put("a", { lower: "a", text: 10n, trimmed: " a " });
+  assert.equal((await db.collection("c").get("a")).trimmed, "a");
+  const halving = { "~standard": { validate: ({ n }) => ({ value: { n: n / 2 } }) } };
+  await assert.rejects(db.collection("c", halving).put("a", { n: 1 }), /change a field/);
   await assert.rejects(c.put("a", { halved: 1 }), /z\.codec/);
   await assert.rejects(c.deleteWhere({ text: { $lt: 9n } }), /as text/);
   assert.equal(await c.count({ text: 10n }), 1);

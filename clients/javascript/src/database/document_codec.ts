@@ -10,7 +10,7 @@ import { checkSchema, type Schema, schemaMismatch, type SchemaResult } from "../
 import { isObject } from "../shapes.js";
 import { storedFields } from "../system_attributes.js";
 import { isFields, keepPrecision, mapFields, revive } from "./field_decoding.js";
-import { childPath, encodeField, parseStored } from "./field_encoding.js";
+import { childPath, encodeField, isPreserved, parseStored } from "./field_encoding.js";
 import { encodeConditions, encodePatch, encodeUpdate, schemasAt } from "./operands.js";
 import { ANY, isCodec, memberOf, variantsOf, type ZodSchema } from "./zod_schemas.js";
 
@@ -69,11 +69,7 @@ export class DocumentCodec {
     const key = (document as Document)["_key"] ?? given["_key"] ?? given["_id"] ?? fields["_key"] ?? undefined;
     const json = encodeDocument(this.#root === ANY ? fields : storedFields(fields), LOSSLESS);
     if (this.#schema !== undefined) {
-      const { issues = [] } = this.#validate({ ...parseStored(json), _key: key ?? "new", _rev: "1" });
-      const relevant = issues.filter(({ path }) => !SYSTEM_ATTRIBUTES.includes(path?.[0] as string));
-      if (relevant.length > 0) {
-        throw schemaMismatch("the document", relevant);
-      }
+      this.#checkReadable(parseStored(json), key);
     }
     return { key: key as DocumentKey | undefined, body: new RawJson(json) };
   }
@@ -108,6 +104,17 @@ export class DocumentCodec {
   checkSelection({ sort, fields }: { readonly sort?: unknown; readonly fields?: unknown }): void {
     this.checkPaths(sortPaths(sort)?.map((path) => path.replace(/^-/, "")) ?? []);
     this.checkPaths(isObject(fields) ? Object.keys(fields) : [fields].flat());
+  }
+
+  #checkReadable(stored: Document, key: unknown): void {
+    const { value, issues } = this.#validate({ ...stored, _key: key ?? "new", _rev: "1" });
+    const relevant = issues?.filter(({ path }) => !SYSTEM_ATTRIBUTES.includes(path?.[0] as string)) ?? [];
+    if (relevant.length > 0) {
+      throw schemaMismatch("the document", relevant);
+    }
+    if (this.#root === ANY && issues === undefined && !isPreserved(keepPrecision(stored, value), stored)) {
+      throw new EncodingError("the schema would drop or change a field of the document: declare it, or use z.codec");
+    }
   }
 
   #parse(stored: unknown, label: string): unknown {

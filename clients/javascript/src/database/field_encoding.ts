@@ -85,6 +85,9 @@ function encode(outer: ZodSchema, value: unknown, path: string): unknown {
     return item === undefined ? item : encodeField(fieldOf(variantsOf(schema, value), name, at), item, at);
   };
   switch (def.type) {
+    case "string":
+      // Such as `trim` and `toLowerCase`, which a read applies too.
+      return (def.checks ?? []).reduce<unknown>((text, { _zod }) => _zod.def.tx?.(text) ?? text, value);
     case "pipe":
       return def.reverseTransform === undefined ? encodeOneWay(schema, value, path) : reverse(schema, value, path);
     case "union":
@@ -176,7 +179,7 @@ function encodeOneWay(schema: ZodSchema, value: unknown, path: string): unknown 
     return encode(def.in, output, path);
   }
   const { data, error } = readBack(schema, output);
-  if (error !== undefined || !isSame(parseStored(jsonOf(data)), parseStored(jsonOf(value)))) {
+  if (error !== undefined || !isPreserved(data, value)) {
     throw new EncodingError(
       `${path || "the document"} would not read back as the same value: replace its transform with z.codec`,
     );
@@ -185,6 +188,10 @@ function encodeOneWay(schema: ZodSchema, value: unknown, path: string): unknown 
 }
 
 /** Whether a value that was read has all that was written. It may have gained defaults. */
+export function isPreserved(read: unknown, written: unknown): boolean {
+  return isSame(parseStored(jsonOf(read)), parseStored(jsonOf(written)));
+}
+
 function isSame(read: unknown, written: unknown): boolean {
   if (Object(written) !== written || Object(read) !== read) {
     return read === written;

@@ -24,6 +24,7 @@ export interface ValueClass {
 export interface ZodDefinition {
   readonly type: string;
   readonly shape: Readonly<Record<string, ZodSchema>>;
+  readonly checks?: readonly { readonly _zod: { readonly def: { readonly tx?: (value: unknown) => unknown } } }[];
   readonly catchall?: ZodSchema;
   readonly element: ZodSchema;
   readonly keyType: ZodSchema;
