@@ -97,14 +97,14 @@ export class Admin {
     this.#client = client;
   }
 """
-_NOT_ADMIN: Final = frozenset(
-    {"next_value", "count_collection", "graph_traverse", "graph_paths", "vector_search", "query_points"}
+_NOT_ADMINISTRATIVE: Final = re.compile(
+    r"next_value|count_collection|graph_(traverse|paths)|vector_search|query_(points|language)|log_(in|out)\w*"
 )
 
 
 def emit_typescript_admin(api: Api) -> str:
     """Return the text of `admin.ts`."""
-    methods = [_Method(api, method) for method in read_methods(api) if method.name not in _NOT_ADMIN]
+    methods = [_Method(api, method) for method in read_methods(api) if not _NOT_ADMINISTRATIVE.fullmatch(method.name)]
     text = f"{_ADMIN}\n" + "\n\n".join(method.admin_text() for method in methods) + "\n}"
     code = re.sub(r"/\*\*.*?\*/", "", text, flags=re.DOTALL)
     options = [f"type {method.options_name()}" for method in methods if method.members]

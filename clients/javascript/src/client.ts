@@ -82,7 +82,6 @@ export class ThemisClient extends QueryMethods {
    */
   constructor(address: string | readonly string[], options?: Omit<Partial<ClientOptions>, "endpoints">);
   /** @internal */
-  // eslint-disable-next-line @typescript-eslint/unified-signatures -- it is left out of the declarations
   constructor(core: ClientCore);
   constructor(
     first: string | readonly string[] | Partial<ClientOptions> | ClientCore = {},

@@ -203,6 +203,7 @@ live("conversions that would change or misorder a value are refused", async (db)
 live("a range leaves the strings of older clients alone", async (db) => {
   const c = db.collection("c");
   await c.putMany({ old: { took: "P2D" }, new: { took: duration(1e9) } });
+  assert.equal(await c.updateWhere({ took: { $not: { $gte: duration(60e9) } } }, { set: { short: true } }), 1);
   assert.equal(await c.deleteWhere({ took: { $lt: duration(60e9) } }), 1);
   assert.deepEqual(keysOf(await c.find()), ["old"]);
 });

@@ -24,8 +24,6 @@ import type {
   GrantRoleOptions,
   ListAuditEventsOptions,
   ListTokensOptions,
-  LogInOptions,
-  LogInWithOidcOptions,
   OperationMethods,
   PreviewImportOptions,
   RevokeRoleOptions,
@@ -78,10 +76,8 @@ import type {
   Namespace,
   NodeChanged,
   NodeRemoved,
-  OidcToken,
   Placement,
   PlacementStatus,
-  QueryLanguage,
   QueryList,
   QueryStopped,
   Quota,
@@ -729,16 +725,6 @@ export class Admin {
   }
 
   /**
-   * Describe the query language.
-   *
-   * The data that an editor needs for highlighting, completion and help, for
-   * this server's version of AQL.
-   */
-  async queryLanguage(options: CallOptions = {}): Promise<QueryLanguage> {
-    return this.#client.queryLanguage(options);
-  }
-
-  /**
    * Create a download URL for a query's rows.
    *
    * The query starts at once, and errors before its first rows are returned
@@ -1156,42 +1142,6 @@ export class Admin {
    */
   async getLoginMethods(options: CallOptions = {}): Promise<LoginMethods> {
     return this.#client.getLoginMethods(options);
-  }
-
-  /**
-   * Log in with a password.
-   *
-   * Returns a session: a token that lasts 12 hours, and ends earlier with a
-   * logout or a new password. Wrong passwords are limited per client address. A
-   * one-time password, such as that of a new cluster's `admin`, needs
-   * `newPassword`. An SDK client does not adopt the session: to use one, create
-   * the client with a user and a password.
-   */
-  async logIn(options: LogInOptions): Promise<AccessTokenCreated> {
-    return this.#client.logIn(options);
-  }
-
-  /**
-   * Complete a login at the OIDC provider.
-   *
-   * Exchanges an authorization code (PKCE with S256) for the provider's ID
-   * token, which then serves as a bearer token until it expires. A code works
-   * once. The caller must have checked the `state` that came with it.
-   */
-  async logInWithOidc(options: LogInWithOidcOptions): Promise<OidcToken> {
-    return this.#client.logInWithOidc(options);
-  }
-
-  /**
-   * End the session of this request.
-   *
-   * Without a session, also with an API token, it returns token_not_found.
-   *
-   * @throws NotFoundError: The caller manages no valid session or API token
-   * with this id.
-   */
-  async logOut(options: CallOptions = {}): Promise<string> {
-    return this.#client.logOut(options);
   }
 
   /**

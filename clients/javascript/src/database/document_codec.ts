@@ -11,7 +11,7 @@ import { isObject } from "../shapes.js";
 import { storedFields } from "../system_attributes.js";
 import { isFields, keepPrecision, mapFields, revive } from "./field_decoding.js";
 import { childPath, encodeField, isPreserved, parseStored } from "./field_encoding.js";
-import { encodeConditions, encodePatch, encodeUpdate, schemasAt } from "./operands.js";
+import { encodeConditions, encodePatch, encodeUpdate, negatedRanges, schemasAt } from "./operands.js";
 import { ANY, isCodec, memberOf, variantsOf, type ZodSchema } from "./zod_schemas.js";
 
 const UPDATE_OPERATOR =
@@ -49,7 +49,8 @@ export class DocumentCodec {
   /** Like `decode`, for a document that lacks some of its fields. */
   decodePartial(stored: Document): unknown {
     const fields = storedFields(stored);
-    return { ...identityOf(stored), ...(this.#root === ANY ? fields : (parseFields(this.#root, fields) as object)) };
+    const parsed = this.#root === ANY ? fields : parseFields(this.#root, fields);
+    return { ...identityOf(stored), ...(parsed as Document) };
   }
 
   /** Converts the row of a query, which need not be a document. */
@@ -84,6 +85,13 @@ export class DocumentCodec {
   /** Encodes the operands of a filter. */
   filter(filter: unknown): Document {
     return (this.#root === ANY ? filter : encodeConditions([this.#root], filter)) as Document;
+  }
+
+  /** Like `filter`, but a negated range spares the strings that older clients stored for durations and decimals. */
+  writeFilter(filter: unknown): Document {
+    const encoded = this.filter(filter);
+    const strings = negatedRanges(encoded).map((path) => ({ [path]: { $gte: "" } }));
+    return strings.length === 0 ? encoded : { $and: [encoded], $nor: strings };
   }
 
   /** Encodes the operands of an update. */
@@ -184,8 +192,8 @@ function parseFields(schema: ZodSchema, stored: unknown, path = ""): unknown {
   const containers = variantsOf(schema, stored).filter(({ _zod }) => kinds.includes(_zod.def.type));
   const parseMember = (value: unknown, name: string | number): unknown => {
     const members = containers.flatMap((container) => memberOf(container, String(name)) ?? []);
-    const fitting = members.length > 1 && members.find((each) => !each.safeParse(revive(each, value)).error);
-    return parseFields(fitting || (members[0] ?? ANY), value, childPath(path, String(name)));
+    const fitting = members.length > 1 ? members.find((each) => !each.safeParse(revive(each, value)).error) : undefined;
+    return parseFields(fitting ?? members[0] ?? ANY, value, childPath(path, String(name)));
   };
   if (containers.length > 0) {
     return Array.isArray(stored) ? stored.map(parseMember) : mapFields(stored as object, parseMember);

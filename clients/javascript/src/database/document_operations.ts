@@ -45,7 +45,7 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
     if (isObject(options) && options["type"] !== undefined) {
       throw new ConfigurationError("unsupported option type: pass the schema to collection(name, schema)");
     }
-    const stored = await this.#store.handle.get(key, options as object);
+    const stored = await this.#store.handle.get(key, options);
     return stored === null ? null : this.#decode(stored);
   }
 
@@ -199,13 +199,13 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
   /** Update all documents that match a non-empty filter, and return their number. */
   updateWhere(filter: DocumentFilter<T>, changes: UpdateOperators<WithPositions<T>>, options?: Write): Promise<number> {
     return this.#store.run(() =>
-      this.#store.handle.updateWhere(this.#codec.filter(filter), this.#codec.update(changes), options),
+      this.#store.handle.updateWhere(this.#codec.writeFilter(filter), this.#codec.update(changes), options),
     );
   }
 
   /** Delete all documents that match a non-empty filter, and return their number. */
   deleteWhere(filter: DocumentFilter<T>, options?: Write): Promise<number> {
-    return this.#store.run(() => this.#store.handle.deleteWhere(this.#codec.filter(filter), options));
+    return this.#store.run(() => this.#store.handle.deleteWhere(this.#codec.writeFilter(filter), options));
   }
 
   #decode(stored: Document, { fields = null }: { readonly fields?: unknown } = {}): StoredDocument<T> {
