@@ -60,7 +60,7 @@ JavaScript
 Java
 
     var tls = TlsOptions.trusting(Path.of("ca.pem")).withCertificate(Path.of("client.pem"), Path.of("client-key.pem"));
-    var db = ThemisClient.builder().endpoints("{url}").tls(tls).build();
+    var db = Themis.connect("{url}", ConnectOptions.builder().tls(tls).build());
 
 A browser: import client.p12 (passphrase: {passphrase}) as your certificate and ca.pem as an authority for websites.
 """
