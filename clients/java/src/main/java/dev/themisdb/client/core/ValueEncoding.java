@@ -238,10 +238,15 @@ public final class ValueEncoding {
     @Override
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> deserializer) {
-      return deserializer.equals(DurationDeserializer.INSTANCE)
-          ? new SecondsDeserializer(deserializer)
-          : deserializer;
+      return readingSeconds(deserializer);
     }
+  }
+
+  /** Makes Jackson's deserializer of durations read this encoding, and returns others unchanged. */
+  static JsonDeserializer<?> readingSeconds(JsonDeserializer<?> deserializer) {
+    return deserializer.equals(DurationDeserializer.INSTANCE)
+        ? new SecondsDeserializer(deserializer)
+        : deserializer;
   }
 
   /** Jackson's own reading of a number depends on its version and on the mapper's features. */
