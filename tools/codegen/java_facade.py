@@ -29,6 +29,16 @@ _REQUESTS: Final = frozenset(
 _NOT_ADMINISTRATIVE: Final = re.compile(
     r"next_value|count_collection|graph_(traverse|paths)|vector_search|query_(points|language)|log_(in|out)\w*"
 )
+# Admin calls the client, which the package of the models must not depend on.
+_ADMIN_PACKAGE: Final = f"{PACKAGE}.admin"
+_PACKAGE_INFO: Final = f"""// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+/** The administrative methods of a database. */
+@NullMarked
+package {_ADMIN_PACKAGE};
+
+import org.jspecify.annotations.NullMarked;
+"""
 _ADMIN: Final = """/** The administration of collections, indexes, schemas, users, jobs and the cluster. */
 public final class Admin {
 
@@ -74,8 +84,9 @@ def emit_java_facade(api: Api, folder: Path) -> dict[str, str]:
         return client_source(api, "\n\n".join(members) + "\n}", package, classes)
 
     return {
-        "generated/Admin.java": source(admin, PACKAGE),
-        "generated/AsyncAdmin.java": _twin("Admin", source(admin, PACKAGE)),
+        "generated/admin/package-info.java": _PACKAGE_INFO,
+        "generated/admin/Admin.java": source(admin, _ADMIN_PACKAGE),
+        "generated/admin/AsyncAdmin.java": _twin("Admin", source(admin, _ADMIN_PACKAGE)),
         "core/CollectionRequests.java": source(requests, "dev.themisdb.client.core"),
         **{f"Async{name}.java": _twin(name, (folder / f"{name}.java").read_text("utf-8")) for name in _BY_HAND},
     }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.themisdb.client.errors.ConfigurationException;
-import dev.themisdb.client.generated.Admin;
-import dev.themisdb.client.generated.AsyncAdmin;
+import dev.themisdb.client.generated.admin.Admin;
+import dev.themisdb.client.generated.admin.AsyncAdmin;
 import dev.themisdb.client.testing.FakeTransport;
 import dev.themisdb.client.testing.Responses;
 import java.lang.reflect.Method;

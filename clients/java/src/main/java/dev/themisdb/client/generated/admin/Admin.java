@@ -1,11 +1,10 @@
-// Generated from Admin by `python -m tools.codegen`: do not edit.
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
 
-package dev.themisdb.client.generated;
+package dev.themisdb.client.generated.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.AdminHistoryOptions;
-import dev.themisdb.client.AsyncThemisClient;
 import dev.themisdb.client.CollectionSettings;
 import dev.themisdb.client.CreateExportOptions;
 import dev.themisdb.client.CreateGraphOptions;
@@ -30,23 +29,69 @@ import dev.themisdb.client.SetQuotaOptions;
 import dev.themisdb.client.SetSchemaOptions;
 import dev.themisdb.client.StartImportOptions;
 import dev.themisdb.client.StartQueryOptions;
+import dev.themisdb.client.ThemisClient;
 import dev.themisdb.client.VerifyAuditLogOptions;
+import dev.themisdb.client.generated.AccessMode;
+import dev.themisdb.client.generated.AccessRefusalList;
+import dev.themisdb.client.generated.AccessToken;
+import dev.themisdb.client.generated.AccessTokenCreated;
+import dev.themisdb.client.generated.AdminHistory;
+import dev.themisdb.client.generated.AdminMetrics;
+import dev.themisdb.client.generated.AdminTopology;
+import dev.themisdb.client.generated.AuditPage;
+import dev.themisdb.client.generated.AuditVerification;
+import dev.themisdb.client.generated.Caller;
+import dev.themisdb.client.generated.ClusterNodeDetail;
+import dev.themisdb.client.generated.ClusterNodeList;
+import dev.themisdb.client.generated.ClusterShard;
+import dev.themisdb.client.generated.ClusterShardList;
+import dev.themisdb.client.generated.ClusterStatus;
+import dev.themisdb.client.generated.Collection;
+import dev.themisdb.client.generated.CollectionSchema;
+import dev.themisdb.client.generated.DetachedQuery;
+import dev.themisdb.client.generated.DetachedQueryList;
+import dev.themisdb.client.generated.EdgeDefinition;
+import dev.themisdb.client.generated.FieldSample;
+import dev.themisdb.client.generated.FileExport;
+import dev.themisdb.client.generated.FileImport;
+import dev.themisdb.client.generated.Grant;
+import dev.themisdb.client.generated.Graph;
+import dev.themisdb.client.generated.Index;
+import dev.themisdb.client.generated.IndexVerified;
+import dev.themisdb.client.generated.Job;
+import dev.themisdb.client.generated.JoinToken;
+import dev.themisdb.client.generated.JoinTokenCreated;
+import dev.themisdb.client.generated.LeaderTransferred;
+import dev.themisdb.client.generated.LoginMethods;
+import dev.themisdb.client.generated.Namespace;
+import dev.themisdb.client.generated.NodeChanged;
+import dev.themisdb.client.generated.NodeRemoved;
+import dev.themisdb.client.generated.Placement;
+import dev.themisdb.client.generated.PlacementStatus;
+import dev.themisdb.client.generated.QueryList;
+import dev.themisdb.client.generated.QueryStopped;
+import dev.themisdb.client.generated.Quota;
+import dev.themisdb.client.generated.RejectedRow;
+import dev.themisdb.client.generated.ReplicasSet;
+import dev.themisdb.client.generated.SavedQuery;
+import dev.themisdb.client.generated.ShardChanged;
+import dev.themisdb.client.generated.User;
+import dev.themisdb.client.generated.VersionInfo;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The administration of collections, indexes, schemas, users, jobs and the cluster. */
-public final class AsyncAdmin {
+public final class Admin {
 
-  private final AsyncThemisClient client;
+  private final ThemisClient client;
 
   /**
    * Wraps a client. A database's {@code admin()} does this.
    *
    * @param client supplies the connections, the namespace and the timeout
    */
-  public AsyncAdmin(AsyncThemisClient client) {
+  public Admin(ThemisClient client) {
     this.client = client;
   }
 
@@ -55,7 +100,7 @@ public final class AsyncAdmin {
    *
    * @return its health
    */
-  public CompletableFuture<NodeHealth> health() {
+  public NodeHealth health() {
     return client.health();
   }
 
@@ -64,7 +109,7 @@ public final class AsyncAdmin {
    *
    * @return the namespaces, in the order of their names
    */
-  public CompletableFuture<List<Namespace>> listNamespaces() {
+  public List<Namespace> listNamespaces() {
     return client.listNamespaces();
   }
 
@@ -74,7 +119,7 @@ public final class AsyncAdmin {
    * @param name its name
    * @return a namespace
    */
-  public CompletableFuture<Namespace> createNamespace(String name) {
+  public Namespace createNamespace(String name) {
     return client.createNamespace(name);
   }
 
@@ -85,7 +130,7 @@ public final class AsyncAdmin {
    * @param settings the optional arguments
    * @return a namespace
    */
-  public CompletableFuture<Namespace> createNamespace(String name, NamespaceSettings settings) {
+  public Namespace createNamespace(String name, NamespaceSettings settings) {
     return client.createNamespace(name, settings);
   }
 
@@ -95,7 +140,7 @@ public final class AsyncAdmin {
    * @param namespace the name of the namespace
    * @return a namespace
    */
-  public CompletableFuture<Namespace> getNamespace(String namespace) {
+  public Namespace getNamespace(String namespace) {
     return client.getNamespace(namespace);
   }
 
@@ -106,7 +151,7 @@ public final class AsyncAdmin {
    * @param settings the optional arguments
    * @return a namespace
    */
-  public CompletableFuture<Namespace> alterNamespace(String namespace, NamespaceSettings settings) {
+  public Namespace alterNamespace(String namespace, NamespaceSettings settings) {
     return client.alterNamespace(namespace, settings);
   }
 
@@ -117,7 +162,7 @@ public final class AsyncAdmin {
    * @param force whether to drop the collections of the namespace, and their data, with it
    * @return the name
    */
-  public CompletableFuture<String> dropNamespace(String namespace, boolean force) {
+  public String dropNamespace(String namespace, boolean force) {
     return client.dropNamespace(namespace, force);
   }
 
@@ -127,7 +172,7 @@ public final class AsyncAdmin {
    * @param namespace the name of the namespace
    * @return the placement of a namespace, and its current or last conversion
    */
-  public CompletableFuture<PlacementStatus> getPlacement(String namespace) {
+  public PlacementStatus getPlacement(String namespace) {
     return client.getPlacement(namespace);
   }
 
@@ -138,7 +183,7 @@ public final class AsyncAdmin {
    * @param placement the new placement
    * @return the placement of a namespace, and its current or last conversion
    */
-  public CompletableFuture<PlacementStatus> setPlacement(String namespace, Placement placement) {
+  public PlacementStatus setPlacement(String namespace, Placement placement) {
     return client.setPlacement(namespace, placement);
   }
 
@@ -150,7 +195,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return the placement of a namespace, and its current or last conversion
    */
-  public CompletableFuture<PlacementStatus> setPlacement(
+  public PlacementStatus setPlacement(
       String namespace, Placement placement, SetPlacementOptions arguments) {
     return client.setPlacement(namespace, placement, arguments);
   }
@@ -161,7 +206,7 @@ public final class AsyncAdmin {
    * @param namespace the name of the namespace
    * @return the placement of a namespace, and its current or last conversion
    */
-  public CompletableFuture<PlacementStatus> cancelConversion(String namespace) {
+  public PlacementStatus cancelConversion(String namespace) {
     return client.cancelConversion(namespace);
   }
 
@@ -170,7 +215,7 @@ public final class AsyncAdmin {
    *
    * @return the collections, in the order of their names
    */
-  public CompletableFuture<List<Collection>> listCollections() {
+  public List<Collection> listCollections() {
     return client.listCollections();
   }
 
@@ -181,7 +226,7 @@ public final class AsyncAdmin {
    * @param model its model
    * @return a collection
    */
-  public CompletableFuture<Collection> createCollection(String name, String model) {
+  public Collection createCollection(String name, String model) {
     return client.createCollection(name, model);
   }
 
@@ -193,8 +238,7 @@ public final class AsyncAdmin {
    * @param settings the optional arguments
    * @return a collection
    */
-  public CompletableFuture<Collection> createCollection(
-      String name, String model, CollectionSettings settings) {
+  public Collection createCollection(String name, String model, CollectionSettings settings) {
     return client.createCollection(name, model, settings);
   }
 
@@ -204,7 +248,7 @@ public final class AsyncAdmin {
    * @param collection the name of the collection
    * @return a collection
    */
-  public CompletableFuture<Collection> getCollection(String collection) {
+  public Collection getCollection(String collection) {
     return client.getCollection(collection);
   }
 
@@ -215,8 +259,7 @@ public final class AsyncAdmin {
    * @param settings the optional arguments
    * @return a collection
    */
-  public CompletableFuture<Collection> alterCollection(
-      String collection, CollectionSettings settings) {
+  public Collection alterCollection(String collection, CollectionSettings settings) {
     return client.alterCollection(collection, settings);
   }
 
@@ -226,7 +269,7 @@ public final class AsyncAdmin {
    * @param collection the name of the collection
    * @return the name
    */
-  public CompletableFuture<String> dropCollection(String collection) {
+  public String dropCollection(String collection) {
     return client.dropCollection(collection);
   }
 
@@ -236,7 +279,7 @@ public final class AsyncAdmin {
    * @param collection the name of the collection
    * @return a collection
    */
-  public CompletableFuture<Collection> truncateCollection(String collection) {
+  public Collection truncateCollection(String collection) {
     return client.truncateCollection(collection);
   }
 
@@ -247,7 +290,7 @@ public final class AsyncAdmin {
    * @param name the new name, in the same namespace
    * @return a collection
    */
-  public CompletableFuture<Collection> renameCollection(String collection, String name) {
+  public Collection renameCollection(String collection, String name) {
     return client.renameCollection(collection, name);
   }
 
@@ -257,7 +300,7 @@ public final class AsyncAdmin {
    * @param collection the name of the collection
    * @return the indexes, in creation order
    */
-  public CompletableFuture<List<Index>> listIndexes(String collection) {
+  public List<Index> listIndexes(String collection) {
     return client.listIndexes(collection);
   }
 
@@ -268,7 +311,7 @@ public final class AsyncAdmin {
    * @param fields the indexed attributes and expressions, in order
    * @return an index
    */
-  public CompletableFuture<Index> createIndex(String collection, List<String> fields) {
+  public Index createIndex(String collection, List<String> fields) {
     return client.createIndex(collection, fields);
   }
 
@@ -280,8 +323,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return an index
    */
-  public CompletableFuture<Index> createIndex(
-      String collection, List<String> fields, CreateIndexOptions arguments) {
+  public Index createIndex(String collection, List<String> fields, CreateIndexOptions arguments) {
     return client.createIndex(collection, fields, arguments);
   }
 
@@ -292,7 +334,7 @@ public final class AsyncAdmin {
    * @param index the name of the index
    * @return an index
    */
-  public CompletableFuture<Index> getIndex(String collection, String index) {
+  public Index getIndex(String collection, String index) {
     return client.getIndex(collection, index);
   }
 
@@ -303,7 +345,7 @@ public final class AsyncAdmin {
    * @param index the name of the index
    * @return the name
    */
-  public CompletableFuture<String> dropIndex(String collection, String index) {
+  public String dropIndex(String collection, String index) {
     return client.dropIndex(collection, index);
   }
 
@@ -314,7 +356,7 @@ public final class AsyncAdmin {
    * @param index the name of the index
    * @return the result of verifying an index against the documents
    */
-  public CompletableFuture<IndexVerified> verifyIndex(String collection, String index) {
+  public IndexVerified verifyIndex(String collection, String index) {
     return client.verifyIndex(collection, index);
   }
 
@@ -324,7 +366,7 @@ public final class AsyncAdmin {
    * @param collection the name of the collection
    * @return which fields documents have
    */
-  public CompletableFuture<FieldSample> sampleFields(String collection) {
+  public FieldSample sampleFields(String collection) {
     return client.sampleFields(collection);
   }
 
@@ -335,8 +377,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return which fields documents have
    */
-  public CompletableFuture<FieldSample> sampleFields(
-      String collection, SampleFieldsOptions arguments) {
+  public FieldSample sampleFields(String collection, SampleFieldsOptions arguments) {
     return client.sampleFields(collection, arguments);
   }
 
@@ -346,7 +387,7 @@ public final class AsyncAdmin {
    * @param collection the name of the collection
    * @return a collection's schema and constraints, and their validation state
    */
-  public CompletableFuture<CollectionSchema> getSchema(String collection) {
+  public CollectionSchema getSchema(String collection) {
     return client.getSchema(collection);
   }
 
@@ -359,7 +400,7 @@ public final class AsyncAdmin {
    *     are ECMA-262; {@code format} is not enforced by default
    * @return a collection's schema and constraints, and their validation state
    */
-  public CompletableFuture<CollectionSchema> setSchema(String collection, ObjectNode schema) {
+  public CollectionSchema setSchema(String collection, ObjectNode schema) {
     return client.setSchema(collection, schema);
   }
 
@@ -373,7 +414,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return a collection's schema and constraints, and their validation state
    */
-  public CompletableFuture<CollectionSchema> setSchema(
+  public CollectionSchema setSchema(
       String collection, ObjectNode schema, SetSchemaOptions arguments) {
     return client.setSchema(collection, schema, arguments);
   }
@@ -384,7 +425,7 @@ public final class AsyncAdmin {
    * @param collection the name of the collection
    * @return the name
    */
-  public CompletableFuture<String> dropSchema(String collection) {
+  public String dropSchema(String collection) {
     return client.dropSchema(collection);
   }
 
@@ -393,7 +434,7 @@ public final class AsyncAdmin {
    *
    * @return the graphs, in the order of their names
    */
-  public CompletableFuture<List<Graph>> listGraphs() {
+  public List<Graph> listGraphs() {
     return client.listGraphs();
   }
 
@@ -404,7 +445,7 @@ public final class AsyncAdmin {
    * @param edgeDefinitions its collections of edges
    * @return a graph
    */
-  public CompletableFuture<Graph> createGraph(String name, List<EdgeDefinition> edgeDefinitions) {
+  public Graph createGraph(String name, List<EdgeDefinition> edgeDefinitions) {
     return client.createGraph(name, edgeDefinitions);
   }
 
@@ -416,7 +457,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return a graph
    */
-  public CompletableFuture<Graph> createGraph(
+  public Graph createGraph(
       String name, List<EdgeDefinition> edgeDefinitions, CreateGraphOptions arguments) {
     return client.createGraph(name, edgeDefinitions, arguments);
   }
@@ -426,7 +467,7 @@ public final class AsyncAdmin {
    *
    * @return the queries, in the order of their names
    */
-  public CompletableFuture<List<SavedQuery>> listSavedQueries() {
+  public List<SavedQuery> listSavedQueries() {
     return client.listSavedQueries();
   }
 
@@ -437,7 +478,7 @@ public final class AsyncAdmin {
    * @param query its text
    * @return a saved query
    */
-  public CompletableFuture<SavedQuery> saveQuery(String name, String query) {
+  public SavedQuery saveQuery(String name, String query) {
     return client.saveQuery(name, query);
   }
 
@@ -449,8 +490,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return a saved query
    */
-  public CompletableFuture<SavedQuery> saveQuery(
-      String name, String query, SaveQueryOptions arguments) {
+  public SavedQuery saveQuery(String name, String query, SaveQueryOptions arguments) {
     return client.saveQuery(name, query, arguments);
   }
 
@@ -460,7 +500,7 @@ public final class AsyncAdmin {
    * @param name the name of the saved query
    * @return the name
    */
-  public CompletableFuture<String> dropSavedQuery(String name) {
+  public String dropSavedQuery(String name) {
     return client.dropSavedQuery(name);
   }
 
@@ -470,7 +510,7 @@ public final class AsyncAdmin {
    * @param graph the name of the graph
    * @return a graph
    */
-  public CompletableFuture<Graph> getGraph(String graph) {
+  public Graph getGraph(String graph) {
     return client.getGraph(graph);
   }
 
@@ -480,7 +520,7 @@ public final class AsyncAdmin {
    * @param graph the name of the graph
    * @return the name
    */
-  public CompletableFuture<String> dropGraph(String graph) {
+  public String dropGraph(String graph) {
     return client.dropGraph(graph);
   }
 
@@ -495,7 +535,7 @@ public final class AsyncAdmin {
    *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
    * @return how many points
    */
-  public CompletableFuture<Long> downsamplePoints(
+  public long downsamplePoints(
       String collection, String into, String every, List<String> aggregates) {
     return client.downsamplePoints(collection, into, every, aggregates);
   }
@@ -512,7 +552,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return how many points
    */
-  public CompletableFuture<Long> downsamplePoints(
+  public long downsamplePoints(
       String collection,
       String into,
       String every,
@@ -526,7 +566,7 @@ public final class AsyncAdmin {
    *
    * @return queries of several nodes
    */
-  public CompletableFuture<QueryList> runningQueries() {
+  public QueryList runningQueries() {
     return client.runningQueries();
   }
 
@@ -536,7 +576,7 @@ public final class AsyncAdmin {
    * @param queryId the id of the query
    * @return the result of stopping a query
    */
-  public CompletableFuture<QueryStopped> stopQuery(String queryId) {
+  public QueryStopped stopQuery(String queryId) {
     return client.stopQuery(queryId);
   }
 
@@ -545,7 +585,7 @@ public final class AsyncAdmin {
    *
    * @return detached queries of several nodes
    */
-  public CompletableFuture<DetachedQueryList> detachedQueries() {
+  public DetachedQueryList detachedQueries() {
     return client.detachedQueries();
   }
 
@@ -555,7 +595,7 @@ public final class AsyncAdmin {
    * @param query the AQL query
    * @return the status of a detached query
    */
-  public CompletableFuture<DetachedQuery> startQuery(String query) {
+  public DetachedQuery startQuery(String query) {
     return client.startQuery(query);
   }
 
@@ -566,7 +606,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return the status of a detached query
    */
-  public CompletableFuture<DetachedQuery> startQuery(String query, StartQueryOptions arguments) {
+  public DetachedQuery startQuery(String query, StartQueryOptions arguments) {
     return client.startQuery(query, arguments);
   }
 
@@ -576,7 +616,7 @@ public final class AsyncAdmin {
    * @param queryId the id of the query
    * @return the status of a detached query
    */
-  public CompletableFuture<DetachedQuery> queryStatus(String queryId) {
+  public DetachedQuery queryStatus(String queryId) {
     return client.queryStatus(queryId);
   }
 
@@ -586,7 +626,7 @@ public final class AsyncAdmin {
    * @param queryId the id of the query
    * @return the rows, each any JSON value
    */
-  public CompletableFuture<List<JsonNode>> queryRows(String queryId) {
+  public List<JsonNode> queryRows(String queryId) {
     return client.queryRows(queryId);
   }
 
@@ -595,7 +635,7 @@ public final class AsyncAdmin {
    *
    * @return queries of several nodes
    */
-  public CompletableFuture<QueryList> slowQueries() {
+  public QueryList slowQueries() {
     return client.slowQueries();
   }
 
@@ -605,7 +645,7 @@ public final class AsyncAdmin {
    * @param query the AQL query
    * @return a single-use download of a query's rows
    */
-  public CompletableFuture<FileExport> createExport(String query) {
+  public FileExport createExport(String query) {
     return client.createExport(query);
   }
 
@@ -616,7 +656,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return a single-use download of a query's rows
    */
-  public CompletableFuture<FileExport> createExport(String query, CreateExportOptions arguments) {
+  public FileExport createExport(String query, CreateExportOptions arguments) {
     return client.createExport(query, arguments);
   }
 
@@ -627,7 +667,7 @@ public final class AsyncAdmin {
    * @param size its size in bytes. An empty file is rejected unless that is allowed
    * @return a file import
    */
-  public CompletableFuture<FileImport> createImport(String fileName, long size) {
+  public FileImport createImport(String fileName, long size) {
     return client.createImport(fileName, size);
   }
 
@@ -639,8 +679,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return a file import
    */
-  public CompletableFuture<FileImport> createImport(
-      String fileName, long size, CreateImportOptions arguments) {
+  public FileImport createImport(String fileName, long size, CreateImportOptions arguments) {
     return client.createImport(fileName, size, arguments);
   }
 
@@ -650,7 +689,7 @@ public final class AsyncAdmin {
    * @param importId the id of the import, as received
    * @return a file import
    */
-  public CompletableFuture<FileImport> getImport(String importId) {
+  public FileImport getImport(String importId) {
     return client.getImport(importId);
   }
 
@@ -661,7 +700,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return a file import
    */
-  public CompletableFuture<FileImport> getImport(String importId, GetImportOptions arguments) {
+  public FileImport getImport(String importId, GetImportOptions arguments) {
     return client.getImport(importId, arguments);
   }
 
@@ -671,7 +710,7 @@ public final class AsyncAdmin {
    * @param importId the id of the import, as received
    * @return a file import
    */
-  public CompletableFuture<FileImport> deleteImport(String importId) {
+  public FileImport deleteImport(String importId) {
     return client.deleteImport(importId);
   }
 
@@ -683,7 +722,7 @@ public final class AsyncAdmin {
    * @param data its bytes in base64: the import's part size, or the remainder for the last part
    * @return a file import
    */
-  public CompletableFuture<FileImport> sendImportPart(String importId, int part, String data) {
+  public FileImport sendImportPart(String importId, int part, String data) {
     return client.sendImportPart(importId, part, data);
   }
 
@@ -693,7 +732,7 @@ public final class AsyncAdmin {
    * @param importId the id of the import, as received
    * @return a file import
    */
-  public CompletableFuture<FileImport> previewImport(String importId) {
+  public FileImport previewImport(String importId) {
     return client.previewImport(importId);
   }
 
@@ -704,8 +743,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return a file import
    */
-  public CompletableFuture<FileImport> previewImport(
-      String importId, PreviewImportOptions arguments) {
+  public FileImport previewImport(String importId, PreviewImportOptions arguments) {
     return client.previewImport(importId, arguments);
   }
 
@@ -716,7 +754,7 @@ public final class AsyncAdmin {
    * @param collection the target collection; it is created if missing
    * @return a file import
    */
-  public CompletableFuture<FileImport> startImport(String importId, String collection) {
+  public FileImport startImport(String importId, String collection) {
     return client.startImport(importId, collection);
   }
 
@@ -728,8 +766,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return a file import
    */
-  public CompletableFuture<FileImport> startImport(
-      String importId, String collection, StartImportOptions arguments) {
+  public FileImport startImport(String importId, String collection, StartImportOptions arguments) {
     return client.startImport(importId, collection, arguments);
   }
 
@@ -739,7 +776,7 @@ public final class AsyncAdmin {
    * @param importId the id of the import, as received
    * @return a file import
    */
-  public CompletableFuture<FileImport> cancelImport(String importId) {
+  public FileImport cancelImport(String importId) {
     return client.cancelImport(importId);
   }
 
@@ -749,7 +786,7 @@ public final class AsyncAdmin {
    * @param importId the id of the import, as received
    * @return the rows, in the order of the file
    */
-  public CompletableFuture<List<RejectedRow>> listImportRejects(String importId) {
+  public List<RejectedRow> listImportRejects(String importId) {
     return client.listImportRejects(importId);
   }
 
@@ -758,7 +795,7 @@ public final class AsyncAdmin {
    *
    * @return the jobs
    */
-  public CompletableFuture<List<Job>> listJobs() {
+  public List<Job> listJobs() {
     return client.listJobs();
   }
 
@@ -768,7 +805,7 @@ public final class AsyncAdmin {
    * @param jobId the id of the job
    * @return a piece of long-running work
    */
-  public CompletableFuture<Job> getJob(String jobId) {
+  public Job getJob(String jobId) {
     return client.getJob(jobId);
   }
 
@@ -778,7 +815,7 @@ public final class AsyncAdmin {
    * @param jobId the id of the job
    * @return a piece of long-running work
    */
-  public CompletableFuture<Job> pauseJob(String jobId) {
+  public Job pauseJob(String jobId) {
     return client.pauseJob(jobId);
   }
 
@@ -788,7 +825,7 @@ public final class AsyncAdmin {
    * @param jobId the id of the job
    * @return a piece of long-running work
    */
-  public CompletableFuture<Job> resumeJob(String jobId) {
+  public Job resumeJob(String jobId) {
     return client.resumeJob(jobId);
   }
 
@@ -798,7 +835,7 @@ public final class AsyncAdmin {
    * @param jobId the id of the job
    * @return a piece of long-running work
    */
-  public CompletableFuture<Job> cancelJob(String jobId) {
+  public Job cancelJob(String jobId) {
     return client.cancelJob(jobId);
   }
 
@@ -807,7 +844,7 @@ public final class AsyncAdmin {
    *
    * @return the server's version and features
    */
-  public CompletableFuture<VersionInfo> version() {
+  public VersionInfo version() {
     return client.version();
   }
 
@@ -816,7 +853,7 @@ public final class AsyncAdmin {
    *
    * @return the shards as an operator sees them
    */
-  public CompletableFuture<AdminTopology> topology() {
+  public AdminTopology topology() {
     return client.adminTopology();
   }
 
@@ -825,7 +862,7 @@ public final class AsyncAdmin {
    *
    * @return metrics for a dashboard
    */
-  public CompletableFuture<AdminMetrics> metrics() {
+  public AdminMetrics metrics() {
     return client.adminMetrics();
   }
 
@@ -839,7 +876,7 @@ public final class AsyncAdmin {
    *     minutes; may be null
    * @return metrics for a dashboard
    */
-  public CompletableFuture<AdminMetrics> metrics(
+  public AdminMetrics metrics(
       @Nullable String nodeId, @Nullable String span, @Nullable String nodes) {
     return client.adminMetrics(nodeId, span, nodes);
   }
@@ -849,7 +886,7 @@ public final class AsyncAdmin {
    *
    * @return the metrics history of all nodes
    */
-  public CompletableFuture<AdminHistory> history() {
+  public AdminHistory history() {
     return client.adminHistory();
   }
 
@@ -859,7 +896,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return the metrics history of all nodes
    */
-  public CompletableFuture<AdminHistory> history(AdminHistoryOptions arguments) {
+  public AdminHistory history(AdminHistoryOptions arguments) {
     return client.adminHistory(arguments);
   }
 
@@ -868,7 +905,7 @@ public final class AsyncAdmin {
    *
    * @return the state of the cluster
    */
-  public CompletableFuture<ClusterStatus> status() {
+  public ClusterStatus status() {
     return client.adminStatus();
   }
 
@@ -877,7 +914,7 @@ public final class AsyncAdmin {
    *
    * @return the nodes of the cluster
    */
-  public CompletableFuture<ClusterNodeList> nodes() {
+  public ClusterNodeList nodes() {
     return client.adminNodes();
   }
 
@@ -887,7 +924,7 @@ public final class AsyncAdmin {
    * @param nodeId the id of the node
    * @return a node with its own report
    */
-  public CompletableFuture<ClusterNodeDetail> node(String nodeId) {
+  public ClusterNodeDetail node(String nodeId) {
     return client.adminNode(nodeId);
   }
 
@@ -897,7 +934,7 @@ public final class AsyncAdmin {
    * @param nodeId the id of the node
    * @return a node that was removed
    */
-  public CompletableFuture<NodeRemoved> removeNode(String nodeId) {
+  public NodeRemoved removeNode(String nodeId) {
     return client.adminRemoveNode(nodeId);
   }
 
@@ -908,7 +945,7 @@ public final class AsyncAdmin {
    * @param force whether to remove the node although it still holds replicas
    * @return a node that was removed
    */
-  public CompletableFuture<NodeRemoved> removeNode(String nodeId, boolean force) {
+  public NodeRemoved removeNode(String nodeId, boolean force) {
     return client.adminRemoveNode(nodeId, force);
   }
 
@@ -918,7 +955,7 @@ public final class AsyncAdmin {
    * @param nodeId the id of the node
    * @return a node whose state was changed
    */
-  public CompletableFuture<NodeChanged> drainNode(String nodeId) {
+  public NodeChanged drainNode(String nodeId) {
     return client.adminDrainNode(nodeId);
   }
 
@@ -928,7 +965,7 @@ public final class AsyncAdmin {
    * @param nodeId the id of the node
    * @return a node whose state was changed
    */
-  public CompletableFuture<NodeChanged> undrainNode(String nodeId) {
+  public NodeChanged undrainNode(String nodeId) {
     return client.adminUndrainNode(nodeId);
   }
 
@@ -937,7 +974,7 @@ public final class AsyncAdmin {
    *
    * @return the shards of the cluster
    */
-  public CompletableFuture<ClusterShardList> shards() {
+  public ClusterShardList shards() {
     return client.adminShards();
   }
 
@@ -947,7 +984,7 @@ public final class AsyncAdmin {
    * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @return a shard as an operator sees it
    */
-  public CompletableFuture<ClusterShard> shard(String shardId) {
+  public ClusterShard shard(String shardId) {
     return client.adminShard(shardId);
   }
 
@@ -957,7 +994,7 @@ public final class AsyncAdmin {
    * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @return the result of a leadership transfer
    */
-  public CompletableFuture<LeaderTransferred> transferLeader(String shardId) {
+  public LeaderTransferred transferLeader(String shardId) {
     return client.adminTransferLeader(shardId);
   }
 
@@ -968,8 +1005,7 @@ public final class AsyncAdmin {
    * @param target the new leader. Default: the most current voter; may be null
    * @return the result of a leadership transfer
    */
-  public CompletableFuture<LeaderTransferred> transferLeader(
-      String shardId, @Nullable String target) {
+  public LeaderTransferred transferLeader(String shardId, @Nullable String target) {
     return client.adminTransferLeader(shardId, target);
   }
 
@@ -980,7 +1016,7 @@ public final class AsyncAdmin {
    * @param source the node that holds the replica now
    * @return a shard whose placement was changed
    */
-  public CompletableFuture<ShardChanged> replaceReplica(String shardId, String source) {
+  public ShardChanged replaceReplica(String shardId, String source) {
     return client.adminReplaceReplica(shardId, source);
   }
 
@@ -994,7 +1030,7 @@ public final class AsyncAdmin {
    *     for a destroyed node: data that only it has is lost when it is removed
    * @return a shard whose placement was changed
    */
-  public CompletableFuture<ShardChanged> replaceReplica(
+  public ShardChanged replaceReplica(
       String shardId, String source, @Nullable String target, boolean force) {
     return client.adminReplaceReplica(shardId, source, target, force);
   }
@@ -1005,7 +1041,7 @@ public final class AsyncAdmin {
    * @param replicas the desired number of voters per shard
    * @return the new replication factor
    */
-  public CompletableFuture<ReplicasSet> setReplicas(int replicas) {
+  public ReplicasSet setReplicas(int replicas) {
     return client.adminSetReplicas(replicas);
   }
 
@@ -1014,7 +1050,7 @@ public final class AsyncAdmin {
    *
    * @return how one can log in
    */
-  public CompletableFuture<LoginMethods> getLoginMethods() {
+  public LoginMethods getLoginMethods() {
     return client.getLoginMethods();
   }
 
@@ -1023,7 +1059,7 @@ public final class AsyncAdmin {
    *
    * @return who made a request, and what it may do
    */
-  public CompletableFuture<Caller> whoAmI() {
+  public Caller whoAmI() {
     return client.whoAmI();
   }
 
@@ -1032,7 +1068,7 @@ public final class AsyncAdmin {
    *
    * @return the users, by name
    */
-  public CompletableFuture<List<User>> listUsers() {
+  public List<User> listUsers() {
     return client.listUsers();
   }
 
@@ -1042,7 +1078,7 @@ public final class AsyncAdmin {
    * @param name its name
    * @return a user
    */
-  public CompletableFuture<User> createUser(String name) {
+  public User createUser(String name) {
     return client.createUser(name);
   }
 
@@ -1053,7 +1089,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return a user
    */
-  public CompletableFuture<User> createUser(String name, CreateUserOptions arguments) {
+  public User createUser(String name, CreateUserOptions arguments) {
     return client.createUser(name, arguments);
   }
 
@@ -1063,7 +1099,7 @@ public final class AsyncAdmin {
    * @param user the name of the user
    * @return the name
    */
-  public CompletableFuture<String> removeUser(String user) {
+  public String removeUser(String user) {
     return client.removeUser(user);
   }
 
@@ -1074,7 +1110,7 @@ public final class AsyncAdmin {
    * @param password the new password
    * @return a user
    */
-  public CompletableFuture<User> setPassword(String user, String password) {
+  public User setPassword(String user, String password) {
     return client.setPassword(user, password);
   }
 
@@ -1086,8 +1122,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return a user
    */
-  public CompletableFuture<User> setPassword(
-      String user, String password, SetPasswordOptions arguments) {
+  public User setPassword(String user, String password, SetPasswordOptions arguments) {
     return client.setPassword(user, password, arguments);
   }
 
@@ -1096,7 +1131,7 @@ public final class AsyncAdmin {
    *
    * @return the grants, by user and namespace
    */
-  public CompletableFuture<List<Grant>> listGrants() {
+  public List<Grant> listGrants() {
     return client.listGrants();
   }
 
@@ -1107,7 +1142,7 @@ public final class AsyncAdmin {
    * @param role the role, an {@code AccessRole}
    * @return the grants, by user and namespace
    */
-  public CompletableFuture<List<Grant>> grantRole(String user, String role) {
+  public List<Grant> grantRole(String user, String role) {
     return client.grantRole(user, role);
   }
 
@@ -1119,8 +1154,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return the grants, by user and namespace
    */
-  public CompletableFuture<List<Grant>> grantRole(
-      String user, String role, GrantRoleOptions arguments) {
+  public List<Grant> grantRole(String user, String role, GrantRoleOptions arguments) {
     return client.grantRole(user, role, arguments);
   }
 
@@ -1131,7 +1165,7 @@ public final class AsyncAdmin {
    * @param role the role, an {@code AccessRole}
    * @return the grants, by user and namespace
    */
-  public CompletableFuture<List<Grant>> revokeRole(String user, String role) {
+  public List<Grant> revokeRole(String user, String role) {
     return client.revokeRole(user, role);
   }
 
@@ -1143,8 +1177,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return the grants, by user and namespace
    */
-  public CompletableFuture<List<Grant>> revokeRole(
-      String user, String role, RevokeRoleOptions arguments) {
+  public List<Grant> revokeRole(String user, String role, RevokeRoleOptions arguments) {
     return client.revokeRole(user, role, arguments);
   }
 
@@ -1153,7 +1186,7 @@ public final class AsyncAdmin {
    *
    * @return the tokens, in creation order
    */
-  public CompletableFuture<List<AccessToken>> listTokens() {
+  public List<AccessToken> listTokens() {
     return client.listTokens();
   }
 
@@ -1163,7 +1196,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return the tokens, in creation order
    */
-  public CompletableFuture<List<AccessToken>> listTokens(ListTokensOptions arguments) {
+  public List<AccessToken> listTokens(ListTokensOptions arguments) {
     return client.listTokens(arguments);
   }
 
@@ -1172,7 +1205,7 @@ public final class AsyncAdmin {
    *
    * @return a new session or API token, with its secret
    */
-  public CompletableFuture<AccessTokenCreated> createToken() {
+  public AccessTokenCreated createToken() {
     return client.createToken();
   }
 
@@ -1182,7 +1215,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return a new session or API token, with its secret
    */
-  public CompletableFuture<AccessTokenCreated> createToken(CreateTokenOptions arguments) {
+  public AccessTokenCreated createToken(CreateTokenOptions arguments) {
     return client.createToken(arguments);
   }
 
@@ -1192,7 +1225,7 @@ public final class AsyncAdmin {
    * @param tokenId the id of the token, as listed; not the token itself, which is a secret
    * @return its id
    */
-  public CompletableFuture<String> revokeToken(String tokenId) {
+  public String revokeToken(String tokenId) {
     return client.revokeToken(tokenId);
   }
 
@@ -1202,7 +1235,7 @@ public final class AsyncAdmin {
    * @param mode the mode
    * @return the mode
    */
-  public CompletableFuture<String> setAccessMode(AccessMode mode) {
+  public String setAccessMode(AccessMode mode) {
     return client.setAccessMode(mode);
   }
 
@@ -1211,7 +1244,7 @@ public final class AsyncAdmin {
    *
    * @return the refusals of the cluster
    */
-  public CompletableFuture<AccessRefusalList> listRefusals() {
+  public AccessRefusalList listRefusals() {
     return client.listRefusals();
   }
 
@@ -1220,7 +1253,7 @@ public final class AsyncAdmin {
    *
    * @return the quotas, by namespace
    */
-  public CompletableFuture<List<Quota>> listQuotas() {
+  public List<Quota> listQuotas() {
     return client.listQuotas();
   }
 
@@ -1230,7 +1263,7 @@ public final class AsyncAdmin {
    * @param namespace the name of the namespace
    * @return the quota of a namespace
    */
-  public CompletableFuture<Quota> getQuota(String namespace) {
+  public Quota getQuota(String namespace) {
     return client.getQuota(namespace);
   }
 
@@ -1240,7 +1273,7 @@ public final class AsyncAdmin {
    * @param namespace the name of the namespace
    * @return the quota of a namespace
    */
-  public CompletableFuture<Quota> setQuota(String namespace) {
+  public Quota setQuota(String namespace) {
     return client.setQuota(namespace);
   }
 
@@ -1251,7 +1284,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return the quota of a namespace
    */
-  public CompletableFuture<Quota> setQuota(String namespace, SetQuotaOptions arguments) {
+  public Quota setQuota(String namespace, SetQuotaOptions arguments) {
     return client.setQuota(namespace, arguments);
   }
 
@@ -1261,7 +1294,7 @@ public final class AsyncAdmin {
    * @param namespace the name of the namespace
    * @return the name
    */
-  public CompletableFuture<String> clearQuota(String namespace) {
+  public String clearQuota(String namespace) {
     return client.clearQuota(namespace);
   }
 
@@ -1270,7 +1303,7 @@ public final class AsyncAdmin {
    *
    * @return a page of the audit log
    */
-  public CompletableFuture<AuditPage> listAuditEvents() {
+  public AuditPage listAuditEvents() {
     return client.listAuditEvents();
   }
 
@@ -1280,7 +1313,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return a page of the audit log
    */
-  public CompletableFuture<AuditPage> listAuditEvents(ListAuditEventsOptions arguments) {
+  public AuditPage listAuditEvents(ListAuditEventsOptions arguments) {
     return client.listAuditEvents(arguments);
   }
 
@@ -1289,7 +1322,7 @@ public final class AsyncAdmin {
    *
    * @return the result of verifying the audit log
    */
-  public CompletableFuture<AuditVerification> verifyAuditLog() {
+  public AuditVerification verifyAuditLog() {
     return client.verifyAuditLog();
   }
 
@@ -1299,7 +1332,7 @@ public final class AsyncAdmin {
    * @param arguments the optional arguments
    * @return the result of verifying the audit log
    */
-  public CompletableFuture<AuditVerification> verifyAuditLog(VerifyAuditLogOptions arguments) {
+  public AuditVerification verifyAuditLog(VerifyAuditLogOptions arguments) {
     return client.verifyAuditLog(arguments);
   }
 
@@ -1308,7 +1341,7 @@ public final class AsyncAdmin {
    *
    * @return the tokens, in creation order
    */
-  public CompletableFuture<List<JoinToken>> joinTokens() {
+  public List<JoinToken> joinTokens() {
     return client.adminJoinTokens();
   }
 
@@ -1317,7 +1350,7 @@ public final class AsyncAdmin {
    *
    * @return a new join token, with its secret
    */
-  public CompletableFuture<JoinTokenCreated> createJoinToken() {
+  public JoinTokenCreated createJoinToken() {
     return client.adminCreateJoinToken();
   }
 
@@ -1328,8 +1361,7 @@ public final class AsyncAdmin {
    * @param description what it is for; may be null
    * @return a new join token, with its secret
    */
-  public CompletableFuture<JoinTokenCreated> createJoinToken(
-      @Nullable Duration ttl, @Nullable String description) {
+  public JoinTokenCreated createJoinToken(@Nullable Duration ttl, @Nullable String description) {
     return client.adminCreateJoinToken(ttl, description);
   }
 
@@ -1339,7 +1371,7 @@ public final class AsyncAdmin {
    * @param tokenId the id of the join token, as listed; not the token itself, which is a secret
    * @return its id
    */
-  public CompletableFuture<String> revokeJoinToken(String tokenId) {
+  public String revokeJoinToken(String tokenId) {
     return client.adminRevokeJoinToken(tokenId);
   }
 }

@@ -1,10 +1,11 @@
-// Generated from spec/ by `python -m tools.codegen`: do not edit.
+// Generated from Admin by `python -m tools.codegen`: do not edit.
 
-package dev.themisdb.client.generated;
+package dev.themisdb.client.generated.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.AdminHistoryOptions;
+import dev.themisdb.client.AsyncThemisClient;
 import dev.themisdb.client.CollectionSettings;
 import dev.themisdb.client.CreateExportOptions;
 import dev.themisdb.client.CreateGraphOptions;
@@ -29,23 +30,69 @@ import dev.themisdb.client.SetQuotaOptions;
 import dev.themisdb.client.SetSchemaOptions;
 import dev.themisdb.client.StartImportOptions;
 import dev.themisdb.client.StartQueryOptions;
-import dev.themisdb.client.ThemisClient;
 import dev.themisdb.client.VerifyAuditLogOptions;
+import dev.themisdb.client.generated.AccessMode;
+import dev.themisdb.client.generated.AccessRefusalList;
+import dev.themisdb.client.generated.AccessToken;
+import dev.themisdb.client.generated.AccessTokenCreated;
+import dev.themisdb.client.generated.AdminHistory;
+import dev.themisdb.client.generated.AdminMetrics;
+import dev.themisdb.client.generated.AdminTopology;
+import dev.themisdb.client.generated.AuditPage;
+import dev.themisdb.client.generated.AuditVerification;
+import dev.themisdb.client.generated.Caller;
+import dev.themisdb.client.generated.ClusterNodeDetail;
+import dev.themisdb.client.generated.ClusterNodeList;
+import dev.themisdb.client.generated.ClusterShard;
+import dev.themisdb.client.generated.ClusterShardList;
+import dev.themisdb.client.generated.ClusterStatus;
+import dev.themisdb.client.generated.Collection;
+import dev.themisdb.client.generated.CollectionSchema;
+import dev.themisdb.client.generated.DetachedQuery;
+import dev.themisdb.client.generated.DetachedQueryList;
+import dev.themisdb.client.generated.EdgeDefinition;
+import dev.themisdb.client.generated.FieldSample;
+import dev.themisdb.client.generated.FileExport;
+import dev.themisdb.client.generated.FileImport;
+import dev.themisdb.client.generated.Grant;
+import dev.themisdb.client.generated.Graph;
+import dev.themisdb.client.generated.Index;
+import dev.themisdb.client.generated.IndexVerified;
+import dev.themisdb.client.generated.Job;
+import dev.themisdb.client.generated.JoinToken;
+import dev.themisdb.client.generated.JoinTokenCreated;
+import dev.themisdb.client.generated.LeaderTransferred;
+import dev.themisdb.client.generated.LoginMethods;
+import dev.themisdb.client.generated.Namespace;
+import dev.themisdb.client.generated.NodeChanged;
+import dev.themisdb.client.generated.NodeRemoved;
+import dev.themisdb.client.generated.Placement;
+import dev.themisdb.client.generated.PlacementStatus;
+import dev.themisdb.client.generated.QueryList;
+import dev.themisdb.client.generated.QueryStopped;
+import dev.themisdb.client.generated.Quota;
+import dev.themisdb.client.generated.RejectedRow;
+import dev.themisdb.client.generated.ReplicasSet;
+import dev.themisdb.client.generated.SavedQuery;
+import dev.themisdb.client.generated.ShardChanged;
+import dev.themisdb.client.generated.User;
+import dev.themisdb.client.generated.VersionInfo;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The administration of collections, indexes, schemas, users, jobs and the cluster. */
-public final class Admin {
+public final class AsyncAdmin {
 
-  private final ThemisClient client;
+  private final AsyncThemisClient client;
 
   /**
    * Wraps a client. A database's {@code admin()} does this.
    *
    * @param client supplies the connections, the namespace and the timeout
    */
-  public Admin(ThemisClient client) {
+  public AsyncAdmin(AsyncThemisClient client) {
     this.client = client;
   }
 
@@ -54,7 +101,7 @@ public final class Admin {
    *
    * @return its health
    */
-  public NodeHealth health() {
+  public CompletableFuture<NodeHealth> health() {
     return client.health();
   }
 
@@ -63,7 +110,7 @@ public final class Admin {
    *
    * @return the namespaces, in the order of their names
    */
-  public List<Namespace> listNamespaces() {
+  public CompletableFuture<List<Namespace>> listNamespaces() {
     return client.listNamespaces();
   }
 
@@ -73,7 +120,7 @@ public final class Admin {
    * @param name its name
    * @return a namespace
    */
-  public Namespace createNamespace(String name) {
+  public CompletableFuture<Namespace> createNamespace(String name) {
     return client.createNamespace(name);
   }
 
@@ -84,7 +131,7 @@ public final class Admin {
    * @param settings the optional arguments
    * @return a namespace
    */
-  public Namespace createNamespace(String name, NamespaceSettings settings) {
+  public CompletableFuture<Namespace> createNamespace(String name, NamespaceSettings settings) {
     return client.createNamespace(name, settings);
   }
 
@@ -94,7 +141,7 @@ public final class Admin {
    * @param namespace the name of the namespace
    * @return a namespace
    */
-  public Namespace getNamespace(String namespace) {
+  public CompletableFuture<Namespace> getNamespace(String namespace) {
     return client.getNamespace(namespace);
   }
 
@@ -105,7 +152,7 @@ public final class Admin {
    * @param settings the optional arguments
    * @return a namespace
    */
-  public Namespace alterNamespace(String namespace, NamespaceSettings settings) {
+  public CompletableFuture<Namespace> alterNamespace(String namespace, NamespaceSettings settings) {
     return client.alterNamespace(namespace, settings);
   }
 
@@ -116,7 +163,7 @@ public final class Admin {
    * @param force whether to drop the collections of the namespace, and their data, with it
    * @return the name
    */
-  public String dropNamespace(String namespace, boolean force) {
+  public CompletableFuture<String> dropNamespace(String namespace, boolean force) {
     return client.dropNamespace(namespace, force);
   }
 
@@ -126,7 +173,7 @@ public final class Admin {
    * @param namespace the name of the namespace
    * @return the placement of a namespace, and its current or last conversion
    */
-  public PlacementStatus getPlacement(String namespace) {
+  public CompletableFuture<PlacementStatus> getPlacement(String namespace) {
     return client.getPlacement(namespace);
   }
 
@@ -137,7 +184,7 @@ public final class Admin {
    * @param placement the new placement
    * @return the placement of a namespace, and its current or last conversion
    */
-  public PlacementStatus setPlacement(String namespace, Placement placement) {
+  public CompletableFuture<PlacementStatus> setPlacement(String namespace, Placement placement) {
     return client.setPlacement(namespace, placement);
   }
 
@@ -149,7 +196,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return the placement of a namespace, and its current or last conversion
    */
-  public PlacementStatus setPlacement(
+  public CompletableFuture<PlacementStatus> setPlacement(
       String namespace, Placement placement, SetPlacementOptions arguments) {
     return client.setPlacement(namespace, placement, arguments);
   }
@@ -160,7 +207,7 @@ public final class Admin {
    * @param namespace the name of the namespace
    * @return the placement of a namespace, and its current or last conversion
    */
-  public PlacementStatus cancelConversion(String namespace) {
+  public CompletableFuture<PlacementStatus> cancelConversion(String namespace) {
     return client.cancelConversion(namespace);
   }
 
@@ -169,7 +216,7 @@ public final class Admin {
    *
    * @return the collections, in the order of their names
    */
-  public List<Collection> listCollections() {
+  public CompletableFuture<List<Collection>> listCollections() {
     return client.listCollections();
   }
 
@@ -180,7 +227,7 @@ public final class Admin {
    * @param model its model
    * @return a collection
    */
-  public Collection createCollection(String name, String model) {
+  public CompletableFuture<Collection> createCollection(String name, String model) {
     return client.createCollection(name, model);
   }
 
@@ -192,7 +239,8 @@ public final class Admin {
    * @param settings the optional arguments
    * @return a collection
    */
-  public Collection createCollection(String name, String model, CollectionSettings settings) {
+  public CompletableFuture<Collection> createCollection(
+      String name, String model, CollectionSettings settings) {
     return client.createCollection(name, model, settings);
   }
 
@@ -202,7 +250,7 @@ public final class Admin {
    * @param collection the name of the collection
    * @return a collection
    */
-  public Collection getCollection(String collection) {
+  public CompletableFuture<Collection> getCollection(String collection) {
     return client.getCollection(collection);
   }
 
@@ -213,7 +261,8 @@ public final class Admin {
    * @param settings the optional arguments
    * @return a collection
    */
-  public Collection alterCollection(String collection, CollectionSettings settings) {
+  public CompletableFuture<Collection> alterCollection(
+      String collection, CollectionSettings settings) {
     return client.alterCollection(collection, settings);
   }
 
@@ -223,7 +272,7 @@ public final class Admin {
    * @param collection the name of the collection
    * @return the name
    */
-  public String dropCollection(String collection) {
+  public CompletableFuture<String> dropCollection(String collection) {
     return client.dropCollection(collection);
   }
 
@@ -233,7 +282,7 @@ public final class Admin {
    * @param collection the name of the collection
    * @return a collection
    */
-  public Collection truncateCollection(String collection) {
+  public CompletableFuture<Collection> truncateCollection(String collection) {
     return client.truncateCollection(collection);
   }
 
@@ -244,7 +293,7 @@ public final class Admin {
    * @param name the new name, in the same namespace
    * @return a collection
    */
-  public Collection renameCollection(String collection, String name) {
+  public CompletableFuture<Collection> renameCollection(String collection, String name) {
     return client.renameCollection(collection, name);
   }
 
@@ -254,7 +303,7 @@ public final class Admin {
    * @param collection the name of the collection
    * @return the indexes, in creation order
    */
-  public List<Index> listIndexes(String collection) {
+  public CompletableFuture<List<Index>> listIndexes(String collection) {
     return client.listIndexes(collection);
   }
 
@@ -265,7 +314,7 @@ public final class Admin {
    * @param fields the indexed attributes and expressions, in order
    * @return an index
    */
-  public Index createIndex(String collection, List<String> fields) {
+  public CompletableFuture<Index> createIndex(String collection, List<String> fields) {
     return client.createIndex(collection, fields);
   }
 
@@ -277,7 +326,8 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return an index
    */
-  public Index createIndex(String collection, List<String> fields, CreateIndexOptions arguments) {
+  public CompletableFuture<Index> createIndex(
+      String collection, List<String> fields, CreateIndexOptions arguments) {
     return client.createIndex(collection, fields, arguments);
   }
 
@@ -288,7 +338,7 @@ public final class Admin {
    * @param index the name of the index
    * @return an index
    */
-  public Index getIndex(String collection, String index) {
+  public CompletableFuture<Index> getIndex(String collection, String index) {
     return client.getIndex(collection, index);
   }
 
@@ -299,7 +349,7 @@ public final class Admin {
    * @param index the name of the index
    * @return the name
    */
-  public String dropIndex(String collection, String index) {
+  public CompletableFuture<String> dropIndex(String collection, String index) {
     return client.dropIndex(collection, index);
   }
 
@@ -310,7 +360,7 @@ public final class Admin {
    * @param index the name of the index
    * @return the result of verifying an index against the documents
    */
-  public IndexVerified verifyIndex(String collection, String index) {
+  public CompletableFuture<IndexVerified> verifyIndex(String collection, String index) {
     return client.verifyIndex(collection, index);
   }
 
@@ -320,7 +370,7 @@ public final class Admin {
    * @param collection the name of the collection
    * @return which fields documents have
    */
-  public FieldSample sampleFields(String collection) {
+  public CompletableFuture<FieldSample> sampleFields(String collection) {
     return client.sampleFields(collection);
   }
 
@@ -331,7 +381,8 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return which fields documents have
    */
-  public FieldSample sampleFields(String collection, SampleFieldsOptions arguments) {
+  public CompletableFuture<FieldSample> sampleFields(
+      String collection, SampleFieldsOptions arguments) {
     return client.sampleFields(collection, arguments);
   }
 
@@ -341,7 +392,7 @@ public final class Admin {
    * @param collection the name of the collection
    * @return a collection's schema and constraints, and their validation state
    */
-  public CollectionSchema getSchema(String collection) {
+  public CompletableFuture<CollectionSchema> getSchema(String collection) {
     return client.getSchema(collection);
   }
 
@@ -354,7 +405,7 @@ public final class Admin {
    *     are ECMA-262; {@code format} is not enforced by default
    * @return a collection's schema and constraints, and their validation state
    */
-  public CollectionSchema setSchema(String collection, ObjectNode schema) {
+  public CompletableFuture<CollectionSchema> setSchema(String collection, ObjectNode schema) {
     return client.setSchema(collection, schema);
   }
 
@@ -368,7 +419,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return a collection's schema and constraints, and their validation state
    */
-  public CollectionSchema setSchema(
+  public CompletableFuture<CollectionSchema> setSchema(
       String collection, ObjectNode schema, SetSchemaOptions arguments) {
     return client.setSchema(collection, schema, arguments);
   }
@@ -379,7 +430,7 @@ public final class Admin {
    * @param collection the name of the collection
    * @return the name
    */
-  public String dropSchema(String collection) {
+  public CompletableFuture<String> dropSchema(String collection) {
     return client.dropSchema(collection);
   }
 
@@ -388,7 +439,7 @@ public final class Admin {
    *
    * @return the graphs, in the order of their names
    */
-  public List<Graph> listGraphs() {
+  public CompletableFuture<List<Graph>> listGraphs() {
     return client.listGraphs();
   }
 
@@ -399,7 +450,7 @@ public final class Admin {
    * @param edgeDefinitions its collections of edges
    * @return a graph
    */
-  public Graph createGraph(String name, List<EdgeDefinition> edgeDefinitions) {
+  public CompletableFuture<Graph> createGraph(String name, List<EdgeDefinition> edgeDefinitions) {
     return client.createGraph(name, edgeDefinitions);
   }
 
@@ -411,7 +462,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return a graph
    */
-  public Graph createGraph(
+  public CompletableFuture<Graph> createGraph(
       String name, List<EdgeDefinition> edgeDefinitions, CreateGraphOptions arguments) {
     return client.createGraph(name, edgeDefinitions, arguments);
   }
@@ -421,7 +472,7 @@ public final class Admin {
    *
    * @return the queries, in the order of their names
    */
-  public List<SavedQuery> listSavedQueries() {
+  public CompletableFuture<List<SavedQuery>> listSavedQueries() {
     return client.listSavedQueries();
   }
 
@@ -432,7 +483,7 @@ public final class Admin {
    * @param query its text
    * @return a saved query
    */
-  public SavedQuery saveQuery(String name, String query) {
+  public CompletableFuture<SavedQuery> saveQuery(String name, String query) {
     return client.saveQuery(name, query);
   }
 
@@ -444,7 +495,8 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return a saved query
    */
-  public SavedQuery saveQuery(String name, String query, SaveQueryOptions arguments) {
+  public CompletableFuture<SavedQuery> saveQuery(
+      String name, String query, SaveQueryOptions arguments) {
     return client.saveQuery(name, query, arguments);
   }
 
@@ -454,7 +506,7 @@ public final class Admin {
    * @param name the name of the saved query
    * @return the name
    */
-  public String dropSavedQuery(String name) {
+  public CompletableFuture<String> dropSavedQuery(String name) {
     return client.dropSavedQuery(name);
   }
 
@@ -464,7 +516,7 @@ public final class Admin {
    * @param graph the name of the graph
    * @return a graph
    */
-  public Graph getGraph(String graph) {
+  public CompletableFuture<Graph> getGraph(String graph) {
     return client.getGraph(graph);
   }
 
@@ -474,7 +526,7 @@ public final class Admin {
    * @param graph the name of the graph
    * @return the name
    */
-  public String dropGraph(String graph) {
+  public CompletableFuture<String> dropGraph(String graph) {
     return client.dropGraph(graph);
   }
 
@@ -489,7 +541,7 @@ public final class Admin {
    *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
    * @return how many points
    */
-  public long downsamplePoints(
+  public CompletableFuture<Long> downsamplePoints(
       String collection, String into, String every, List<String> aggregates) {
     return client.downsamplePoints(collection, into, every, aggregates);
   }
@@ -506,7 +558,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return how many points
    */
-  public long downsamplePoints(
+  public CompletableFuture<Long> downsamplePoints(
       String collection,
       String into,
       String every,
@@ -520,7 +572,7 @@ public final class Admin {
    *
    * @return queries of several nodes
    */
-  public QueryList runningQueries() {
+  public CompletableFuture<QueryList> runningQueries() {
     return client.runningQueries();
   }
 
@@ -530,7 +582,7 @@ public final class Admin {
    * @param queryId the id of the query
    * @return the result of stopping a query
    */
-  public QueryStopped stopQuery(String queryId) {
+  public CompletableFuture<QueryStopped> stopQuery(String queryId) {
     return client.stopQuery(queryId);
   }
 
@@ -539,7 +591,7 @@ public final class Admin {
    *
    * @return detached queries of several nodes
    */
-  public DetachedQueryList detachedQueries() {
+  public CompletableFuture<DetachedQueryList> detachedQueries() {
     return client.detachedQueries();
   }
 
@@ -549,7 +601,7 @@ public final class Admin {
    * @param query the AQL query
    * @return the status of a detached query
    */
-  public DetachedQuery startQuery(String query) {
+  public CompletableFuture<DetachedQuery> startQuery(String query) {
     return client.startQuery(query);
   }
 
@@ -560,7 +612,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return the status of a detached query
    */
-  public DetachedQuery startQuery(String query, StartQueryOptions arguments) {
+  public CompletableFuture<DetachedQuery> startQuery(String query, StartQueryOptions arguments) {
     return client.startQuery(query, arguments);
   }
 
@@ -570,7 +622,7 @@ public final class Admin {
    * @param queryId the id of the query
    * @return the status of a detached query
    */
-  public DetachedQuery queryStatus(String queryId) {
+  public CompletableFuture<DetachedQuery> queryStatus(String queryId) {
     return client.queryStatus(queryId);
   }
 
@@ -580,7 +632,7 @@ public final class Admin {
    * @param queryId the id of the query
    * @return the rows, each any JSON value
    */
-  public List<JsonNode> queryRows(String queryId) {
+  public CompletableFuture<List<JsonNode>> queryRows(String queryId) {
     return client.queryRows(queryId);
   }
 
@@ -589,7 +641,7 @@ public final class Admin {
    *
    * @return queries of several nodes
    */
-  public QueryList slowQueries() {
+  public CompletableFuture<QueryList> slowQueries() {
     return client.slowQueries();
   }
 
@@ -599,7 +651,7 @@ public final class Admin {
    * @param query the AQL query
    * @return a single-use download of a query's rows
    */
-  public FileExport createExport(String query) {
+  public CompletableFuture<FileExport> createExport(String query) {
     return client.createExport(query);
   }
 
@@ -610,7 +662,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return a single-use download of a query's rows
    */
-  public FileExport createExport(String query, CreateExportOptions arguments) {
+  public CompletableFuture<FileExport> createExport(String query, CreateExportOptions arguments) {
     return client.createExport(query, arguments);
   }
 
@@ -621,7 +673,7 @@ public final class Admin {
    * @param size its size in bytes. An empty file is rejected unless that is allowed
    * @return a file import
    */
-  public FileImport createImport(String fileName, long size) {
+  public CompletableFuture<FileImport> createImport(String fileName, long size) {
     return client.createImport(fileName, size);
   }
 
@@ -633,7 +685,8 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return a file import
    */
-  public FileImport createImport(String fileName, long size, CreateImportOptions arguments) {
+  public CompletableFuture<FileImport> createImport(
+      String fileName, long size, CreateImportOptions arguments) {
     return client.createImport(fileName, size, arguments);
   }
 
@@ -643,7 +696,7 @@ public final class Admin {
    * @param importId the id of the import, as received
    * @return a file import
    */
-  public FileImport getImport(String importId) {
+  public CompletableFuture<FileImport> getImport(String importId) {
     return client.getImport(importId);
   }
 
@@ -654,7 +707,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return a file import
    */
-  public FileImport getImport(String importId, GetImportOptions arguments) {
+  public CompletableFuture<FileImport> getImport(String importId, GetImportOptions arguments) {
     return client.getImport(importId, arguments);
   }
 
@@ -664,7 +717,7 @@ public final class Admin {
    * @param importId the id of the import, as received
    * @return a file import
    */
-  public FileImport deleteImport(String importId) {
+  public CompletableFuture<FileImport> deleteImport(String importId) {
     return client.deleteImport(importId);
   }
 
@@ -676,7 +729,7 @@ public final class Admin {
    * @param data its bytes in base64: the import's part size, or the remainder for the last part
    * @return a file import
    */
-  public FileImport sendImportPart(String importId, int part, String data) {
+  public CompletableFuture<FileImport> sendImportPart(String importId, int part, String data) {
     return client.sendImportPart(importId, part, data);
   }
 
@@ -686,7 +739,7 @@ public final class Admin {
    * @param importId the id of the import, as received
    * @return a file import
    */
-  public FileImport previewImport(String importId) {
+  public CompletableFuture<FileImport> previewImport(String importId) {
     return client.previewImport(importId);
   }
 
@@ -697,7 +750,8 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return a file import
    */
-  public FileImport previewImport(String importId, PreviewImportOptions arguments) {
+  public CompletableFuture<FileImport> previewImport(
+      String importId, PreviewImportOptions arguments) {
     return client.previewImport(importId, arguments);
   }
 
@@ -708,7 +762,7 @@ public final class Admin {
    * @param collection the target collection; it is created if missing
    * @return a file import
    */
-  public FileImport startImport(String importId, String collection) {
+  public CompletableFuture<FileImport> startImport(String importId, String collection) {
     return client.startImport(importId, collection);
   }
 
@@ -720,7 +774,8 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return a file import
    */
-  public FileImport startImport(String importId, String collection, StartImportOptions arguments) {
+  public CompletableFuture<FileImport> startImport(
+      String importId, String collection, StartImportOptions arguments) {
     return client.startImport(importId, collection, arguments);
   }
 
@@ -730,7 +785,7 @@ public final class Admin {
    * @param importId the id of the import, as received
    * @return a file import
    */
-  public FileImport cancelImport(String importId) {
+  public CompletableFuture<FileImport> cancelImport(String importId) {
     return client.cancelImport(importId);
   }
 
@@ -740,7 +795,7 @@ public final class Admin {
    * @param importId the id of the import, as received
    * @return the rows, in the order of the file
    */
-  public List<RejectedRow> listImportRejects(String importId) {
+  public CompletableFuture<List<RejectedRow>> listImportRejects(String importId) {
     return client.listImportRejects(importId);
   }
 
@@ -749,7 +804,7 @@ public final class Admin {
    *
    * @return the jobs
    */
-  public List<Job> listJobs() {
+  public CompletableFuture<List<Job>> listJobs() {
     return client.listJobs();
   }
 
@@ -759,7 +814,7 @@ public final class Admin {
    * @param jobId the id of the job
    * @return a piece of long-running work
    */
-  public Job getJob(String jobId) {
+  public CompletableFuture<Job> getJob(String jobId) {
     return client.getJob(jobId);
   }
 
@@ -769,7 +824,7 @@ public final class Admin {
    * @param jobId the id of the job
    * @return a piece of long-running work
    */
-  public Job pauseJob(String jobId) {
+  public CompletableFuture<Job> pauseJob(String jobId) {
     return client.pauseJob(jobId);
   }
 
@@ -779,7 +834,7 @@ public final class Admin {
    * @param jobId the id of the job
    * @return a piece of long-running work
    */
-  public Job resumeJob(String jobId) {
+  public CompletableFuture<Job> resumeJob(String jobId) {
     return client.resumeJob(jobId);
   }
 
@@ -789,7 +844,7 @@ public final class Admin {
    * @param jobId the id of the job
    * @return a piece of long-running work
    */
-  public Job cancelJob(String jobId) {
+  public CompletableFuture<Job> cancelJob(String jobId) {
     return client.cancelJob(jobId);
   }
 
@@ -798,7 +853,7 @@ public final class Admin {
    *
    * @return the server's version and features
    */
-  public VersionInfo version() {
+  public CompletableFuture<VersionInfo> version() {
     return client.version();
   }
 
@@ -807,7 +862,7 @@ public final class Admin {
    *
    * @return the shards as an operator sees them
    */
-  public AdminTopology topology() {
+  public CompletableFuture<AdminTopology> topology() {
     return client.adminTopology();
   }
 
@@ -816,7 +871,7 @@ public final class Admin {
    *
    * @return metrics for a dashboard
    */
-  public AdminMetrics metrics() {
+  public CompletableFuture<AdminMetrics> metrics() {
     return client.adminMetrics();
   }
 
@@ -830,7 +885,7 @@ public final class Admin {
    *     minutes; may be null
    * @return metrics for a dashboard
    */
-  public AdminMetrics metrics(
+  public CompletableFuture<AdminMetrics> metrics(
       @Nullable String nodeId, @Nullable String span, @Nullable String nodes) {
     return client.adminMetrics(nodeId, span, nodes);
   }
@@ -840,7 +895,7 @@ public final class Admin {
    *
    * @return the metrics history of all nodes
    */
-  public AdminHistory history() {
+  public CompletableFuture<AdminHistory> history() {
     return client.adminHistory();
   }
 
@@ -850,7 +905,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return the metrics history of all nodes
    */
-  public AdminHistory history(AdminHistoryOptions arguments) {
+  public CompletableFuture<AdminHistory> history(AdminHistoryOptions arguments) {
     return client.adminHistory(arguments);
   }
 
@@ -859,7 +914,7 @@ public final class Admin {
    *
    * @return the state of the cluster
    */
-  public ClusterStatus status() {
+  public CompletableFuture<ClusterStatus> status() {
     return client.adminStatus();
   }
 
@@ -868,7 +923,7 @@ public final class Admin {
    *
    * @return the nodes of the cluster
    */
-  public ClusterNodeList nodes() {
+  public CompletableFuture<ClusterNodeList> nodes() {
     return client.adminNodes();
   }
 
@@ -878,7 +933,7 @@ public final class Admin {
    * @param nodeId the id of the node
    * @return a node with its own report
    */
-  public ClusterNodeDetail node(String nodeId) {
+  public CompletableFuture<ClusterNodeDetail> node(String nodeId) {
     return client.adminNode(nodeId);
   }
 
@@ -888,7 +943,7 @@ public final class Admin {
    * @param nodeId the id of the node
    * @return a node that was removed
    */
-  public NodeRemoved removeNode(String nodeId) {
+  public CompletableFuture<NodeRemoved> removeNode(String nodeId) {
     return client.adminRemoveNode(nodeId);
   }
 
@@ -899,7 +954,7 @@ public final class Admin {
    * @param force whether to remove the node although it still holds replicas
    * @return a node that was removed
    */
-  public NodeRemoved removeNode(String nodeId, boolean force) {
+  public CompletableFuture<NodeRemoved> removeNode(String nodeId, boolean force) {
     return client.adminRemoveNode(nodeId, force);
   }
 
@@ -909,7 +964,7 @@ public final class Admin {
    * @param nodeId the id of the node
    * @return a node whose state was changed
    */
-  public NodeChanged drainNode(String nodeId) {
+  public CompletableFuture<NodeChanged> drainNode(String nodeId) {
     return client.adminDrainNode(nodeId);
   }
 
@@ -919,7 +974,7 @@ public final class Admin {
    * @param nodeId the id of the node
    * @return a node whose state was changed
    */
-  public NodeChanged undrainNode(String nodeId) {
+  public CompletableFuture<NodeChanged> undrainNode(String nodeId) {
     return client.adminUndrainNode(nodeId);
   }
 
@@ -928,7 +983,7 @@ public final class Admin {
    *
    * @return the shards of the cluster
    */
-  public ClusterShardList shards() {
+  public CompletableFuture<ClusterShardList> shards() {
     return client.adminShards();
   }
 
@@ -938,7 +993,7 @@ public final class Admin {
    * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @return a shard as an operator sees it
    */
-  public ClusterShard shard(String shardId) {
+  public CompletableFuture<ClusterShard> shard(String shardId) {
     return client.adminShard(shardId);
   }
 
@@ -948,7 +1003,7 @@ public final class Admin {
    * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
    * @return the result of a leadership transfer
    */
-  public LeaderTransferred transferLeader(String shardId) {
+  public CompletableFuture<LeaderTransferred> transferLeader(String shardId) {
     return client.adminTransferLeader(shardId);
   }
 
@@ -959,7 +1014,8 @@ public final class Admin {
    * @param target the new leader. Default: the most current voter; may be null
    * @return the result of a leadership transfer
    */
-  public LeaderTransferred transferLeader(String shardId, @Nullable String target) {
+  public CompletableFuture<LeaderTransferred> transferLeader(
+      String shardId, @Nullable String target) {
     return client.adminTransferLeader(shardId, target);
   }
 
@@ -970,7 +1026,7 @@ public final class Admin {
    * @param source the node that holds the replica now
    * @return a shard whose placement was changed
    */
-  public ShardChanged replaceReplica(String shardId, String source) {
+  public CompletableFuture<ShardChanged> replaceReplica(String shardId, String source) {
     return client.adminReplaceReplica(shardId, source);
   }
 
@@ -984,7 +1040,7 @@ public final class Admin {
    *     for a destroyed node: data that only it has is lost when it is removed
    * @return a shard whose placement was changed
    */
-  public ShardChanged replaceReplica(
+  public CompletableFuture<ShardChanged> replaceReplica(
       String shardId, String source, @Nullable String target, boolean force) {
     return client.adminReplaceReplica(shardId, source, target, force);
   }
@@ -995,7 +1051,7 @@ public final class Admin {
    * @param replicas the desired number of voters per shard
    * @return the new replication factor
    */
-  public ReplicasSet setReplicas(int replicas) {
+  public CompletableFuture<ReplicasSet> setReplicas(int replicas) {
     return client.adminSetReplicas(replicas);
   }
 
@@ -1004,7 +1060,7 @@ public final class Admin {
    *
    * @return how one can log in
    */
-  public LoginMethods getLoginMethods() {
+  public CompletableFuture<LoginMethods> getLoginMethods() {
     return client.getLoginMethods();
   }
 
@@ -1013,7 +1069,7 @@ public final class Admin {
    *
    * @return who made a request, and what it may do
    */
-  public Caller whoAmI() {
+  public CompletableFuture<Caller> whoAmI() {
     return client.whoAmI();
   }
 
@@ -1022,7 +1078,7 @@ public final class Admin {
    *
    * @return the users, by name
    */
-  public List<User> listUsers() {
+  public CompletableFuture<List<User>> listUsers() {
     return client.listUsers();
   }
 
@@ -1032,7 +1088,7 @@ public final class Admin {
    * @param name its name
    * @return a user
    */
-  public User createUser(String name) {
+  public CompletableFuture<User> createUser(String name) {
     return client.createUser(name);
   }
 
@@ -1043,7 +1099,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return a user
    */
-  public User createUser(String name, CreateUserOptions arguments) {
+  public CompletableFuture<User> createUser(String name, CreateUserOptions arguments) {
     return client.createUser(name, arguments);
   }
 
@@ -1053,7 +1109,7 @@ public final class Admin {
    * @param user the name of the user
    * @return the name
    */
-  public String removeUser(String user) {
+  public CompletableFuture<String> removeUser(String user) {
     return client.removeUser(user);
   }
 
@@ -1064,7 +1120,7 @@ public final class Admin {
    * @param password the new password
    * @return a user
    */
-  public User setPassword(String user, String password) {
+  public CompletableFuture<User> setPassword(String user, String password) {
     return client.setPassword(user, password);
   }
 
@@ -1076,7 +1132,8 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return a user
    */
-  public User setPassword(String user, String password, SetPasswordOptions arguments) {
+  public CompletableFuture<User> setPassword(
+      String user, String password, SetPasswordOptions arguments) {
     return client.setPassword(user, password, arguments);
   }
 
@@ -1085,7 +1142,7 @@ public final class Admin {
    *
    * @return the grants, by user and namespace
    */
-  public List<Grant> listGrants() {
+  public CompletableFuture<List<Grant>> listGrants() {
     return client.listGrants();
   }
 
@@ -1096,7 +1153,7 @@ public final class Admin {
    * @param role the role, an {@code AccessRole}
    * @return the grants, by user and namespace
    */
-  public List<Grant> grantRole(String user, String role) {
+  public CompletableFuture<List<Grant>> grantRole(String user, String role) {
     return client.grantRole(user, role);
   }
 
@@ -1108,7 +1165,8 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return the grants, by user and namespace
    */
-  public List<Grant> grantRole(String user, String role, GrantRoleOptions arguments) {
+  public CompletableFuture<List<Grant>> grantRole(
+      String user, String role, GrantRoleOptions arguments) {
     return client.grantRole(user, role, arguments);
   }
 
@@ -1119,7 +1177,7 @@ public final class Admin {
    * @param role the role, an {@code AccessRole}
    * @return the grants, by user and namespace
    */
-  public List<Grant> revokeRole(String user, String role) {
+  public CompletableFuture<List<Grant>> revokeRole(String user, String role) {
     return client.revokeRole(user, role);
   }
 
@@ -1131,7 +1189,8 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return the grants, by user and namespace
    */
-  public List<Grant> revokeRole(String user, String role, RevokeRoleOptions arguments) {
+  public CompletableFuture<List<Grant>> revokeRole(
+      String user, String role, RevokeRoleOptions arguments) {
     return client.revokeRole(user, role, arguments);
   }
 
@@ -1140,7 +1199,7 @@ public final class Admin {
    *
    * @return the tokens, in creation order
    */
-  public List<AccessToken> listTokens() {
+  public CompletableFuture<List<AccessToken>> listTokens() {
     return client.listTokens();
   }
 
@@ -1150,7 +1209,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return the tokens, in creation order
    */
-  public List<AccessToken> listTokens(ListTokensOptions arguments) {
+  public CompletableFuture<List<AccessToken>> listTokens(ListTokensOptions arguments) {
     return client.listTokens(arguments);
   }
 
@@ -1159,7 +1218,7 @@ public final class Admin {
    *
    * @return a new session or API token, with its secret
    */
-  public AccessTokenCreated createToken() {
+  public CompletableFuture<AccessTokenCreated> createToken() {
     return client.createToken();
   }
 
@@ -1169,7 +1228,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return a new session or API token, with its secret
    */
-  public AccessTokenCreated createToken(CreateTokenOptions arguments) {
+  public CompletableFuture<AccessTokenCreated> createToken(CreateTokenOptions arguments) {
     return client.createToken(arguments);
   }
 
@@ -1179,7 +1238,7 @@ public final class Admin {
    * @param tokenId the id of the token, as listed; not the token itself, which is a secret
    * @return its id
    */
-  public String revokeToken(String tokenId) {
+  public CompletableFuture<String> revokeToken(String tokenId) {
     return client.revokeToken(tokenId);
   }
 
@@ -1189,7 +1248,7 @@ public final class Admin {
    * @param mode the mode
    * @return the mode
    */
-  public String setAccessMode(AccessMode mode) {
+  public CompletableFuture<String> setAccessMode(AccessMode mode) {
     return client.setAccessMode(mode);
   }
 
@@ -1198,7 +1257,7 @@ public final class Admin {
    *
    * @return the refusals of the cluster
    */
-  public AccessRefusalList listRefusals() {
+  public CompletableFuture<AccessRefusalList> listRefusals() {
     return client.listRefusals();
   }
 
@@ -1207,7 +1266,7 @@ public final class Admin {
    *
    * @return the quotas, by namespace
    */
-  public List<Quota> listQuotas() {
+  public CompletableFuture<List<Quota>> listQuotas() {
     return client.listQuotas();
   }
 
@@ -1217,7 +1276,7 @@ public final class Admin {
    * @param namespace the name of the namespace
    * @return the quota of a namespace
    */
-  public Quota getQuota(String namespace) {
+  public CompletableFuture<Quota> getQuota(String namespace) {
     return client.getQuota(namespace);
   }
 
@@ -1227,7 +1286,7 @@ public final class Admin {
    * @param namespace the name of the namespace
    * @return the quota of a namespace
    */
-  public Quota setQuota(String namespace) {
+  public CompletableFuture<Quota> setQuota(String namespace) {
     return client.setQuota(namespace);
   }
 
@@ -1238,7 +1297,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return the quota of a namespace
    */
-  public Quota setQuota(String namespace, SetQuotaOptions arguments) {
+  public CompletableFuture<Quota> setQuota(String namespace, SetQuotaOptions arguments) {
     return client.setQuota(namespace, arguments);
   }
 
@@ -1248,7 +1307,7 @@ public final class Admin {
    * @param namespace the name of the namespace
    * @return the name
    */
-  public String clearQuota(String namespace) {
+  public CompletableFuture<String> clearQuota(String namespace) {
     return client.clearQuota(namespace);
   }
 
@@ -1257,7 +1316,7 @@ public final class Admin {
    *
    * @return a page of the audit log
    */
-  public AuditPage listAuditEvents() {
+  public CompletableFuture<AuditPage> listAuditEvents() {
     return client.listAuditEvents();
   }
 
@@ -1267,7 +1326,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return a page of the audit log
    */
-  public AuditPage listAuditEvents(ListAuditEventsOptions arguments) {
+  public CompletableFuture<AuditPage> listAuditEvents(ListAuditEventsOptions arguments) {
     return client.listAuditEvents(arguments);
   }
 
@@ -1276,7 +1335,7 @@ public final class Admin {
    *
    * @return the result of verifying the audit log
    */
-  public AuditVerification verifyAuditLog() {
+  public CompletableFuture<AuditVerification> verifyAuditLog() {
     return client.verifyAuditLog();
   }
 
@@ -1286,7 +1345,7 @@ public final class Admin {
    * @param arguments the optional arguments
    * @return the result of verifying the audit log
    */
-  public AuditVerification verifyAuditLog(VerifyAuditLogOptions arguments) {
+  public CompletableFuture<AuditVerification> verifyAuditLog(VerifyAuditLogOptions arguments) {
     return client.verifyAuditLog(arguments);
   }
 
@@ -1295,7 +1354,7 @@ public final class Admin {
    *
    * @return the tokens, in creation order
    */
-  public List<JoinToken> joinTokens() {
+  public CompletableFuture<List<JoinToken>> joinTokens() {
     return client.adminJoinTokens();
   }
 
@@ -1304,7 +1363,7 @@ public final class Admin {
    *
    * @return a new join token, with its secret
    */
-  public JoinTokenCreated createJoinToken() {
+  public CompletableFuture<JoinTokenCreated> createJoinToken() {
     return client.adminCreateJoinToken();
   }
 
@@ -1315,7 +1374,8 @@ public final class Admin {
    * @param description what it is for; may be null
    * @return a new join token, with its secret
    */
-  public JoinTokenCreated createJoinToken(@Nullable Duration ttl, @Nullable String description) {
+  public CompletableFuture<JoinTokenCreated> createJoinToken(
+      @Nullable Duration ttl, @Nullable String description) {
     return client.adminCreateJoinToken(ttl, description);
   }
 
@@ -1325,7 +1385,7 @@ public final class Admin {
    * @param tokenId the id of the join token, as listed; not the token itself, which is a secret
    * @return its id
    */
-  public String revokeJoinToken(String tokenId) {
+  public CompletableFuture<String> revokeJoinToken(String tokenId) {
     return client.adminRevokeJoinToken(tokenId);
   }
 }
