@@ -54,6 +54,7 @@ import {
   TransportRequest,
   type TransportResponse,
 } from "./transport/message.js";
+import { withRequiredRelease } from "./upgrade_hints.js";
 import { reasonOf, type Sleep, sleep, TIMED_OUT } from "./wait.js";
 import type { Hash64 } from "./xxh64.js";
 
@@ -473,7 +474,8 @@ function classifyStatus(
   const outcomeUnknown = state.outcomeUnknown && (repeatable || status >= 500 || status === 401 || status === 403);
   const { attempts, requestId } = state;
   const { query } = call;
-  const error = apiError(status, problem, { attempts, requestId, outcomeUnknown, query }, repeatable);
+  const explained = withRequiredRelease(problem, call.operation.operationId, call.target);
+  const error = apiError(status, explained, { attempts, requestId, outcomeUnknown, query }, repeatable);
   const canFailOver = applyErrorHints(core, call, state, error);
   return {
     error,

@@ -45,6 +45,7 @@ from themis.retry_limiter import QUEUE_TIMEOUT, RetryLimiter
 from themis.router import Router
 from themis.session import Session
 from themis.transport.message import Endpoint, FailureKind, Request, Response, TransportFailure
+from themis.upgrade_hints import with_upgrade_hint
 
 __all__ = ["OPERATION", "Call", "Core", "Reply", "perform"]
 
@@ -497,7 +498,7 @@ def _classify_status(
     unknown = state.outcome_unknown and (retryable or status >= 500 or status in (401, 403))
     error = api_error(
         status,
-        problem,
+        with_upgrade_hint(problem, call.operation.operation_id, call.target),
         attempts=state.attempts,
         request_id=state.request_id,
         retryable=retryable,

@@ -432,6 +432,7 @@ final class RetryLoop {
     // Access errors do not: they precede the idempotency lookup.
     boolean stillUnknown =
         outcomeUnknown && (retryable || code >= 500 || code == 401 || code == 403);
+    UpgradeHints.addTo(problem, call);
     ApiException error =
         ApiException.of(
             new ApiException.Facts(
