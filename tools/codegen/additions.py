@@ -95,20 +95,20 @@ def emit_typescript_additions(additions: Additions) -> str:
 def emit_java_additions(additions: Additions) -> str:
     """Return Additions.java."""
     entries = ",\n".join(
-        f'      Map.entry("{release}", Set.of(\n{_lines(names, 10)}))' for release, names in additions.items()
+        f'          Map.entry("{name}", "{release}")' for release, names in additions.items() for name in names
     )
     return f"""// {_NOTICE}
 
 package dev.themisdb.client.generated;
 
 import java.util.Map;
-import java.util.Set;
 
 /** {_ABOUT}. */
 public final class Additions {{
 
-  /** The operations and options, by release. */
-  public static final Map<String, Set<String>> BY_RELEASE = Map.ofEntries(
+  /** The release of each operation and option. */
+  public static final Map<String, String> RELEASES =
+      Map.<String, String>ofEntries(
 {entries});
 
   private Additions() {{}}

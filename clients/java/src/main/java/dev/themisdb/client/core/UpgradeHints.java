@@ -23,13 +23,11 @@ final class UpgradeHints {
     }
     String operation = call.operation.operationId();
     String feature = option.isEmpty() ? operation : operation + " with " + option.substring(1);
-    Additions.BY_RELEASE.forEach(
-        (release, added) -> {
-          if (added.contains(operation + option)) {
-            String hint = feature + " needs ThemisDB " + release + " or later: upgrade every node";
-            problem.put("detail", hint + " (" + detail + ")");
-          }
-        });
+    String release = Additions.RELEASES.get(operation + option);
+    if (release != null) {
+      String hint = feature + " needs ThemisDB " + release + " or later: upgrade every node";
+      problem.put("detail", hint + " (" + detail + ")");
+    }
   }
 
   /** The option as {@link Additions} spells it, empty for the whole operation, or null. */
