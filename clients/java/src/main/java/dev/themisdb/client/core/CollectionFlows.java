@@ -44,6 +44,7 @@ public final class CollectionFlows<T> {
   private final Json json;
   private final @Nullable TransactionFlows transaction;
 
+  /** Creates the flows of a collection outside a transaction. */
   public CollectionFlows(Core core, String name, TypeReference<T> type) {
     this(
         core,
@@ -71,10 +72,12 @@ public final class CollectionFlows<T> {
         attempt.core, ref, type, attempt.collection(null, name()).in(ref.namespace()));
   }
 
+  /** Returns the collection's name. */
   public String name() {
     return ref.name();
   }
 
+  /** Returns the flows by filter. */
   public DocumentFlows<T> documents() {
     return transaction == null ? new DocumentFlows<>(core, ref, type) : transaction.documents(type);
   }
@@ -88,6 +91,7 @@ public final class CollectionFlows<T> {
     return new StandaloneFlows<>(this);
   }
 
+  /** Reads a document. */
   public Step<Optional<T>> get(Object key, ReadOptions options) {
     check(options);
     return transaction != null
@@ -95,6 +99,7 @@ public final class CollectionFlows<T> {
         : ref.runOnEntity(core, text(key), entity -> EntityFlows.get(core, entity, type, options));
   }
 
+  /** Reads documents in order, and fails if any read does. */
   public Step<List<Optional<T>>> getMany(Collection<?> keys, ReadOptions options) {
     check(options);
     if (transaction != null) {
@@ -115,6 +120,7 @@ public final class CollectionFlows<T> {
             });
   }
 
+  /** Creates a document under its own key, its primary key or a new UUID. */
   public Step<DocumentWrite> insert(T document, WriteOptions options) {
     check(
         options.namespace(),
@@ -134,6 +140,7 @@ public final class CollectionFlows<T> {
             error -> create.apply(EntityFlows.primaryKeyOrThrow(error)));
   }
 
+  /** Stores a document under this key, whatever its own is. */
   public Step<DocumentWrite> put(Object key, T document, WriteOptions options) {
     checkNamespace(options.namespace());
     Json.Encoded plain = SystemAttributes.extract(encode(document), new HashMap<>());
@@ -144,6 +151,7 @@ public final class CollectionFlows<T> {
         : write(key, entity -> EntityFlows.put(core, entity, plain, options));
   }
 
+  /** Stores documents under their own keys, and counts them. */
   public Step<Long> putMany(Iterable<? extends T> documents, CallOptions options) {
     check(options);
     Iterator<Json.Encoded> encoded =
@@ -153,6 +161,7 @@ public final class CollectionFlows<T> {
         : PutMany.all(core, ref, encoded, options).map(PutManyResult::written);
   }
 
+  /** Applies a merge patch, whose nulls are kept whatever the mapper omits. */
   public Step<DocumentWrite> patch(Object key, Map<String, ?> changes, WriteOptions options) {
     checkNamespace(options.namespace());
     rejectOperators(changes.keySet().iterator(), name -> name.startsWith("$"));
@@ -166,10 +175,12 @@ public final class CollectionFlows<T> {
         : write(key, entity -> EntityFlows.patch(core, entity, plain, options));
   }
 
+  /** Applies update operators, and yields the new document. */
   public Step<T> update(Object key, Map<String, ?> changes, boolean upsert, WriteOptions options) {
     return documents().update(text(key), changes, upsert, options);
   }
 
+  /** Deletes a document, and yields whether it existed. */
   public Step<Boolean> delete(Object key, WriteOptions options) {
     checkNamespace(options.namespace());
     return transaction != null
@@ -178,6 +189,7 @@ public final class CollectionFlows<T> {
             .map(Optional::isPresent);
   }
 
+  /** Deletes documents, and counts those that existed. */
   public Step<Long> deleteMany(Collection<?> keys, CallOptions options) {
     check(options);
     List<String> names = keys.stream().map(CollectionFlows::text).distinct().toList();

@@ -62,6 +62,7 @@ public final class LocalAttachment implements AutoCloseable {
             + new String(errors.join(), StandardCharsets.UTF_8).strip());
   }
 
+  /** Returns the node's URL. */
   public String url() {
     return url;
   }

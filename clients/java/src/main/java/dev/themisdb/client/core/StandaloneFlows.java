@@ -51,6 +51,7 @@ public final class StandaloneFlows<T> {
     this.encoder = new OperandEncoder(core.options.json(), collection.type, false);
   }
 
+  /** Prepares a cursor over the matches. */
   public Rows<T> iterate(Map<String, ?> filter) {
     return collection.documents().iterate(filter);
   }
@@ -64,6 +65,7 @@ public final class StandaloneFlows<T> {
         : filter;
   }
 
+  /** Converts the documents of a change. */
   public DocumentChange<T> decode(Change change) {
     ObjectNode after = change.document();
     ObjectNode before = change.before();
@@ -77,6 +79,7 @@ public final class StandaloneFlows<T> {
         change);
   }
 
+  /** Creates an index, and its collection if that is missing. */
   public Step<Index> createIndex(List<String> fields, CreateIndexOptions options) {
     List<String> stored =
         fields.stream()
@@ -103,6 +106,7 @@ public final class StandaloneFlows<T> {
     return Provisioning.orExisting(core, request, name, true);
   }
 
+  /** Searches with stored names and values. */
   public Step<List<DocumentMatch<T>>> vectorSearch(
       float[] embedding, Map<String, ?> filter, VectorSearchOptions options) {
     checkCollection(options.collection());
@@ -136,6 +140,7 @@ public final class StandaloneFlows<T> {
         key, match.score(), collection.decode(match.doc(), Urn.parse(match.urn()), key, 0));
   }
 
+  /** Yields the vertices reached, by default as IDs. */
   public Step<List<String>> graphTraverse(String start, GraphTraverseOptions options) {
     checkCollection(options.edgeType());
     RequestBuilder request = CollectionRequests.graphTraverse(name, start, options);
@@ -143,6 +148,7 @@ public final class StandaloneFlows<T> {
     return list(request, GraphNodes.class, GraphNodes::nodes);
   }
 
+  /** Finds shortest paths. */
   public Step<List<GraphPath>> graphPaths(String start, String end, GraphPathsOptions options) {
     checkCollection(options.edgeType());
     RequestBuilder request = CollectionRequests.graphPaths(name, start, end, options);
@@ -152,12 +158,14 @@ public final class StandaloneFlows<T> {
     return list(request, GraphPathList.class, GraphPathList::paths);
   }
 
+  /** Appends points to one series. */
   public Step<Long> appendPoints(
       Map<String, String> tags, List<? extends Map<String, ?>> points, CallOptions options) {
     collection.checkNamespace(options.namespace());
     return PointsFlows.append(core, name, tags, points, options);
   }
 
+  /** Reads series; a missing collection has none. */
   public Step<List<SeriesFound>> queryPoints(QueryPointsOptions options) {
     return list(
         CollectionRequests.queryPoints(name, options), PointsFound.class, PointsFound::series);
