@@ -10,6 +10,7 @@ import { ConfigurationError } from "./errors.js";
 import type { FetchedKey, FetchedKeys } from "./fetched_keys.js";
 import type { ValueFormats } from "./formats.js";
 import { decodeJson, encodeDocument, hasToJson, RAW_DECIMALS } from "./json.js";
+import { membersOf, objectOf } from "./merge_patch.js";
 import { isObject } from "./shapes.js";
 import type { Urn } from "./urn.js";
 import { typeTag } from "./validation.js";
@@ -71,6 +72,20 @@ export function splitKey(document: object, keys: KeyContext): KeyedDocument {
   }
   const address = ownAddress(members, keys);
   return { key: address === null ? null : keyText(address), address, document: storedFields(members) };
+}
+
+/** Takes the system attributes out of the JSON of a document. */
+export function splitEncoded(document: string): { system: object; document: string } {
+  if (!document.includes('"_')) {
+    return { system: {}, document };
+  }
+  const members = membersOf(document);
+  const system: Record<string, unknown> = {};
+  for (const name of SYSTEM_ATTRIBUTES) {
+    system[name] = JSON.parse(members.get(name) ?? "null");
+    members.delete(name);
+  }
+  return { system, document: objectOf(members) };
 }
 
 function ownAddress(members: Record<string, unknown>, keys: KeyContext): Address | null {

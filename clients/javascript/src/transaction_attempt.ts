@@ -16,7 +16,7 @@ import { decimalsIn, decodeReply, DOCUMENT_FIELDS, invoke, keyHeader, limitsOf }
 import { type ClientCore, perform } from "./core.js";
 import { type DocumentRequest, requestBody } from "./document_queries.js";
 import { primaryKeyOf, primaryKeySchema, withRowKeys } from "./primary_keys.js";
-import { type KeyContext, splitKey, stripSystemAttributes, withKey } from "./system_attributes.js";
+import { type KeyContext, splitEncoded, splitKey, stripSystemAttributes, withKey } from "./system_attributes.js";
 import { formatEtags, getEncoded, type VersionMatch } from "./entities.js";
 import {
   ApiError,
@@ -27,20 +27,18 @@ import {
 } from "./errors.js";
 import { newUuid } from "./ids.js";
 import { decodeJson, encodeDocument, encodeStrict, RAW_DECIMALS, RawJson } from "./json.js";
-import { membersOf, objectOf } from "./merge_patch.js";
 import { asDuplicateKey, withName } from "./entity_errors.js";
 import type { CallOptions, NamespaceOption } from "./options.js";
 import { keyHalves } from "./placement.js";
 import { unhandledRejections } from "./platform.js";
 import type { QueryOptions, QueryParams, QueryResult } from "./queries.js";
-import { CHECKS_MAX, type CommitOperation, labelOf, localError, TransactionBuffer } from "./transaction_buffer.js";
-import { openSnapshot, release, reserve, Statement, refusesModes } from "./transaction_requests.js";
+import { CHECKS_MAX, type CommitOperation, TransactionBuffer } from "./transaction_buffer.js";
+import { isLockTimeout, openSnapshot, release, reserve, Statement, refusesModes } from "./transaction_requests.js";
 import { Urn } from "./urn.js";
 import { WatchedPromise } from "./watched_promise.js";
 
 // Commit errors that inconsistent reads could have caused.
 const DATA_STATUSES: ReadonlySet<number> = new Set([404, 409, 422]);
-const SYSTEM_ATTRIBUTES = ["_key", "_id", "_rev"];
 
 /** The settings of one attempt. */
 export interface AttemptOptions {
@@ -214,7 +212,7 @@ export class TransactionAttempt {
       stripSystemAttributes(system, key, keys);
       await this.#requireVersion(address, ifMatch);
       if (mustBeNew && (await this.#isTaken(address))) {
-        throw this.#preconditionFailed(address, "already exists");
+        throw this.#buffer.preconditionFailed(address, "already exists");
       }
       await this.#validatePatch(address);
       this.#buffer.put(address, document);
@@ -237,7 +235,7 @@ export class TransactionAttempt {
       if (replaces) {
         await this.#validatePatch(address);
       } else if (explicitKey !== null && (await this.#isTaken(address))) {
-        throw asDuplicateKey(this.#preconditionFailed(address, "already exists"), collection.name, key);
+        throw asDuplicateKey(this.#buffer.preconditionFailed(address, "already exists"), collection.name, key);
       }
       this.#buffer.put(address, document);
       return key;
@@ -528,18 +526,9 @@ export class TransactionAttempt {
 
   /** Encodes at once, since the caller may change the object afterwards, and takes the system attributes out. */
   #encode(collection: CollectionRef, data: object): { system: object; document: string } {
-    const document = encodeDocument(data, this.core.options.formats);
-    if (!document.includes('"_')) {
-      return { system: {}, document };
-    }
-    const members = membersOf(document);
-    const system: Record<string, unknown> = {};
-    for (const name of SYSTEM_ATTRIBUTES) {
-      system[name] = JSON.parse(members.get(name) ?? "null");
-      members.delete(name);
-    }
+    const { system, document } = splitEncoded(encodeDocument(data, this.core.options.formats));
     const isFetched = this.core.options.fetchedKeys.find(data, collection.name) !== undefined;
-    return { system: isFetched ? {} : system, document: objectOf(members) };
+    return { system: isFetched ? {} : system, document };
   }
 
   #parsed(document: string | null, address: Address, buffer = this.#buffer): unknown {
@@ -602,21 +591,10 @@ export class TransactionAttempt {
       await this.#read(address.urn);
     }
     if (this.#buffer.document(address) === null) {
-      throw this.#preconditionFailed(address, "does not exist");
+      throw this.#buffer.preconditionFailed(address, "does not exist");
     }
     if (tags !== "*" && !tags.includes(`"${String(this.#buffer.version(address.urn))}"`)) {
-      throw this.#preconditionFailed(address, `does not have the version ${tags}`);
+      throw this.#buffer.preconditionFailed(address, `does not have the version ${tags}`);
     }
   }
-
-  #preconditionFailed(address: Address, reason: string): ApiError {
-    const version = this.#buffer.version(address.urn) ?? 0;
-    const detail = `${labelOf(address)} ${reason}.`;
-    const problem = { code: "precondition_failed", title: "Precondition failed", detail };
-    return localError(412, { ...problem, version: version === 0 ? null : version });
-  }
-}
-
-function isLockTimeout(error: unknown): error is ApiError & { readonly code: "lock_timeout" } {
-  return error instanceof ApiError && error.code === "lock_timeout";
 }
