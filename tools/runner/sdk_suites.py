@@ -55,8 +55,7 @@ def _tests(part: str, *options: str, absent: str = "") -> Check:
 
 
 def _javascript() -> list[Check]:
-    checks = _script("pack-check"), _tests("package"), _tests("runtimes")
-    packaging = [replace(check, is_full_only=True) for check in checks]
+    packaging = [replace(check, is_full_only=True) for check in (_script("pack-check"), _tests("package"))]
     return [_script("lint"), _script("types"), _tests("unit"), _tests("live"), *packaging]
 
 

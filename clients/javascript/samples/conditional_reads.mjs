@@ -1,19 +1,18 @@
 // Revalidate a cached copy: an unchanged document is not transferred again.
 
-import { connect, NOT_MODIFIED } from "themis-js";
+import { NOT_MODIFIED, ThemisClient } from "themis-js";
 
-const db = connect({ namespace: "samples" });
-const pages = db.collection("pages");
+const endpoint = process.env.THEMIS_ENDPOINT ?? "http://127.0.0.1:8080";
+const client = new ThemisClient({ endpoints: [endpoint], namespace: "samples" });
 const page = crypto.randomUUID();
 
-await pages.put(page, { title: "Home" });
-const copy = await pages.get(page);
-// Conditional reads are a call of the client underneath.
-const revalidate = () => db.client.collection("pages").getEntity(page, { ifNoneMatch: copy._rev });
+await client.put("document", "pages", page, { title: "Home" });
+const copy = await client.getEntity("document", "pages", page);
+const revalidate = () => client.getEntity("document", "pages", page, { ifNoneMatch: copy.version });
 
 console.log("unchanged:", (await revalidate()) === NOT_MODIFIED);
 
-await pages.patch(page, { title: "Start" });
+await client.patch("document", "pages", page, { title: "Start" });
 console.log("changed:", await revalidate());
-await pages.delete(page);
-await db.close();
+await client.delete("document", "pages", page);
+await client.close();

@@ -1,6 +1,6 @@
 // Collect client metrics with hooks, and fetch the server's metrics.
 
-import { connect } from "themis-js";
+import { ThemisClient } from "themis-js";
 
 /** Counts calls and retries by operation, and sums their times. */
 class Counter {
@@ -24,21 +24,23 @@ class Counter {
   }
 }
 
+const endpoint = process.env.THEMIS_ENDPOINT ?? "http://127.0.0.1:8080";
 const counter = new Counter();
-const db = connect({ namespace: "samples", hooks: [counter] });
-const people = db.collection("people");
+// The first endpoint is unreachable; calls fail over to the second.
+const endpoints = ["http://127.0.0.1:9", endpoint];
+const client = new ThemisClient({ endpoints, namespace: "samples", hooks: [counter] });
 
 const uuid = crypto.randomUUID();
-await people.put(uuid, { name: "Alice" });
+await client.put("document", "people", uuid, { name: "Alice" });
 for (let read = 0; read < 10; read++) {
-  await people.get(uuid);
+  await client.get("document", "people", uuid);
 }
-await db.admin.getCollection("nowhere").catch((error) => console.log("an error is counted, too:", error.code));
-await people.delete(uuid);
+await client.getCollection("nowhere").catch((error) => console.log("an error is counted, too:", error.code));
+await client.delete("document", "people", uuid);
 
 for (const [operation, { count, errors, totalMs }] of counter.calls) {
   console.log(`${operation}: ${count} calls, ${errors} errors, ${(totalMs / count).toFixed(1)} ms on average`);
 }
-const lines = (await db.client.metrics()).split("\n").filter((line) => line.startsWith("# HELP"));
+const lines = (await client.metrics()).split("\n").filter((line) => line.startsWith("# HELP"));
 console.log(`the node itself has ${lines.length} metrics`);
-await db.close();
+await client.close();

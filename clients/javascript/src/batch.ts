@@ -42,7 +42,6 @@ import { STRONG } from "./consistency.js";
 import type { DecimalDecoding } from "./exact_json_reader.js";
 import { encodeDocument } from "./json.js";
 import type { BatchPutOptions, ReadOptions, WriteOptions } from "./options.js";
-import { RetryLimiter } from "./retry_limiter.js";
 import { keyText, withKey, withoutOwnKey } from "./system_attributes.js";
 import type { Urn } from "./urn.js";
 import { invalidArgument } from "./validation.js";
@@ -177,7 +176,7 @@ export async function batchGet(
         return {
           urn,
           version,
-          doc: withKey(doc, name ?? urn.uuid, version, urn),
+          doc: withKey(doc, name ?? urn.uuid, version),
           name,
           role: null,
           lagMs: null,
@@ -200,11 +199,7 @@ export async function batchPut(
   options: BatchPutOptions,
 ): Promise<BatchResult<WriteResult>> {
   return write(core, OPERATIONS.batchPut, resolverFor, putEntries(items), options, (address, { document, ifMatch }) =>
-    putItem({
-      address,
-      json: encodeDocument(withoutOwnKey(document, address, core.options.fetchedKeys), core.options.formats),
-      ifMatch,
-    }),
+    putItem({ address, json: encodeDocument(withoutOwnKey(document, address), core.options.formats), ifMatch }),
   );
 }
 
@@ -371,12 +366,12 @@ async function runRounds(
   state: BatchState,
 ): Promise<void> {
   const { runtime } = core;
-  const limiter = new RetryLimiter(core, job.operation);
+  const policy = core.options.retry;
+  let retries = 0;
   let requests = first;
   let pending = first.flatMap(({ items }) => items);
   for (let round = 0; pending.length > 0; round++) {
     const requested = pending;
-    const began = runtime.clock();
     // Retries always go to the leaders.
     const jobOfRound = round === 0 ? job : { ...job, toLeader: true };
     if (round > 0 && job.operation.idempotent) {
@@ -387,11 +382,11 @@ async function runRounds(
       core.options.parallel,
     );
     const failed = sent
-      .map((result) => ({ result, retryable: recordOutcomes(job, result, state, limiter) }))
+      .map((result) => ({ result, retryable: recordOutcomes(job, result, state) }))
       .filter(({ retryable }) => retryable.length > 0);
     pending = failed.flatMap(({ retryable }) => retryable);
     requests = failed.map(({ result, retryable }) =>
-      keepsKey(job, result, limiter)
+      keepsKey(job, result)
         ? { ...result.request, isResent: true }
         : { items: retryable, part: String(round + 1), node: null },
     );
@@ -399,12 +394,13 @@ async function runRounds(
       // The response hit its size limit. Fetching the rest does not count as a retry.
       continue;
     }
-    const codes = pending.map((item) => state.code(item));
-    const waitMs = limiter.nextWaitMs(codes, state.retryAfterMs(pending), began, job.deadline);
-    if (waitMs === null) {
+    retries++;
+    const waitMs = policy.waitMs(retries, state.retryAfterMs(pending), runtime.uniform);
+    const late = runtime.clock() + waitMs >= job.deadline;
+    if (retries > policy.retriesMax || late || !core.options.budget.spend()) {
       return;
     }
-    if (codes.some((code) => MOVED_CODES.has(code))) {
+    if (pending.some((item) => MOVED_CODES.has(state.code(item)))) {
       core.topology.requestRefresh();
     }
     await runtime.sleep(waitMs, job.signal);
@@ -438,11 +434,11 @@ async function concurrently<T>(tasks: readonly (() => Promise<T[]>)[], parallel:
 }
 
 /** Records the outcome of each item, and returns the items to retry. */
-function recordOutcomes(job: BatchJob, sent: RequestOutcome, state: BatchState, limiter: RetryLimiter): EncodedItem[] {
+function recordOutcomes(job: BatchJob, sent: RequestOutcome, state: BatchState): EncodedItem[] {
   const { request, outcomes, reply, error } = sent;
   const retryable: EncodedItem[] = [];
   const isUnordered = sent.ordered === false && !job.operation.idempotent;
-  const mayRetryUnknown = job.operation.idempotent || keepsKey(job, sent, limiter);
+  const mayRetryUnknown = job.operation.idempotent || keepsKey(job, sent);
   const succeeded: EncodedItem[] = [];
   for (const [index, item] of request.items.entries()) {
     const outcome = outcomes[index] as ItemOutcome;
@@ -470,11 +466,9 @@ function recordOutcomes(job: BatchJob, sent: RequestOutcome, state: BatchState, 
 }
 
 /** Whether a write must be retried whole: the caller may repeat it, or an earlier attempt may have written. */
-function keepsKey(job: BatchJob, { request, reply, outcomes }: RequestOutcome, limiter: RetryLimiter): boolean {
+function keepsKey(job: BatchJob, { request, reply }: RequestOutcome): boolean {
   const wasRepeated = request.isResent === true || (reply?.attempts ?? 0) > 1;
-  const isInDoubt =
-    limiter.hasUnlimitedFailover && outcomes.some((outcome) => codeOf(outcome) === OUTCOME_UNKNOWN_CODE);
-  return job.hasCallersKey === true || (job.repeatable && (wasRepeated || isInDoubt));
+  return job.hasCallersKey === true || (job.repeatable && wasRepeated);
 }
 
 function isTransient(outcome: ItemOutcome | undefined): boolean {

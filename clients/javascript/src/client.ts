@@ -34,28 +34,10 @@ import { withRowKeys } from "./primary_keys.js";
 import { QueryMethods } from "./query_methods.js";
 import { parseFetched, type TypeOption } from "./schema.js";
 import { TokenSource } from "./token.js";
-import { beginTransaction, runTransaction, Transaction } from "./transaction.js";
-import type { ExplicitTransaction, RunTransactionOptions, TransactionOptions } from "./transaction.js";
+import { beginTransaction, runTransaction } from "./transaction.js";
+import type { ExplicitTransaction, RunTransactionOptions, Transaction, TransactionOptions } from "./transaction.js";
 import type { Urn } from "./urn.js";
 import { checkOptionNames } from "./validation.js";
-
-/**
- * Creates the state of a new client. `fallbackToken` applies if the options have no credentials.
- *
- * @internal
- */
-export function createCore(
-  options: Partial<ClientOptions>,
-  checked = checkOptions(options),
-  fallbackToken = defaultToken,
-): ClientCore {
-  const login = PasswordLogin.of(options);
-  const { token = login === null ? fallbackToken() : (): Promise<string> => login.logIn(core) } = options;
-  const tokens = new TokenSource(token, checked.timeoutMs);
-  const core: ClientCore = new ClientCore(checked, tokens, options.transport ?? defaultTransport(options));
-  core.login = login;
-  return core;
-}
 
 /**
  * A client for a ThemisDB node or cluster.
@@ -81,13 +63,17 @@ export class ThemisClient extends QueryMethods {
    * @throws ConfigurationError if a URL or an option is invalid.
    */
   constructor(address: string | readonly string[], options?: Omit<Partial<ClientOptions>, "endpoints">);
-  /** @internal */
-  constructor(core: ClientCore);
   constructor(
-    first: string | readonly string[] | Partial<ClientOptions> | ClientCore = {},
+    first: string | readonly string[] | Partial<ClientOptions> = {},
     extraOptions: Partial<ClientOptions> = {},
   ) {
-    const core = first instanceof ClientCore ? first : createCore(mergeClientArguments(first, extraOptions));
+    const options = mergeClientArguments(first, extraOptions);
+    const checked = checkOptions(options);
+    const login = PasswordLogin.of(options);
+    const { token = login === null ? defaultToken() : (): Promise<string> => login.logIn(core) } = options;
+    const tokens = new TokenSource(token, checked.timeoutMs);
+    const core: ClientCore = new ClientCore(checked, tokens, options.transport ?? defaultTransport(options));
+    core.login = login;
     super(core);
     this.#core = core;
   }
@@ -153,22 +139,17 @@ export class ThemisClient extends QueryMethods {
   ): Promise<T | null> {
     checkOptionNames(options, [...GET_OPTIONS, "namespace"]);
     return this.#withAddress(model, collection, key, options, async ({ urn }) =>
-      parseFetched(await entities.get(this.#core, urn, options), options.type, urn, {
-        fetchedKeys: this.#core.options.fetchedKeys,
-        collection,
-      }),
+      parseFetched(await entities.get(this.#core, urn, options), options.type, urn, this.#core.options.fillKeys),
     );
   }
 
   /** Like `get`, by URN or id (`users/alice`). */
   async getByUrn<T = Document>(urn: Urn | string, options: ReadOptions & TypeOption<T> = {}): Promise<T | null> {
     checkOptionNames(options, GET_OPTIONS);
-    return withAddress(this.#core, urn, options, async (found, remaining) =>
-      parseFetched(await entities.get(this.#core, found.urn, remaining), options.type, urn, {
-        fetchedKeys: this.#core.options.fetchedKeys,
-        collection: found.urn.collection,
-      }),
+    const document = await withAddress(this.#core, urn, options, (found, remaining) =>
+      entities.get(this.#core, found.urn, remaining),
     );
+    return parseFetched(document, options.type, urn, this.#core.options.fillKeys);
   }
 
   /** Read a document with its version, or null if it does not exist. */
@@ -322,7 +303,6 @@ export class ThemisClient extends QueryMethods {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
     return entities.insert(
       this.#core,
-      collection,
       keyResolver(model, namespaceOf(this.#core, options.namespace), collection),
       data,
       options,
@@ -412,7 +392,7 @@ export class ThemisClient extends QueryMethods {
     run: (transaction: Transaction) => T | Promise<T>,
     options: RunTransactionOptions = {},
   ): Promise<T> {
-    return runTransaction(this.#core, (attempt) => run(new Transaction(attempt)), options);
+    return runTransaction(this.#core, run, options);
   }
 
   /** Begin one attempt at a transaction, to be ended by its `commit`. Prefer `runTransaction`, which handles conflicts. */

@@ -12,9 +12,7 @@ export const LONG_POLLS_MAX = FEED_POOL_SIZE - 8;
 
 /** Creates the default transport. Throws ConfigurationError. */
 export function defaultTransport({ tls, poolSize, connectTimeout }: Partial<ClientOptions>): Transport {
-  const pool = new NodeTransport({ tls, poolSize, connectTimeout });
-  // One connection sends calls in the order made. Queueing some of them for sharing would let others overtake.
-  return poolSize === 1 ? pool : new CoalescingTransport(pool);
+  return new CoalescingTransport(new NodeTransport({ tls, poolSize, connectTimeout }));
 }
 
 /** A scope that follows a function across `await`. */

@@ -3,23 +3,21 @@
 import os
 from uuid import uuid4
 
-from themis import DatabaseTransaction, connect
+from themis import ThemisClient
 
 
 def main() -> None:
     endpoint = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
-    with connect(endpoint, namespace="samples") as db:
+    with ThemisClient([endpoint], namespace="samples") as db:
         orders, payments = names = [f"{name}_{uuid4().hex[:8]}" for name in ("orders", "payments")]
         for name in names:
-            db.admin.create_collection(name, "document", change_images=True)
+            db.create_collection(name, "document", change_images=True)
         saved = db.changes(names, follow=False).position
 
-        def pay(tx: DatabaseTransaction) -> None:
+        db.collection(orders).put("o1", {"state": "open"})
+        with db.transaction() as tx:
             tx.collection(payments).put("p1", {"order": "o1"})
             tx.collection(orders).patch("o1", {"state": "paid"})
-
-        db.collection(orders).put("o1", {"state": "open"})
-        db.transaction(pay)
         db.collection(orders).patch("o1", {"state": "packed"})
 
         commits = 0
@@ -30,7 +28,7 @@ def main() -> None:
                 commits += 1
         assert commits == 3
         for name in names:
-            db.admin.drop_collection(name)
+            db.drop_collection(name)
 
 
 if __name__ == "__main__":

@@ -2,14 +2,14 @@
 
 import os
 
-from themis import connect
+from themis import ThemisClient
 
 
 def main() -> None:
     endpoint = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
-    with connect(endpoint, namespace="samples") as db:
-        people = db.collection("people")
-        alice = people.insert({"name": "Alice", "age": 30}).key
+    with ThemisClient(endpoint, namespace="samples") as client:
+        people = client.collection("people")
+        alice = people.insert({"name": "Alice", "age": 30})
         print("written:", alice)
 
         print("read:", people.get(alice))

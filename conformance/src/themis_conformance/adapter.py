@@ -53,8 +53,6 @@ FEATURES: Final = (
     "jobs",
     "scripts",
     "many_shards",
-    "concurrency",
-    "upgrade_hints",
     "change_images",
 )
 MODES: Final = ("sync", "async")

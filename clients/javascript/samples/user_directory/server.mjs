@@ -5,10 +5,10 @@
 //   curl 127.0.0.1:3000/users --json '{"name": "Ida", "email": "ida@example.com", "age": 30}'
 
 import { serve } from "@hono/node-server";
-import { connect } from "themis-js";
+import { ThemisClient } from "themis-js";
 import { createApp } from "./app.mjs";
 
-const db = connect({ namespace: process.env.NAMESPACE ?? "directory" });
+const db = new ThemisClient({ namespace: process.env.NAMESPACE ?? "directory", datetimes: "milliseconds" });
 const app = await createApp(db);
 const server = serve(
   { fetch: app.fetch, hostname: "127.0.0.1", port: Number(process.env.PORT ?? 3000) },

@@ -89,10 +89,7 @@ class CollectionMethods(HandleMethods, Generic[DocumentT]):
 
         Raises DuplicateKey if the key exists.
         """
-        written = self._run(
-            lambda keys: entities.insert(self._core, keys, data, idempotency_key, timeout, by_handle=True)
-        )
-        return written.key
+        return self._run(lambda keys: entities.insert(self._core, keys, data, idempotency_key, timeout, by_handle=True))
 
     def patch(
         self,

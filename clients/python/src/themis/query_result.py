@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import warnings
 from collections.abc import Iterable, Sequence
-from typing import Generic
+from typing import Any
 
 from themis._generated.models import QueryExtra, QueryPlan, QueryStats
-from themis.document_type import RowT
 
 __all__ = ["Plan", "QueryWarning", "Rows"]
 
@@ -32,7 +31,7 @@ class QueryWarning(UserWarning):
         return f"{self.message} (AQL {self.code})"
 
 
-class Rows(list[RowT], Generic[RowT]):
+class Rows(list[Any]):
     """All rows of a query: a list that also carries warnings and statistics.
 
     Attributes:
@@ -41,7 +40,7 @@ class Rows(list[RowT], Generic[RowT]):
         plan: The plan with per-step measurements, if profiling was requested.
     """
 
-    def __init__(self, rows: Iterable[RowT], extra: QueryExtra) -> None:
+    def __init__(self, rows: Iterable[Any], extra: QueryExtra) -> None:
         super().__init__(rows)
         self.warnings = warnings_of(extra)
         self.stats: QueryStats = extra.stats

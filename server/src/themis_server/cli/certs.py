@@ -45,22 +45,22 @@ ThemisDB at {url}, from the folder with these files:
 
 Python
 
-    import themis
+    from themis import ThemisClient, TlsOptions
 
-    tls = themis.TlsOptions(ca_file="ca.pem", cert_file="client.pem", key_file="client-key.pem")
-    db = themis.connect("{url}", tls=tls)
+    tls = TlsOptions(ca_file="ca.pem", cert_file="client.pem", key_file="client-key.pem")
+    db = ThemisClient(["{url}"], tls=tls)
 
 JavaScript
 
-    import {{ connect }} from "themis-js";
+    import {{ ThemisClient }} from "themis-js";
 
     const tls = {{ caFile: "ca.pem", certFile: "client.pem", keyFile: "client-key.pem" }};
-    const db = connect("{url}", {{ tls }});
+    const db = new ThemisClient({{ endpoints: ["{url}"], tls }});
 
 Java
 
     var tls = TlsOptions.trusting(Path.of("ca.pem")).withCertificate(Path.of("client.pem"), Path.of("client-key.pem"));
-    var db = Themis.connect("{url}", ConnectOptions.builder().tls(tls).build());
+    var db = ThemisClient.builder().endpoints("{url}").tls(tls).build();
 
 A browser: import client.p12 (passphrase: {passphrase}) as your certificate and ca.pem as an authority for websites.
 """

@@ -94,10 +94,9 @@ class AsyncCollectionMethods(AsyncHandleMethods, Generic[DocumentT]):
 
         Raises DuplicateKey if the key exists.
         """
-        written = await self._run(
+        return await self._run(
             lambda keys: entities.insert(self._core, keys, data, idempotency_key, timeout, by_handle=True)
         )
-        return written.key
 
     async def patch(
         self,

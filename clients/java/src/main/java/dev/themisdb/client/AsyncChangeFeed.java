@@ -1,11 +1,9 @@
 package dev.themisdb.client;
 
-import dev.themisdb.client.core.BlockingTasks;
 import dev.themisdb.client.core.ChangeReader;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -51,12 +49,8 @@ public final class AsyncChangeFeed implements AutoCloseable {
    * @return empty once the feed has ended
    */
   public CompletableFuture<Optional<Change>> next() {
-    return nextAs(change -> change);
-  }
-
-  <T> CompletableFuture<Optional<T>> nextAs(Function<Change, T> decode) {
-    CompletableFuture<Optional<T>> result = newCancellableResult();
-    deliver(result, Optional.empty(), change -> result.complete(Optional.of(decode.apply(change))));
+    CompletableFuture<Optional<Change>> result = newCancellableResult();
+    deliver(result, Optional.empty(), change -> result.complete(Optional.of(change)));
     return result;
   }
 
@@ -132,7 +126,6 @@ public final class AsyncChangeFeed implements AutoCloseable {
               } else {
                 result.completeExceptionally(error);
               }
-            },
-            BlockingTasks.THREADS);
+            });
   }
 }

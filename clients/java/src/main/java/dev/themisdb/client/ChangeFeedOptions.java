@@ -45,23 +45,14 @@ public final class ChangeFeedOptions {
 
   /** Returns a copy with the given namespace. */
   ChangeFeedOptions within(String targetNamespace) {
-    return toBuilder().namespace(targetNamespace).build();
-  }
-
-  ChangeFeedOptions withFilter(Map<String, ?> other) {
-    return toBuilder().filter(other).build();
-  }
-
-  private Builder toBuilder() {
-    Builder copy = builder();
-    copy.namespace = namespace;
+    Builder copy = builder().namespace(targetNamespace);
     copy.since = since;
     copy.types = types;
     copy.keyPrefix = keyPrefix;
     copy.filter = filter;
     copy.follow = follow;
     copy.timeout = timeout;
-    return copy;
+    return copy.build();
   }
 
   /**

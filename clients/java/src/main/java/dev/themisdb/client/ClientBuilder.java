@@ -8,7 +8,6 @@ import dev.themisdb.client.core.Json;
 import dev.themisdb.client.core.Locality;
 import dev.themisdb.client.core.Options;
 import dev.themisdb.client.core.PasswordLogin;
-import dev.themisdb.client.core.ValueEncoding;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.hooks.Hooks;
@@ -40,7 +39,7 @@ public final class ClientBuilder<C> {
   /** The version of this SDK. */
   public static final String SDK_VERSION = "0.7.0";
 
-  static final String DEFAULT_ENDPOINT = "http://127.0.0.1:8080";
+  private static final String DEFAULT_ENDPOINT = "http://127.0.0.1:8080";
   private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
 
   private final Function<ClientBuilder<C>, C> factory;
@@ -76,8 +75,6 @@ public final class ClientBuilder<C> {
   private @Nullable DatetimeFormat datetimes;
   private @Nullable Boolean fillKeys;
   private @Nullable Boolean strictReads;
-  private boolean usesValueEncoding;
-  private boolean isLocal;
 
   ClientBuilder(Function<ClientBuilder<C>, C> factory) {
     this.factory = factory;
@@ -145,7 +142,7 @@ public final class ClientBuilder<C> {
   /**
    * Sets the maximum number of retries per call.
    *
-   * @param retries defaults to 3, not counting failover, which only the timeout ends
+   * @param retries defaults to 3
    * @return this builder
    */
   public ClientBuilder<C> maxRetries(int retries) {
@@ -154,7 +151,7 @@ public final class ClientBuilder<C> {
   }
 
   /**
-   * Sets the retry policy, overriding {@link #maxRetries}. Its number of retries includes failover.
+   * Sets the retry policy, overriding {@link #maxRetries}.
    *
    * @param policy the policy
    * @return this builder
@@ -165,7 +162,7 @@ public final class ClientBuilder<C> {
   }
 
   /**
-   * Limits retries across all calls. Clients may share a budget. If set, failover spends it too.
+   * Limits retries across all calls. Clients may share a budget.
    *
    * @param budget the budget
    * @return this builder
@@ -487,37 +484,26 @@ public final class ClientBuilder<C> {
     return factory.apply(this);
   }
 
-  /** Selects the options of {@link Themis}. A local node gets no token from the environment. */
-  ClientBuilder<C> forConnect(boolean local) {
-    usesValueEncoding = true;
-    isLocal = local;
-    return recommended();
-  }
-
   Options options() {
-    ObjectMapper mapper =
-        usesValueEncoding
-            ? ValueEncoding.mapper(objectMapper)
-            : Datetimes.mapper(objectMapper, datetimes);
     PasswordLogin login =
         user == null && password == null ? null : new PasswordLogin(user, password);
     boolean hasCredentials = token != null || tokenSource != null || login != null;
     return new Options(
-        endpoints == null ? defaultEndpoints(urlVariable()) : Checks.endpoints(endpoints),
+        endpoints == null ? defaultEndpoints(urlVariable()) : parseEndpoints(endpoints),
         namespace,
         timeout,
         hasDefaultTimeout,
         policy(),
-        retryBudget,
+        retryBudget == null ? new RetryBudget() : retryBudget,
         hooks,
-        hasCredentials || isLocal ? token : defaultToken(System.getenv("THEMIS_TOKEN")),
+        hasCredentials ? token : defaultToken(System.getenv("THEMIS_TOKEN")),
         tokenSource,
         login,
         idempotencyKeys,
         refreshInterval,
         userAgentHeader(),
         parallel,
-        new Json(mapper, fillKeys, strictReads),
+        new Json(Datetimes.mapper(objectMapper, datetimes), fillKeys, strictReads),
         new Freshness(consistency, maxLag),
         new Locality(datacenter, rack),
         sessions,
@@ -530,10 +516,8 @@ public final class ClientBuilder<C> {
     if (transport != null) {
       return transport;
     }
-    HttpTransport pool =
-        new HttpTransport(trusting(tls, System.getenv("THEMIS_CA")), poolSize, connectTimeout);
-    // One call at a time has nothing to share, and a second queue would let others overtake it.
-    return poolSize == 1 ? pool : new CoalescingTransport(pool);
+    return new CoalescingTransport(
+        new HttpTransport(trusting(tls, System.getenv("THEMIS_CA")), poolSize, connectTimeout));
   }
 
   /** Adds the CA file from THEMIS_CA, unless the options specify one. */
@@ -572,7 +556,7 @@ public final class ClientBuilder<C> {
   static List<Endpoint> defaultEndpoints(@Nullable String variable) {
     List<String> urls = addresses(variable == null ? "" : variable);
     try {
-      return Checks.endpoints(urls.isEmpty() ? List.of(DEFAULT_ENDPOINT) : urls);
+      return parseEndpoints(urls.isEmpty() ? List.of(DEFAULT_ENDPOINT) : urls);
     } catch (ConfigurationException e) {
       throw new ConfigurationException("THEMIS_URL: " + e.getMessage());
     }
@@ -595,5 +579,13 @@ public final class ClientBuilder<C> {
         .map(String::strip)
         .filter(url -> !url.isEmpty())
         .toList();
+  }
+
+  private static List<Endpoint> parseEndpoints(List<String> urls) {
+    try {
+      return urls.stream().map(Endpoint::parse).toList();
+    } catch (IllegalArgumentException e) {
+      throw new ConfigurationException(String.valueOf(e.getMessage()));
+    }
   }
 }

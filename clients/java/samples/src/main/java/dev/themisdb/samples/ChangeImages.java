@@ -2,9 +2,11 @@ package dev.themisdb.samples;
 
 import dev.themisdb.client.Change;
 import dev.themisdb.client.ChangeFeed;
+import dev.themisdb.client.ChangeFeedOptions;
 import dev.themisdb.client.CollectionSettings;
-import dev.themisdb.client.Database;
-import dev.themisdb.client.Themis;
+import dev.themisdb.client.ThemisClient;
+import dev.themisdb.client.Transaction;
+import dev.themisdb.client.generated.Model;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -13,21 +15,22 @@ import java.util.UUID;
 final class ChangeImages {
 
   public static void main(String[] args) {
-    try (Database db = Themis.connect(Sample.url())) {
+    try (ThemisClient db =
+        ThemisClient.builder().endpoints(Sample.endpoint()).namespace("samples").build()) {
       String suffix = UUID.randomUUID().toString().substring(0, 8);
       String orders = "orders_" + suffix;
       String payments = "payments_" + suffix;
       List<String> names = List.of(orders, payments);
       CollectionSettings settings = CollectionSettings.builder().changeImages(true).build();
-      names.forEach(name -> db.admin().createCollection(name, "document", settings));
+      names.forEach(name -> db.createCollection(name, Model.DOCUMENT, settings));
 
-      try (ChangeFeed feed = db.changes(names)) {
+      try (ChangeFeed feed = db.changes(names, ChangeFeedOptions.DEFAULT)) {
         db.collection(orders).put("o1", Map.of("state", "open"));
-        db.transaction(
-            tx -> {
-              tx.collection(payments).put("p1", Map.of("order", "o1"));
-              return tx.collection(orders).patch("o1", Map.of("state", "paid"));
-            });
+        try (Transaction tx = db.transaction()) {
+          tx.collection(payments).put("p1", Map.of("order", "o1"));
+          tx.collection(orders).patch("o1", Map.of("state", "paid"));
+          tx.commit();
+        }
         db.collection(orders).patch("o1", Map.of("state", "packed"));
 
         int commits = 0;
@@ -40,7 +43,7 @@ final class ChangeImages {
         }
         Sample.check(commits == 3);
       }
-      names.forEach(db.admin()::dropCollection);
+      names.forEach(db::dropCollection);
     }
   }
 }

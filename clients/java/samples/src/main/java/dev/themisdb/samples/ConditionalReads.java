@@ -1,10 +1,8 @@
 package dev.themisdb.samples;
 
-import dev.themisdb.client.CollectionHandle;
 import dev.themisdb.client.ConditionalRead;
-import dev.themisdb.client.Database;
 import dev.themisdb.client.Entity;
-import dev.themisdb.client.Themis;
+import dev.themisdb.client.ThemisClient;
 import dev.themisdb.client.VersionMatch;
 import java.util.Map;
 import java.util.UUID;
@@ -13,21 +11,20 @@ import java.util.UUID;
 final class ConditionalReads {
 
   public static void main(String[] args) {
-    try (Database db = Themis.connect(Sample.url())) {
+    try (ThemisClient client =
+        ThemisClient.builder().endpoints(Sample.endpoint()).namespace("samples").build()) {
       String page = UUID.randomUUID().toString();
-      db.collection("pages").put(page, Map.of("title", "Home"));
-      // Conditional reads are a feature of the client underneath.
-      CollectionHandle pages = db.client().collection("pages");
-      Entity copy = pages.getEntity(page).orElseThrow();
+      client.put("document", "pages", page, Map.of("title", "Home"));
+      Entity copy = client.getEntity("document", "pages", page).orElseThrow();
       VersionMatch known = VersionMatch.of(copy.version());
 
-      ConditionalRead again = pages.getEntityIfNoneMatch(page, known);
+      ConditionalRead again = client.getEntityIfNoneMatch("document", "pages", page, known);
       System.out.println("unchanged: " + again.isNotModified());
 
-      db.collection("pages").patch(page, Map.of("title", "Start"));
-      again = pages.getEntityIfNoneMatch(page, known);
+      client.patch("document", "pages", page, Map.of("title", "Start"));
+      again = client.getEntityIfNoneMatch("document", "pages", page, known);
       System.out.println("changed: " + again.entity().orElseThrow().doc());
-      db.collection("pages").delete(page);
+      client.delete("document", "pages", page);
     }
   }
 }

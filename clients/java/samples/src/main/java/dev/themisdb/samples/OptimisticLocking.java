@@ -1,7 +1,7 @@
 package dev.themisdb.samples;
 
-import dev.themisdb.client.Database;
-import dev.themisdb.client.Themis;
+import dev.themisdb.client.Entity;
+import dev.themisdb.client.ThemisClient;
 import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.errors.PreconditionFailedException;
 import java.util.ArrayList;
@@ -18,17 +18,14 @@ final class OptimisticLocking {
   private static final int THREADS = 4;
   private static final int STEPS = 10;
 
-  record Counter(String _rev, int value) {}
-
   /** Adds one to the counter; returns how many tries it took. */
-  private static int increment(Database db, String counter) {
-    var counters = db.collection("counters", Counter.class);
+  private static int increment(ThemisClient client, String counter) {
     for (int tries = 1; ; tries++) {
-      Counter current = counters.get(counter).orElseThrow();
-      int next = current.value() + 1;
+      Entity entity = client.getEntity("document", "counters", counter).orElseThrow();
+      int next = entity.doc().get("value").intValue() + 1;
       try {
-        WriteOptions ifUnchanged = WriteOptions.ifVersion(current._rev());
-        counters.patch(counter, Map.of("value", next), ifUnchanged);
+        WriteOptions ifUnchanged = WriteOptions.ifVersion(entity.version());
+        client.put("document", "counters", counter, Map.of("value", next), ifUnchanged);
         return tries;
       } catch (PreconditionFailedException e) {
         System.out.println("conflict: the current version is " + e.version().orElseThrow());
@@ -38,22 +35,23 @@ final class OptimisticLocking {
 
   public static void main(String[] args) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-    try (Database db = Themis.connect(Sample.url())) {
+    try (ThemisClient client =
+        ThemisClient.builder().endpoints(Sample.endpoint()).namespace("samples").build()) {
       String counter = UUID.randomUUID().toString();
-      db.collection("counters").put(counter, Map.of("value", 0), WriteOptions.ifNew());
+      client.put("document", "counters", counter, Map.of("value", 0), WriteOptions.ifNew());
       List<Future<Integer>> running = new ArrayList<>();
       for (int i = 0; i < THREADS * STEPS; i++) {
-        running.add(threads.submit(() -> increment(db, counter)));
+        running.add(threads.submit(() -> increment(client, counter)));
       }
       int tries = 0;
       for (Future<Integer> each : running) {
         tries += each.get();
       }
-      int value = db.collection("counters", Counter.class).get(counter).orElseThrow().value();
+      int value = client.get("document", "counters", counter).orElseThrow().get("value").intValue();
       System.out.printf(
           "%d increments took %d tries; the counter is %d%n", THREADS * STEPS, tries, value);
       Sample.check(value == THREADS * STEPS);
-      db.collection("counters").delete(counter);
+      client.delete("document", "counters", counter);
     } finally {
       threads.shutdown();
     }

@@ -1,15 +1,20 @@
 package dev.themisdb.samples;
 
+import java.util.List;
 
 /** Configuration and assertions shared by the samples. */
 final class Sample {
 
   private Sample() {}
 
-  /** One node, or several between commas, and the namespace. */
-  static String url() {
+  static String endpoint() {
     String given = System.getenv("THEMIS_ENDPOINT");
-    return (given == null ? "http://127.0.0.1:8080" : given) + "/samples";
+    return given == null ? "http://127.0.0.1:8080" : given;
+  }
+
+  /** Splits the endpoint setting at commas. */
+  static List<String> endpoints() {
+    return List.of(endpoint().split(","));
   }
 
   /** The duration of long-running samples. */

@@ -2,15 +2,14 @@ package dev.themisdb.client.core;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 
-/** Runs work on the SDK's daemon threads, which neither starve the common pool nor wait for it. */
+/** Runs blocking work on daemon threads, so that it cannot starve the common pool. */
 public final class BlockingTasks {
 
-  /** Runs each task at once, on an idle thread or a new one. */
-  public static final Executor THREADS =
+  private static final ExecutorService THREADS =
       Executors.newCachedThreadPool(
           task -> {
             Thread thread = new Thread(task, "themis-blocking");

@@ -146,8 +146,7 @@ public final class DefaultMapper {
     @Override
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> deserializer) {
-      return LosslessDeserializer.wrap(
-          bean.getBeanClass(), ValueEncoding.readingSeconds(deserializer));
+      return LosslessDeserializer.wrap(bean.getBeanClass(), deserializer);
     }
 
     // Jackson would otherwise add stored elements to the result of a record's derived getter.

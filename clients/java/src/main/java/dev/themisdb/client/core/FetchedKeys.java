@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +27,8 @@ final class FetchedKeys {
           + " PutEntry or build the client with fillKeys(true); to store a copy, clear _key and _id"
           + " or use fillKeys(false)";
 
-  /** The result of a read, and a way to decode it again as it was. */
-  private record Origin(Class<?> type, WeakReference<Object> result, Supplier<Object> pristine) {}
-
-  /** The read that has filled each key. Shared, because any client may write the object. */
-  private static final Map<Reference<?>, Origin> OWNERS = new ConcurrentHashMap<>();
+  /** The class that each key was filled into. Shared, because any client may write the object. */
+  private static final Map<Reference<?>, Class<?>> OWNERS = new ConcurrentHashMap<>();
 
   private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
 
@@ -44,29 +40,20 @@ final class FetchedKeys {
   }
 
   /** Records that a read has filled the key and the ID of a document. */
-  void mark(Object document, Supplier<Object> pristine) {
+  void mark(Object document) {
     for (Reference<?> gone = COLLECTED.poll(); gone != null; gone = COLLECTED.poll()) {
       OWNERS.remove(gone);
     }
-    Origin origin = new Origin(document.getClass(), new WeakReference<>(document), pristine);
-    keysOf(document).forEach(key -> OWNERS.put(new Identity(key, COLLECTED), origin));
+    keysOf(document).forEach(key -> OWNERS.put(new Identity(key, COLLECTED), document.getClass()));
   }
 
   /** The key of a document if a read has filled it in. All copies of one result share it. */
   @Nullable Object find(Object document) {
     List<Object> keys =
         OWNERS.isEmpty() || !SystemAttributes.isTyped(document) ? List.of() : keysOf(document);
-    Origin origin = keys.isEmpty() ? null : OWNERS.get(new Identity(keys.get(0), null));
-    return origin != null && origin.type == document.getClass() ? keys.get(0) : null;
-  }
-
-  /** Whether a document has a fetched key, but is not the unchanged result of that read. */
-  boolean isCopy(Object document) {
-    Object key = find(document);
-    Origin origin = key == null ? null : OWNERS.get(new Identity(key, null));
-    return origin != null
-        && !(origin.result.refersTo(document)
-            && mapper.valueToTree(document).equals(mapper.valueToTree(origin.pristine.get())));
+    return !keys.isEmpty() && OWNERS.get(new Identity(keys.get(0), null)) == document.getClass()
+        ? keys.get(0)
+        : null;
   }
 
   /** Whether an ID is one that a read has filled in, so that a changed key overrides it. */

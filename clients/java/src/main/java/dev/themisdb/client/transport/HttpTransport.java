@@ -1,7 +1,5 @@
 package dev.themisdb.client.transport;
 
-import dev.themisdb.client.core.ActiveCalls;
-import dev.themisdb.client.core.BlockingTasks;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.transport.TransportFailure.Kind;
 import java.io.IOException;
@@ -24,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>At most {@code poolSize} pooled connections per node are in use at once; further requests
  * queue within their timeout. Long polls are exempt. Redirects, proxies and cookies are disabled.
  *
- * <p>A closed transport rejects new requests and completes the others. Its connections are then
- * released immediately on Java 21 and later, and by garbage collection on earlier versions.
+ * <p>A closed transport rejects requests. Idle connections are released immediately on Java 21 and
+ * later, and by garbage collection on earlier versions.
  */
 public final class HttpTransport implements Transport {
 
@@ -37,7 +35,7 @@ public final class HttpTransport implements Transport {
   private final ConcurrentHashMap<Endpoint, ConnectionLimiter> limiters = new ConcurrentHashMap<>();
   private @Nullable HttpClient plainClient;
   private @Nullable HttpClient tlsClient;
-  private final ActiveCalls calls = new ActiveCalls();
+  private volatile boolean closed;
 
   /**
    * Creates a transport.
@@ -62,18 +60,6 @@ public final class HttpTransport implements Transport {
 
   @Override
   public Response send(Request request, Duration timeout)
-      throws TransportFailure, InterruptedException {
-    if (!calls.enter()) {
-      throw closedFailure();
-    }
-    try {
-      return dispatch(request, timeout);
-    } finally {
-      calls.leave();
-    }
-  }
-
-  private Response dispatch(Request request, Duration timeout)
       throws TransportFailure, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     ConnectionLimiter limiter = limiter(request.endpoint());
@@ -101,11 +87,12 @@ public final class HttpTransport implements Transport {
   CompletableFuture<Response> sendAsync(Request request, Duration timeout, @Nullable Batch batch) {
     long deadline = System.nanoTime() + timeout.toNanos();
     CompletableFuture<Response> result = new CompletableFuture<>();
-    if (!calls.enter()) {
-      return CompletableFuture.failedFuture(closedFailure());
+    ConnectionLimiter limiter;
+    try {
+      limiter = limiter(request.endpoint());
+    } catch (TransportFailure e) {
+      return CompletableFuture.failedFuture(e);
     }
-    var unusedEnd = result.whenComplete((response, error) -> calls.leave());
-    ConnectionLimiter limiter = limiter(request.endpoint());
     CompletableFuture<Boolean> permit = bypassesPool(request) ? null : limiter.acquire();
     if (permit == null) {
       begin(request, batch, deadline, limiter, result);
@@ -122,8 +109,9 @@ public final class HttpTransport implements Transport {
                   } else if (error instanceof TimeoutException) {
                     limiter.forget(permit);
                     // Leave the JVM's shared timer thread.
-                    BlockingTasks.THREADS.execute(
-                        () -> result.completeExceptionally(poolTimeout(request)));
+                    result
+                        .defaultExecutor()
+                        .execute(() -> result.completeExceptionally(poolTimeout(request)));
                   }
                 });
     return result;
@@ -139,13 +127,13 @@ public final class HttpTransport implements Transport {
     Request whole = batch == null ? request : batch.seal();
     if (result.isDone() || whole == null) {
       release(limiter, request);
-      result.cancel(false);
       return;
     }
     Exchange exchange = new Exchange(whole, batch, deadline, limiter.takeIdle());
     CompletableFuture<HttpResponse<byte[]>> sent;
     try {
-      sent = start(whole, exchange, deadline);
+      sent =
+          client(request.endpoint()).sendAsync(buildRequest(whole, exchange, deadline), exchange);
     } catch (RuntimeException e) {
       release(limiter, request);
       result.completeExceptionally(e);
@@ -169,25 +157,6 @@ public final class HttpTransport implements Transport {
                 sent.cancel(true);
               }
             });
-  }
-
-  /**
-   * HttpClient.sendAsync completes on the common pool, which the application may keep busy. So each
-   * connection in use has a thread.
-   */
-  private CompletableFuture<HttpResponse<byte[]>> start(
-      Request request, Exchange exchange, long deadline) {
-    HttpClient client = client(request.endpoint());
-    HttpRequest built = buildRequest(request, exchange, deadline);
-    return BlockingTasks.start(
-        () -> {
-          try {
-            return client.send(built, exchange);
-          } catch (IOException e) {
-            // HttpClient.send wraps the failure, which hides its class.
-            throw e.getCause() instanceof Exception cause ? cause : e;
-          }
-        });
   }
 
   int poolSize() {
@@ -246,11 +215,10 @@ public final class HttpTransport implements Transport {
     }
   }
 
-  static TransportFailure closedFailure() {
-    return new TransportFailure(Kind.CONNECT, "the transport is closed", false);
-  }
-
-  private ConnectionLimiter limiter(Endpoint endpoint) {
+  private ConnectionLimiter limiter(Endpoint endpoint) throws TransportFailure {
+    if (closed) {
+      throw new TransportFailure(Kind.CONNECT, "the transport is closed", false);
+    }
     ConnectionLimiter known = limiters.get(endpoint);
     return known != null
         ? known
@@ -283,10 +251,7 @@ public final class HttpTransport implements Transport {
 
   @Override
   public void close() {
-    var unused = calls.close().thenRun(this::shutDown);
-  }
-
-  private void shutDown() {
+    closed = true;
     HttpClient plain;
     HttpClient tls;
     synchronized (this) {

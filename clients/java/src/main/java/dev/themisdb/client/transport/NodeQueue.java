@@ -32,6 +32,8 @@ final class NodeQueue {
   private final Endpoint endpoint;
   private final Set<Part> queued = new LinkedHashSet<>();
 
+  private final Object sending = new Object();
+
   /** Queued or in flight. */
   private int calls;
 
@@ -105,12 +107,14 @@ final class NodeQueue {
   }
 
   /** Hands the queued calls to the pool, as far as there is room. */
-  private void flush() {
-    for (Batch batch : take()) {
-      try {
-        send(batch);
-      } catch (RuntimeException | Error e) {
-        batch.failRest(e);
+  void flush() {
+    synchronized (sending) {
+      for (Batch batch : take()) {
+        try {
+          send(batch);
+        } catch (RuntimeException | Error e) {
+          batch.failRest(e);
+        }
       }
     }
   }

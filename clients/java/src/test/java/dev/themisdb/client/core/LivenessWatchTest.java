@@ -20,12 +20,10 @@ import org.junit.jupiter.api.Test;
 /** A long statement is awaited only while its node is alive. */
 class LivenessWatchTest {
 
-  private final Effect.WatchedSend watched =
+  private static final Effect.WatchedSend STATEMENT =
       new Effect.WatchedSend(
           new Request("POST", Endpoint.parse("http://a"), "/query/aql", Map.of(), new byte[0]),
-          300_000_000L,
-          LivenessWatch.WAIT_NANOS_MAX,
-          new LivenessProbes());
+          300_000_000L);
 
   /** Finishes the statement at the tenth probe, unless it hangs before. */
   private static final class SlowNode implements Transport {
@@ -62,13 +60,13 @@ class LivenessWatchTest {
 
   @Test
   void nodeThatAnswersProbesIsAwaited() throws Exception {
-    assertEquals(201, LivenessWatch.send(new SlowNode(100), watched).status());
+    assertEquals(201, LivenessWatch.send(new SlowNode(100), STATEMENT).status());
   }
 
   @Test
   void nodeThatHangsIsNoticedAndTheRequestAborted() {
     SlowNode node = new SlowNode(2);
-    var failure = assertThrows(TransportFailure.class, () -> LivenessWatch.send(node, watched));
+    var failure = assertThrows(TransportFailure.class, () -> LivenessWatch.send(node, STATEMENT));
     assertEquals(TransportFailure.Kind.TIMEOUT, failure.kind());
     assertTrue(failure.sent());
     assertThrows(CancellationException.class, () -> node.statement.get(30, TimeUnit.SECONDS));

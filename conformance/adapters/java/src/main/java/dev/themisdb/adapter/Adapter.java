@@ -26,8 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
@@ -62,8 +60,6 @@ public final class Adapter {
     "jobs",
     "scripts",
     "many_shards",
-    "concurrency",
-    "upgrade_hints",
     "change_images",
     "search",
     "schemas",
@@ -76,7 +72,7 @@ public final class Adapter {
     "changes"
   };
 
-  private record Client(AutoCloseable client, Recorder recorder, Semaphore poolRelease) {}
+  private record Client(AutoCloseable client, Recorder recorder) {}
 
   private final Map<String, Client> clients = new ConcurrentHashMap<>();
   private final Map<String, AutoCloseable> iterators = new ConcurrentHashMap<>();
@@ -153,9 +149,7 @@ public final class Adapter {
       }
       case "closeClient" -> {
         // Keep the entry, because some cases call a closed client.
-        Client closing = clients.get(command.get("client").textValue());
-        closing.client.close();
-        closing.poolRelease.release(ForkJoinPool.getCommonPoolParallelism());
+        clients.get(command.get("client").textValue()).client.close();
         succeed(id, Wire.object());
       }
       default -> throw new Unsupported("the command " + command.get("do"));
@@ -175,20 +169,13 @@ public final class Adapter {
 
   private void createClient(long id, JsonNode command) {
     boolean async = command.path("mode").asText("sync").equals("async");
-    ObjectNode options = (ObjectNode) command.get("options");
-    Semaphore poolRelease = new Semaphore(0);
-    if (options.path("busy_thread_pool").asBoolean()) {
-      for (int i = 0; i < ForkJoinPool.getCommonPoolParallelism(); i++) {
-        ForkJoinPool.commonPool().execute(poolRelease::acquireUninterruptibly);
-      }
-    }
-    options.remove("busy_thread_pool");
+    JsonNode options = command.get("options");
     Recorder recorder = new Recorder();
     AutoCloseable client =
         async
             ? ClientOptions.apply(AsyncThemisClient.builder(), options, recorder).build()
             : ClientOptions.apply(ThemisClient.builder(), options, recorder).build();
-    clients.put(command.get("client").textValue(), new Client(client, recorder, poolRelease));
+    clients.put(command.get("client").textValue(), new Client(client, recorder));
     succeed(id, Wire.object());
   }
 
