@@ -101,7 +101,7 @@ async def totals_under_transfers() -> set[int]:
                     totals.append(sum(orjson.loads(account)["balance"] for account in await documents(node, snapshot)))
 
         async def snapshots_taken(count: int) -> None:
-            """The timeout is for each snapshot, since all of them take minutes on a starved host."""
+            """The timeout is for each snapshot, since all of them can take a minute on a starved host."""
             while (taken := len(totals)) < count:
                 await cluster.until(lambda taken=taken: len(totals) > taken)
 
