@@ -387,9 +387,7 @@ async def test_a_write_with_too_many_rows_is_left_to_a_worker_unwritten(node: _N
     assert await _ages(node) == [1.5] * 4
 
 
-async def test_conflicting_writes_take_effect_exactly_if_they_return_rows(node: _Node, monkeypatch) -> None:
-    # A batch that runs out of time would change the order of the retries.
-    monkeypatch.setattr("themis_server.coordinator.inline_scheduler.BATCH_S", 60)
+async def test_conflicting_writes_take_effect_exactly_if_they_return_rows(node: _Node) -> None:
     results = await asyncio.gather(*[node.run(BIRTHDAY, {"keys": KEYS[2:3]}) for _ in range(4)])
     assert [rows and rows[0][0] for rows in results] == [2.5, 3.5, 4.5, 5.5]
     assert await _ages(node) == [1.5, 1.5, 5.5, 1.5]
